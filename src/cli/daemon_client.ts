@@ -2,7 +2,7 @@
 import type { ControlRequestError } from "../daemon/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterState } from "../model/mod.ts";
-import { CONFIG_PATH, PICTURE_PATH, type StatusDocument } from "../views/status/mod.ts";
+import { CLUSTER_STATE_PATH, CONFIG_PATH, type StatusDocument } from "../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
@@ -69,7 +69,7 @@ export async function fetchClusterState(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<ClusterState | null, CommandFailure>> {
-  const body = await fetchDaemonText(PICTURE_PATH, given, world);
+  const body = await fetchDaemonText(CLUSTER_STATE_PATH, given, world);
   if (!body.ok) return body;
   const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterState | null };
   return picture === undefined

@@ -32,9 +32,9 @@ import { parseArguments } from "./arguments.ts";
 import { reportBug } from "./bug.ts";
 import type { Command, ListedCommand, ParsedArgs } from "./command.ts";
 import { ExitCode, reportUsageError } from "./exit_code.ts";
-import { helpOn, helpOnAll } from "./help/help.ts";
+import { commandHelp, overviewHelp } from "./help/help.ts";
 import { realWorld } from "./real_world.ts";
-import { type Outside, withPrintableWords, type World } from "./world.ts";
+import { type SystemIo, withEscapedOutput, type World } from "./world.ts";
 
 const help: Command = {
   name: "help",
@@ -55,13 +55,13 @@ const help: Command = {
         ? await explain(name, world)
         : reportUsageError("help", `too many arguments: ${JSON.stringify(key)}`, world);
     }
-    const { helpOnKey, helpOnKeys } = await import("./help/config_help.ts");
+    const { configKeyHelp, allConfigKeysHelp } = await import("./help/config_help.ts");
     if (key === undefined) {
       const status = await explain(name, world);
-      world.print(helpOnKeys());
+      world.print(allConfigKeysHelp());
       return status;
     }
-    const found = helpOnKey(key);
+    const found = configKeyHelp(key);
     if (found.ok) world.print(found.value);
     else world.complain([`Cannot explain ${key}: ${found.problem}`, "Try: hb help config"]);
     return found.ok ? ExitCode.done : ExitCode.usage;
@@ -163,9 +163,9 @@ const commandOf = (name: string): Promise<Command> | undefined =>
 /** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
-  outside: Outside = realWorld,
+  outside: SystemIo = realWorld,
 ): Promise<number> {
-  const world = withPrintableWords(outside);
+  const world = withEscapedOutput(outside);
   try {
     return await runCommand(await withCalledName(args, world), world);
   } catch (error) {
@@ -237,7 +237,7 @@ function spellOutName(args: readonly string[]): readonly string[] {
 }
 
 const overview = async (): Promise<readonly string[]> =>
-  helpOnAll(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
+  overviewHelp(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
 
 async function explain(name: string | undefined, world: World): Promise<number> {
   if (name === undefined) {
@@ -247,7 +247,7 @@ async function explain(name: string | undefined, world: World): Promise<number> 
   const names = Object.hasOwn(COMMANDS, name) ? [name] : subcommandsOf(name);
   if (names.length === 0) return refuseName(name, world);
   const commands = await Promise.all(names.flatMap((each) => commandOf(each) ?? []));
-  world.print(commands.flatMap((command) => ["", ...helpOn(command)]).slice(1));
+  world.print(commands.flatMap((command) => ["", ...commandHelp(command)]).slice(1));
   return ExitCode.done;
 }
 

@@ -36,17 +36,20 @@ import {
 import { ok, refuse } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { Outside } from "./world.ts";
+import type { SystemIo } from "./world.ts";
 
-export const realWorld: Outside = {
+export const realWorld: SystemIo = {
   print,
   complain: (text) => console.error(text),
   colour: terminal().color,
   calledAs: process.argv0.split("/").at(-1) ?? "",
   runtime: `deno ${process.versions["deno"]}, v8 ${process.versions.v8}`,
-  onStray: (tell) => {
-    globalThis.addEventListener("unhandledrejection", (event) => process.exit(tell(event.reason)));
-    globalThis.addEventListener("error", (event) => process.exit(tell(event.error)));
+  onStray: (report) => {
+    globalThis.addEventListener(
+      "unhandledrejection",
+      (event) => process.exit(report(event.reason)),
+    );
+    globalThis.addEventListener("error", (event) => process.exit(report(event.error)));
   },
   environment: (name) => process.env[name],
   hostname,

@@ -5,15 +5,15 @@
 import { isFullyActive, type NodeName, stripInstanceSuffix, type UnitName } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
-  namesUp,
+  failedStopWarningText,
   possiblyActiveOn,
   reportsOf,
   type StatusDocument,
-  upkeepOf,
-  whyNotStopped,
+  unmanagedLabelOf,
+  upNodeNames,
 } from "../views/status/mod.ts";
 
-export interface Target {
+export interface CommandTarget {
   readonly name: string;
   /** The unit that the name refers to, or that contains the named resource. */
   readonly unit: UnitView;
@@ -25,7 +25,7 @@ export interface Target {
  * Resolves a name, or returns null if it is unknown. The daemon reports that error, with the valid
  * names.
  */
-export function targetOf(name: string, { snapshot }: StatusDocument): Target | null {
+export function resolveTarget(name: string, { snapshot }: StatusDocument): CommandTarget | null {
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
     if (whole) return { name, unit, resources: unit.resources };
@@ -39,7 +39,10 @@ export function targetOf(name: string, { snapshot }: StatusDocument): Target | n
  * Returns the online nodes that run all of the target's resources, in any role. For a unique clone,
  * one instance is enough.
  */
-export function runsOn(target: Target, { snapshot }: StatusDocument): readonly NodeName[] {
+export function nodesRunningTarget(
+  target: CommandTarget,
+  { snapshot }: StatusDocument,
+): readonly NodeName[] {
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
   return possiblyActiveOn(target, snapshot).filter((node) =>
@@ -48,20 +51,20 @@ export function runsOn(target: Target, { snapshot }: StatusDocument): readonly N
 }
 
 /** Describes the first failed stop among the resources, or returns null if there is none. */
-export function whyStuck({ resources }: Pick<Target, "resources">): string | null {
+export function describeFailedStop({ resources }: Pick<CommandTarget, "resources">): string | null {
   const [stuck] = resources.flatMap(({ id, on }) =>
     on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
-      .map((here) => whyNotStopped(id, here))
+      .map((here) => failedStopWarningText(id, here))
   );
   return stuck ?? null;
 }
 
 /** Lists the operations in progress on the resources, e.g. `start of nginx on n1`. */
-export function underWay(
+export function operationsInProgress(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
 ): readonly string[] {
-  const up = namesUp(snapshot);
+  const up = upNodeNames(snapshot);
   return resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, busy }) =>
       up.has(node) && busy !== null ? `${busy} of ${id} on ${node}` : []
@@ -73,9 +76,12 @@ export function underWay(
  * Explains why the target is unmanaged or in maintenance, with the command that ends this. Returns
  * null if it is managed.
  */
-export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): string | null {
+export function unmanagedReason(
+  target: CommandTarget,
+  { snapshot }: StatusDocument,
+): string | null {
   const places = possiblyActiveOn(target, snapshot);
-  const upkeep = upkeepOf(target.resources[0] ?? target.unit, places, snapshot);
+  const upkeep = unmanagedLabelOf(target.resources[0] ?? target.unit, places, snapshot);
   if (upkeep === null) return null;
   if (upkeep === "unmanaged") return `it is not managed (hb manage ${target.name})`;
   if (snapshot.maintenance) return "the cluster is in maintenance (hb maintenance off)";
@@ -89,21 +95,22 @@ export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): stri
  * Lists the target's resources as a suffix, e.g. ` (vip, nginx)`. Returns an empty string if the
  * target is a single resource.
  */
-export function membersOf({ name, resources }: Target): string {
+export function targetMembersSuffix({ name, resources }: CommandTarget): string {
   const ids = [...new Set(resources.map(({ id }) => stripInstanceSuffix(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 
 /** Returns the other units that were running in `before` and are not running in `after`. */
-export function stoppedBesides(
-  { unit }: Target,
+export function otherStoppedUnits(
+  { unit }: CommandTarget,
   before: StatusDocument,
   after: StatusDocument,
 ): readonly UnitName[] {
   const running = (document: StatusDocument) =>
     new Set(
       document.snapshot.units.filter((one) =>
-        runsOn({ name: one.name, unit: one, resources: one.resources }, document).length > 0
+        nodesRunningTarget({ name: one.name, unit: one, resources: one.resources }, document)
+          .length > 0
       ).map(({ name }) => name),
     );
   const now = running(after);

@@ -19,7 +19,7 @@ import {
   postToDaemon,
 } from "./daemon_client.ts";
 import { ExitCode, reportUsageError } from "./exit_code.ts";
-import { inLines } from "./help/help.ts";
+import { wrapWords } from "./help/help.ts";
 import type { World } from "./world.ts";
 
 export const tool: Command = {
@@ -35,7 +35,7 @@ export const tool: Command = {
     "  ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon\n" +
     "  for name in $(hb tool --names); do ln -s /usr/local/bin/hb /usr/local/sbin/$name; done\n\n" +
     "NAME is one of:\n" +
-    inLines(TOOL_NAMES).join("\n"),
+    wrapWords(TOOL_NAMES).join("\n"),
   examples: [{ args: "crm_mon -1", purpose: "Print the cluster status as crm_mon does" }],
   options: [{ name: "names", help: "Print the command names, one per line" }],
   verbatim: true,

@@ -29,11 +29,11 @@ import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../mod
 /**
  * The I/O that commands use. It escapes control characters in all output; see `withEscapedOutput`.
  */
-export interface World extends Outside {
+export interface World extends SystemIo {
   readonly print: (lines: TextLines) => void;
   readonly complain: (lines: TextLines) => void;
   /**
-   * Prints lines but preserves their color codes, for the output of `renderText` and
+   * Prints lines but preserves their color codes, for the output of `renderStatusText` and
    * `renderFencing`.
    */
   readonly draw: (lines: TextLines) => void;
@@ -43,7 +43,7 @@ export interface World extends Outside {
   readonly clear: () => void;
 }
 
-export interface Outside {
+export interface SystemIo {
   /** Writes the text and a newline to standard output, without escaping. */
   readonly print: (text: string) => void;
   /** Writes the text and a newline to standard error, without escaping. */
@@ -58,7 +58,7 @@ export interface Outside {
    * Installs a handler for uncaught errors and unhandled rejections. `report` prints the error and
    * returns the exit status.
    */
-  readonly onStray: (tell: (error: unknown) => number) => void;
+  readonly onStray: (report: (error: unknown) => number) => void;
   readonly environment: (name: string) => string | undefined;
   /** The host name, as printed by uname -n. */
   readonly hostname: () => string;
@@ -71,7 +71,7 @@ export interface Outside {
   /** Reads a text file. An error is only the reason, without the path, e.g. `no such file`. */
   readonly readFile: (path: string, largestMiB?: number) => Promise<Result<string, string>>;
   /** Like `readFile`, but for the files of other cluster software, which may not be in UTF-8. */
-  readonly readOldFile: Outside["readFile"];
+  readonly readOldFile: SystemIo["readFile"];
   /** Lists the entries of a directory. Fails if the path is not a directory. */
   readonly namesIn: (directory: string) => Promise<Result<readonly string[], string>>;
   /**
@@ -171,7 +171,7 @@ const printableInColumns = (line: string): string => line.split("\t").map(printa
  * Escapes control characters in all output. Names, values and reasons come from agents, peers,
  * files and users, and a terminal would execute any escape sequence in them.
  */
-export const withPrintableWords = (outside: Outside): World => ({
+export const withEscapedOutput = (outside: SystemIo): World => ({
   ...outside,
   print: (lines) => outside.print(printableLines(lines).join("\n")),
   complain: (lines) => outside.complain(printableLines(lines).join("\n")),

@@ -102,7 +102,7 @@ export {
 } from "./schema/vip_params.ts";
 export { parseRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export type { PathFacts } from "./host/path_trust.ts";
-export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
+export { type FilePosition, formatProblem, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
 export { explainCorosyncAgent } from "./check/corosync_agents.ts";
 export { CLUSTER_TIME_RANGES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
@@ -110,7 +110,7 @@ export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts"
 export { parseTime, writeScore } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
 export { spansOf } from "./toml/spans.ts";
-export { readValue } from "./toml/document.ts";
+export { readTomlValue } from "./toml/document.ts";
 export { inSequence, insertItem, setValue, unsetValue } from "./toml/edits.ts";
 export {
   addObject,

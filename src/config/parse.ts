@@ -26,10 +26,10 @@ import { checkMembers, checkNames, checkPrefer } from "./check/units.ts";
 import { checkTimes } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
 import { CheckContext, type ConfigCheck } from "./check/checking.ts";
-import { type Position, type Problem, ProblemList } from "./toml/problem.ts";
+import { type FilePosition, type Problem, ProblemList } from "./toml/problem.ts";
 import { readDraft } from "./schema/cluster_schema.ts";
 import { readToml } from "./toml/syntax.ts";
-import { locateIn, type Path } from "./toml/tree.ts";
+import { locateIn, type TomlPath } from "./toml/tree.ts";
 
 const CHECKS: readonly ConfigCheck[] = [
   checkTimes,
@@ -71,7 +71,7 @@ export interface ParsedConfig {
    * Returns the source position of the value at a path of TOML keys, such as `["link", 0,
    * "interface"]`.
    */
-  readonly locate: (path: Path) => Position;
+  readonly locate: (path: TomlPath) => FilePosition;
 }
 
 /**
@@ -85,7 +85,7 @@ export function parseConfig(text: string, file: string): ParsedConfig {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
   const draft = readDraft(root, { what: "this file", problems: list });
-  const locate = (path: Path) => locateIn(root, path);
+  const locate = (path: TomlPath) => locateIn(root, path);
   if (draft === undefined || !checkSizes(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }

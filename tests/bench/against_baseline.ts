@@ -4,8 +4,8 @@
  */
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
-import { ADDRESS, UNIT } from "../system/e2e/scenario.ts";
-import { bothSee, setUp } from "../system/hosts/stage.ts";
+import { GROUP_NAME, SERVICE_ADDRESS } from "../system/e2e/scenario.ts";
+import { awaitBothReportActive, setUpWebCluster } from "../system/hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import {
@@ -25,14 +25,15 @@ async function measure(hb: HbCommand, executable: string): Promise<MoveAndCrashD
   const lab = await BootedLab.open(hb, 2);
   try {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    await setUp(lab.hosts, {}, executable);
-    await bothSee({ n1, n2 }, "n1");
-    const probe = lab.probe(ADDRESS);
+    await setUpWebCluster(lab.hosts, {}, executable);
+    await awaitBothReportActive({ n1, n2 }, "n1");
+    const probe = lab.probe(SERVICE_ADDRESS);
     await awaitServingNode(probe);
     let planned = 0;
     for (let move = 0; move < MOVES; move += 1) {
       const to = move % 2 === 0 ? "n2" : "n1";
-      planned += await measureTakeover(probe, to, () => n1.shell(`hb move ${UNIT} ${to}`)) / MOVES;
+      planned += await measureTakeover(probe, to, () => n1.shell(`hb move ${GROUP_NAME} ${to}`)) /
+        MOVES;
     }
     const crash = await measureTakeover(probe, "n1", () => n2.powerOff());
     return { planned, crash };

@@ -13,8 +13,8 @@ import {
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { Listener } from "../support/lab/datagrams.ts";
-import { type Holding, watchHolding } from "../support/lab/holding.ts";
+import { DatagramRecorder } from "../support/lab/datagrams.ts";
+import { type AddressMonitor, monitorAddresses } from "../support/lab/holding.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
@@ -38,7 +38,7 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: HttpProbe;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
 }
 
 export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
@@ -161,7 +161,7 @@ END
  */
 async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   await n2.killDaemon();
-  const listener = new Listener(n2.space, PORT);
+  const listener = new DatagramRecorder(n2.space, PORT);
   n2.spared.add(listener.pid);
   try {
     await until("it is heard", TIMEOUT, () => listener.firstAfter(0) !== null);
@@ -252,7 +252,7 @@ async function staged(
       ...cluster,
     }));
     const probe = lab.probe(ADDRESS);
-    const holding = watchHolding(lab);
+    const holding = monitorAddresses(lab);
     return await measure({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
   } finally {
     await lab.close();

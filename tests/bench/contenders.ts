@@ -5,7 +5,7 @@
  */
 import { type Lab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
-import { OwnProcesses } from "../system/e2e/own_processes.ts";
+import { PidNamespace } from "../system/e2e/own_processes.ts";
 
 export const ADDRESS = "10.77.0.200";
 const UNIT = "web";
@@ -120,9 +120,9 @@ const pacemaker: Contender = {
   name: "Pacemaker and Corosync, token 1s",
   needs: "pacemakerd",
   setUp: async (lab) => {
-    const its = new Map<LabNode, OwnProcesses>();
+    const its = new Map<LabNode, PidNamespace>();
     for (const node of lab.nodes) {
-      its.set(node, new OwnProcesses(node));
+      its.set(node, new PidNamespace(node));
       await Deno.writeTextFile(`${node.room}/corosync.conf`, COROSYNC_CONF);
       await Deno.writeTextFile(`${node.room}/cib.xml`, vipAndServiceCib("lsb", lab.service));
     }

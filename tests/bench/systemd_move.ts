@@ -8,7 +8,7 @@ import { findProgram, type HbCommand, labNow, pause, until } from "../../src/cli
 import { exitWithError } from "../../tools/command.ts";
 import { codeBlocks } from "../contracts/docs/markdown.ts";
 import { installCluster } from "../system/hosts/install_cluster.ts";
-import { readmeSteps } from "../system/hosts/readme_steps.ts";
+import { manualSetupSteps } from "../system/hosts/readme_steps.ts";
 import { serveHostName } from "../system/hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
@@ -45,7 +45,7 @@ const hbCluster = (overlap: boolean): Variant => ({
   name: `hb${overlap ? " with overlap" : ""}`,
   hostCount: 2,
   setUp: (hosts, executable) => {
-    const [config = ""] = codeBlocks(readmeSteps(), "toml");
+    const [config = ""] = codeBlocks(manualSetupSteps(), "toml");
     assert(config.includes(AGENT), "the manual has no cluster.toml for nginx");
     const file = overlap ? config.replace(AGENT, "$&\noverlap = true") : config;
     return installCluster(hosts, executable, file);

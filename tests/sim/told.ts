@@ -3,7 +3,7 @@
  */
 import type { Instant } from "../../src/model/mod.ts";
 import type { Event } from "../../src/engine/node/mod.ts";
-import { describe } from "../../src/views/status/mod.ts";
+import { describeEvent } from "../../src/views/status/mod.ts";
 
 export interface TraceEntry {
   readonly at: Instant;
@@ -16,6 +16,6 @@ export interface TraceEntry {
 }
 
 export const formatTraceEntry = ({ at, who, what }: TraceEntry): string => {
-  const text = typeof what === "string" ? what : `· ${describe(what).text}`;
+  const text = typeof what === "string" ? what : `· ${describeEvent(what).text}`;
   return `${at.toFixed(2).padStart(12)}  ${who.padEnd(7)} ${text}`;
 };

@@ -1,7 +1,11 @@
 /** The files, scripts and description that both packages share. */
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
-import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/install/installed_files.ts";
+import {
+  EXECUTABLE,
+  PACKAGED_LAYOUT,
+  supportFiles,
+} from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
 import { type BuildTarget, targetOfExecutable } from "../target.ts";
 import functions from "./scripts.sh" with { type: "text" };
@@ -62,13 +66,18 @@ export async function stageFiles(
 ): Promise<readonly string[]> {
   const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
   const files = [
-    { ...EXECUTABLE, path: PACKAGED.executable },
-    ...await supportFiles(PACKAGED, await allCommands(), version, () => Promise.resolve(true)),
+    { ...EXECUTABLE, path: PACKAGED_LAYOUT.executable },
+    ...await supportFiles(
+      PACKAGED_LAYOUT,
+      await allCommands(),
+      version,
+      () => Promise.resolve(true),
+    ),
     { path: licensePath, mode: 0o644, text: license },
   ];
   return await Promise.all(files.map(async ({ path, mode, text }) => {
     const content = text ?? await Deno.readFile(executable);
-    const isManPage = path.startsWith(`${PACKAGED.share}/man/`);
+    const isManPage = path.startsWith(`${PACKAGED_LAYOUT.share}/man/`);
     const installed = isManPage ? `${path}.gz` : path;
     await writeFile(root + installed, isManPage ? gzipSync(content) : content, mode);
     return installed;

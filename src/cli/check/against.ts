@@ -24,7 +24,7 @@ import {
   simulationDocument,
 } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { pictureFrom } from "../inspect/cluster_source.ts";
+import { clusterStateFromStatus } from "../inspect/cluster_source.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchActiveConfig, readConfig } from "../config_file.ts";
 import { type CommandFailure, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
@@ -151,8 +151,8 @@ function resourceLines(
   const isRedefined = (resource: string) =>
     redefined.has(resourceId(stripInstanceSuffix(resource)));
   const changed = inputAfterConfigChange(
-    initialScheduleInput(pictureFrom(before, document, now)),
-    initialScheduleInput(pictureFrom(after, document, now)),
+    initialScheduleInput(clusterStateFromStatus(before, document, now)),
+    initialScheduleInput(clusterStateFromStatus(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
   const { resources, actions } = simulationDocument(simulateLive(changed));

@@ -19,7 +19,7 @@ import {
 import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
-import { inColumns, inLines } from "../help/help.ts";
+import { formatColumns, wrapWords } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 /** Pacemaker's default operation timeout. */
@@ -71,7 +71,7 @@ export const agent: Command = {
       `${Math.round(took)} ms`,
       `${meaning}${wrong === null ? "" : `  ← ${wrong}`}`,
     ]);
-    world.print(inColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
+    world.print(formatColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
     const wrong = rows.filter((row) => row.wrong !== null).length;
     if (wrong === 0) return ExitCode.done;
     world.complain(`${wrong} of ${rows.length} steps failed`);
@@ -159,7 +159,7 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
   if (isVirtualIp(resource.agent)) {
     world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
     for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
-      world.print([`  ${name}`, ...inLines(help.split(" "), "      ")]);
+      world.print([`  ${name}`, ...wrapWords(help.split(" "), "      ")]);
     }
     return ExitCode.done;
   }

@@ -15,7 +15,7 @@ import {
 import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
 import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
 import { agentTraitsOf } from "../../engine/executor/mod.ts";
-import { keeperOf, readEvents } from "../inspect/event_file.ts";
+import { readStoredEvents, recordingNodeOf } from "../inspect/event_file.ts";
 import { failoverTimeLines } from "./failover_time.ts";
 import { configLines } from "../config/config.ts";
 import { AGAINST_RUNNING, checkAgainst } from "./against.ts";
@@ -28,7 +28,7 @@ import { SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
-import { count, describeChangedHostName } from "../../views/status/mod.ts";
+import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStops, slowStopWarning } from "./slow_stop.ts";
 import type { World } from "../world.ts";
 
@@ -199,9 +199,9 @@ async function timeLines(
       metadata.ok ? [[name, agentTraitsOf(metadata.value)] as const] : []
     ),
   );
-  const events = await readEvents(given, world);
+  const events = await readStoredEvents(given, world);
   const kept = events.ok ? events.value : [];
-  return failoverTimeLines(config, traits, kept, keeperOf(kept, world));
+  return failoverTimeLines(config, traits, kept, recordingNodeOf(kept, world));
 }
 
 /**
@@ -226,14 +226,14 @@ function verdict(
     problems.reduce((sum, one) => sum + (one.severity === severity ? one.count ?? 1 : 0), 0)
   ) as [number, number];
   const found = [
-    ...(errors === 0 ? [] : [count(errors, "error")]),
-    ...(warnings === 0 ? [] : [count(warnings, "warning")]),
+    ...(errors === 0 ? [] : [countWithNoun(errors, "error")]),
+    ...(warnings === 0 ? [] : [countWithNoun(warnings, "warning")]),
   ].join(", ");
   if (config === null || errors > 0) return `${file}: ${found}`;
   const contents = [
-    count(config.nodes.length, "node"),
-    count(config.links.length, "link"),
-    count(config.resources.length, "resource"),
+    countWithNoun(config.nodes.length, "node"),
+    countWithNoun(config.links.length, "link"),
+    countWithNoun(config.resources.length, "resource"),
   ].join(", ");
   const where = node === null
     ? "; host checks skipped because this host is not a cluster node"

@@ -15,7 +15,7 @@ import {
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
-import { type RecordedEvent, storiesOf } from "../../views/status/mod.ts";
+import { narrateIncidents, type RecordedEvent } from "../../views/status/mod.ts";
 import { formatElapsed } from "../format.ts";
 
 /** The timeline shows at most this many units. */
@@ -47,7 +47,7 @@ export function failoverTimeLines(
   const measured = measure(events);
   const common = commonSteps(config, measured);
   const gaps = new Map(
-    storiesOf(events, self).flatMap(({ gaps }) => gaps)
+    narrateIncidents(events, self).flatMap(({ gaps }) => gaps)
       .filter(({ cause }) => cause === "peerDead")
       .map(({ unit, length }) => [unit, length]),
   );

@@ -14,7 +14,7 @@ import {
   isTrialRejected,
   type Snapshot,
 } from "../../engine/node/mod.ts";
-import { listOf, type StatusDocument } from "../../views/status/mod.ts";
+import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { newAgentWarnings } from "../check/agent_warnings.ts";
 import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
 import { AGAINST_RUNNING, checkAgainst } from "../check/against.ts";
@@ -214,7 +214,9 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
   switch (result.kind) {
     case "active":
       world.print([
-        `The configuration is active on ${listOf(result.online)} after ${formatElapsed(elapsed)} ` +
+        `The configuration is active on ${joinWithAnd(result.online)} after ${
+          formatElapsed(elapsed)
+        } ` +
         `(revision ${result.number})`,
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));

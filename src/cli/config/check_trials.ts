@@ -2,8 +2,8 @@
 import type { ChangedCheck } from "../../config/mod.ts";
 import { nodesLacking } from "../../model/mod.ts";
 import { describeTrial, type NodeTrials, type TrialResult } from "../../engine/node/mod.ts";
-import { listFew, listOf, type StatusDocument } from "../../views/status/mod.ts";
-import { runsOn, targetOf } from "../target.ts";
+import { joinAbbreviated, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
+import { nodesRunningTarget, resolveTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
 const EXCUSES: Readonly<Record<NonNullable<TrialResult["excuse"]>, string>> = {
@@ -38,10 +38,10 @@ export function warnOfUntried(
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
   const isComplete = trials.every(({ omitted }) => omitted === 0);
   const reasonFor = ({ resource, check: { role } }: ChangedCheck): string | null => {
-    const target = targetOf(resource, document);
-    const running = target === null ? [] : runsOn(target, document);
+    const target = resolveTarget(resource, document);
+    const running = target === null ? [] : nodesRunningTarget(target, document);
     const skipping = older.filter((node) => running.includes(node) || node === document.madeBy);
-    if (skipping.length > 0) return `an older hb runs on ${listOf(skipping)}`;
+    if (skipping.length > 0) return `an older hb runs on ${joinWithAnd(skipping)}`;
     if (tried.has(resource) || !isComplete) return null;
     return `the resource is not running${role === undefined ? "" : ` in the ${role} role`}`;
   };
@@ -51,6 +51,6 @@ export function warnOfUntried(
 }
 
 export function warnNotTried(checks: readonly ChangedCheck[], reason: string, world: World): void {
-  const names = listFew(checks.map(({ resource }) => resource));
+  const names = joinAbbreviated(checks.map(({ resource }) => resource));
   world.complain(`Warning: the new health check of ${names} was not tried: ${reason}`);
 }

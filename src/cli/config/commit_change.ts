@@ -1,7 +1,7 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
 import { jsonBytes, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
-import { cannotBeRunning, CHANGE_PATH, listOf } from "../../views/status/mod.ts";
+import { cannotBeRunning, CHANGE_PATH, joinWithAnd } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { controlSocketPath, errorReasonOf, fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
@@ -101,7 +101,7 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
     );
   const obstacles = [
     ...failures,
-    ...late.length === 0 ? [] : [`${listOf(late)} did not confirm the installation`],
+    ...late.length === 0 ? [] : [`${joinWithAnd(late)} did not confirm the installation`],
     ...next === null ? [] : ["the nodes have not agreed on the new quorum configuration"],
     ...next?.awaited.map(({ node, why }) => node === null ? why : `${node}: ${why}`) ?? [],
   ];

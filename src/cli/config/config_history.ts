@@ -9,10 +9,10 @@ import {
   reportFailure,
   SOCKET_OPTION,
 } from "../daemon_client.ts";
-import { formatMoment } from "../inspect/event_file.ts";
+import { formatEventTime } from "../inspect/event_file.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 import {
   type ConfigHistory,
   fetchConfigHistory,
@@ -54,7 +54,7 @@ function historyLines(history: ConfigHistory): readonly string[] {
   if (history.entries.length === 0) return ["No revisions are stored on this node"];
   const rows = history.entries.map(({ label, superseded, revision: { when, who, node, what } }) => [
     label,
-    formatMoment(when).replace(/\.\d+$/, ""),
+    formatEventTime(when).replace(/\.\d+$/, ""),
     who ?? "-",
     node,
     superseded ? `${what} (superseded by a conflicting change)` : what,
@@ -63,7 +63,7 @@ function historyLines(history: ConfigHistory): readonly string[] {
     from === to ? from : `${from}-${to}`
   );
   return [
-    ...inColumns([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
+    ...formatColumns([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
       row.trimStart()
     ),
     ...missing.length === 0

@@ -15,7 +15,7 @@ import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.
 import { defineEditCommand, type PreparedEdit, setOption, withSetOptions } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 
 /** The keys that the two operands set, and the text between them in the default name. */
 const OPERANDS = {
@@ -112,7 +112,9 @@ export const constraintList: Command = {
     ]);
     if (given.flags.has("json")) world.print(jsonLines({ constraints }));
     else if (rows.length === 0) world.print("No constraints are configured");
-    else world.print(inColumns([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()));
+    else {world.print(
+        formatColumns([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()),
+      );}
     return ExitCode.done;
   },
 };

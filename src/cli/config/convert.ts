@@ -11,7 +11,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { findAgents } from "../pcs_agents.ts";
-import { MAX_CIB } from "../inspect/simulation_source.ts";
+import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
 import type { World } from "../world.ts";
 
 export const convertFiles: Command = {
@@ -127,7 +127,7 @@ async function readAll(
       );
     }
     for (const name of names.ok ? inside.map((each) => `${directory}/${each}`) : [path]) {
-      const text = await world.readOldFile(name, MAX_CIB);
+      const text = await world.readOldFile(name, MAX_CIB_MIB);
       if (!text.ok) return refuse(`Cannot read ${name}: ${text.problem}`);
       files.push({ name, text: text.value });
     }

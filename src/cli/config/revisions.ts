@@ -1,6 +1,10 @@
 /** Queries the daemon's configuration history and resolves the REV operands of `hb config`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type HistoryEntry, type HistoryListing, REVISIONS_PATH } from "../../views/status/mod.ts";
+import {
+  type RevisionListEntry,
+  type RevisionListing,
+  REVISIONS_PATH,
+} from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -10,14 +14,14 @@ import type { World } from "../world.ts";
 export const TRY_ANOTHER_NODE =
   "A node stores only the recent revisions that it loaded; try another node";
 
-export interface LabelledRevision extends HistoryEntry {
+export interface LabelledRevision extends RevisionListEntry {
   /** The REV operand: the number, or NUMBER.ID if the revision is superseded. */
   readonly label: string;
   /** True if the cluster continued from a conflicting revision, as after a split brain. */
   readonly superseded: boolean;
 }
 
-export interface ConfigHistory extends HistoryListing {
+export interface ConfigHistory extends RevisionListing {
   readonly entries: readonly LabelledRevision[];
 }
 
@@ -26,7 +30,7 @@ export async function fetchConfigHistory(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<ConfigHistory, CommandFailure>> {
-  const listing = await fetchDaemonJson<HistoryListing>(
+  const listing = await fetchDaemonJson<RevisionListing>(
     "read the configuration history",
     REVISIONS_PATH,
     given,
@@ -40,8 +44,8 @@ export async function fetchConfigHistory(
 }
 
 /** Follows the ancestry backwards from the latest revision. */
-function labelled(entries: readonly HistoryEntry[]): readonly LabelledRevision[] {
-  let child: HistoryEntry["revision"] | null = null;
+function labelled(entries: readonly RevisionListEntry[]): readonly LabelledRevision[] {
+  let child: RevisionListEntry["revision"] | null = null;
   return entries.toReversed().map((entry): LabelledRevision => {
     const { number, digest } = entry.revision;
     const superseded = child !== null && (number >= child.number ||

@@ -1,7 +1,7 @@
 /** `hb attribute`: shows and sets the node attributes that rules and resource agents read. */
 import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import { confirmQuorum } from "./await_effect.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import {
@@ -12,7 +12,7 @@ import {
   SOCKET_OPTION,
 } from "../daemon_client.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 type Kind = "permanent" | "transient" | "utilization";
@@ -75,7 +75,7 @@ async function checkReachable(
   const { snapshot } = document.value;
   const name = nodeOf(node, document.value)?.name;
   if (name === undefined || name === snapshot.node) return ok(null);
-  return namesUp(snapshot).has(name)
+  return upNodeNames(snapshot).has(name)
     ? await confirmQuorum({ what }, document.value, given, world)
     : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
 }
@@ -105,7 +105,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
   const rows = kinds.flatMap((kind) =>
     Object.entries(attributes[kind]).map(([name, value]) => [name, value, kind])
   );
-  for (const line of inColumns(rows)) world.print(line.trimEnd());
+  for (const line of formatColumns(rows)) world.print(line.trimEnd());
   return ExitCode.done;
 }
 

@@ -7,10 +7,10 @@ import { ok, type Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, nodesLacking } from "../../model/mod.ts";
 import type { ResourceView } from "../../engine/node/mod.ts";
 import {
+  describeMissingQuorum,
   possibleSplitBrain,
   type StatusDocument,
   unconfirmedNodes,
-  withoutQuorum,
 } from "../../views/status/mod.ts";
 import {
   type CommandFailure,
@@ -25,7 +25,7 @@ import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
 import type { IdleWatch } from "./pending_work.ts";
-import { whyStuck } from "../target.ts";
+import { describeFailedStop } from "../target.ts";
 import type { World } from "../world.ts";
 
 const DEFAULT_TIMEOUT = "60s";
@@ -253,7 +253,9 @@ async function isIdle(
   const answer = await fetchClusterState(given, world);
   // Without quorum the cluster state is stale. The next status request reports an unreachable
   // daemon.
-  const picture = answer.ok && withoutQuorum(document.snapshot) === null ? answer.value : null;
+  const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
+    ? answer.value
+    : null;
   return watch.isIdle({ document, picture }, world.now());
 }
 
@@ -264,7 +266,7 @@ function explainIdle(
   { snapshot }: StatusDocument,
 ): readonly string[] {
   const others = snapshot.units.filter((unit) =>
-    unit.blocked !== null && whyStuck(unit) !== null && !obstacle.includes(unit.blocked)
+    unit.blocked !== null && describeFailedStop(unit) !== null && !obstacle.includes(unit.blocked)
   );
   const subject =
     snapshot.units.find(({ name, blocked }) => blocked !== null && affects.includes(name))?.name ??
@@ -279,7 +281,7 @@ function explainIdle(
 
 /** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */
 function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument): RequestProgress {
-  const isolated = withoutQuorum(document.snapshot);
+  const isolated = describeMissingQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
   const progress = judge(document);
   const unknown = isolated ?? possibleSplitBrain(document.snapshot);

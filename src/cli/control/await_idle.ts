@@ -3,7 +3,7 @@ import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
 import { pendingWork } from "./pending_work.ts";
-import { runsOn, targetOf } from "../target.ts";
+import { nodesRunningTarget, resolveTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 200;
@@ -26,8 +26,8 @@ export async function awaitIdle(
     const document = status.value;
     const pending = pendingWork({ document, picture: picture.value });
     if (pending === null) {
-      const target = started === undefined ? null : targetOf(started, document);
-      const isDown = target !== null && runsOn(target, document).length === 0 &&
+      const target = started === undefined ? null : resolveTarget(started, document);
+      const isDown = target !== null && nodesRunningTarget(target, document).length === 0 &&
         [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");
       return isDown ? `${started} is not running on any node; see hb explain ${started}` : null;
     }

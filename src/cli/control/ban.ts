@@ -10,9 +10,9 @@ import {
 import {
   bansOf,
   banText,
-  holderOf,
+  describeAllNodesBanned,
+  firstActiveNodeOf,
   nodeToBan,
-  noNodeLeft,
   possiblyActiveOn,
   promotedOn,
   type StatusDocument,
@@ -31,7 +31,12 @@ import { ExitCode, reportUsageError } from "../exit_code.ts";
 import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
 import { describeNewLocation } from "../format.ts";
 import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
-import { targetOf, underWay, whyLeftAlone, whyStuck } from "../target.ts";
+import {
+  describeFailedStop,
+  operationsInProgress,
+  resolveTarget,
+  unmanagedReason,
+} from "../target.ts";
 
 export const ban: Command = {
   name: "ban",
@@ -62,7 +67,7 @@ export const ban: Command = {
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = whyBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
-    const unit = targetOf(name, before)?.unit;
+    const unit = resolveTarget(name, before)?.unit;
     const current = unit === undefined
       ? refuse(`there is no resource, group or clone ${name}`)
       : nodeToBan(unit, before.snapshot);
@@ -71,7 +76,7 @@ export const ban: Command = {
     const node = chosen.value;
     const promoted = given.flags.has("promoted");
     const moves = unit !== undefined && unit.clone?.promotable !== false &&
-      holderOf(unit, before.snapshot) === node;
+      firstActiveNodeOf(unit, before.snapshot) === node;
     const awaited = { name: unit?.clone ? unit.name : name, node, promoted, moves };
     return {
       what: `ban ${name} from ${node}`,
@@ -116,7 +121,7 @@ export const clear: Command = {
       body: { resource: name, node, promoted, id },
       asked: `cleared ${what}`,
       judge: (document: StatusDocument): RequestProgress => {
-        const unit = targetOf(stripInstanceSuffix(name), document)?.unit;
+        const unit = resolveTarget(stripInstanceSuffix(name), document)?.unit;
         const left = unit === undefined ? [] : bansOf(unit, document.snapshot);
         const more = left.map((one) => `a ban remains: ${banText(one)}`);
         return { kind: "done", text: `cleared ${what}`, more };
@@ -139,7 +144,7 @@ function judgeBan(
   document: StatusDocument,
 ): RequestProgress {
   const { snapshot } = document;
-  const target = targetOf(name, document);
+  const target = resolveTarget(name, document);
   if (target === null) return NO_LONGER_CONFIGURED;
   const { unit, resources } = target;
   if (!bansOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
@@ -148,22 +153,25 @@ function judgeBan(
   const done = (...more: readonly string[]): RequestProgress => ({
     kind: "done",
     text: describeBan(name, { nodes: [node], except: false, promoted }),
-    more: [...more, noNodeLeft(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`],
+    more: [
+      ...more,
+      describeAllNodesBanned(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`,
+    ],
   });
   if ((promoted ? promotedOn : possiblyActiveOn)(target, snapshot).includes(node)) {
-    const unmanaged = whyLeftAlone(target, document);
+    const unmanaged = unmanagedReason(target, document);
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
-    const stuck = snapshot.fencing.enabled ? null : whyStuck(target);
+    const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target);
     return stuck === null
       ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };
   }
   const unknown = awaitingReports(resources, document, node);
   if (unknown !== null) return unknown;
-  if (!moves || noNodeLeft(unit, snapshot) !== null) return done();
-  const holder = holderOf(unit, snapshot);
+  if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
+  const holder = firstActiveNodeOf(unit, snapshot);
   if (holder !== null) return done(describeNewLocation(unit, holder));
-  const [busy] = underWay(unit.resources, document);
+  const [busy] = operationsInProgress(unit.resources, document);
   return busy === undefined && unit.blocked !== null
     ? done(`no other node has taken over: ${unit.blocked}`)
     : { kind: "waiting", what: busy ?? "no other node has taken over yet" };

@@ -1,7 +1,7 @@
 /** The health checks of the resources that a command has started or moved. */
 import type { CheckStatus } from "../../model/mod.ts";
-import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
-import { targetOf } from "../target.ts";
+import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
+import { resolveTarget } from "../target.ts";
 
 /**
  * Describes the first health check of the named resources and units that is in the state `wanted`.
@@ -12,9 +12,9 @@ export function describeHealthCheck(
   names: readonly string[],
   document: StatusDocument,
 ): string | null {
-  const up = namesUp(document.snapshot);
+  const up = upNodeNames(document.snapshot);
   const verb = wanted === "failing" ? "fails" : "has not passed yet";
-  const resources = names.flatMap((name) => targetOf(name, document)?.resources ?? []);
+  const resources = names.flatMap((name) => resolveTarget(name, document)?.resources ?? []);
   return resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, check }) =>
       up.has(node) && check?.state === wanted

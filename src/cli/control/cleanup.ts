@@ -1,6 +1,6 @@
 /** `hb cleanup`: clears fail counts, so that the actions that they blocked are retried. */
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
-import { everywhere, namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { type RequestProgress, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
 
@@ -39,7 +39,7 @@ function judgeCleanup(
   forgotten: string,
   document: StatusDocument,
 ): RequestProgress {
-  const up = namesUp(document.snapshot);
+  const up = upNodeNames(document.snapshot);
   const more = document.snapshot.nodes.filter(({ name }) =>
     !up.has(name) && name === (node ?? name)
   )
@@ -50,7 +50,7 @@ function judgeCleanup(
     : { kind: "waiting", what: `failures remain for ${left.map(describePlace).join(", ")}` };
 }
 
-type Place = ReturnType<typeof everywhere>[number];
+type Place = ReturnType<typeof allReportedResources>[number];
 
 /**
  * Returns the matching failures on reachable nodes. Other nodes cannot clear their failures until
@@ -61,8 +61,8 @@ function failuresOf(
   node: string | null,
   { snapshot }: StatusDocument,
 ): readonly Place[] {
-  const up = namesUp(snapshot);
-  return everywhere(snapshot).filter(({ unit, resource: one, here }) =>
+  const up = upNodeNames(snapshot);
+  return allReportedResources(snapshot).filter(({ unit, resource: one, here }) =>
     up.has(here.node) && (here.failcount > 0 || here.state === "stopFailed") &&
     (node === null || here.node === node as NodeName) &&
     (resource === null || one.id === resource as ResourceId || unit.name === resource as UnitName)

@@ -4,8 +4,8 @@ import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   CURRENT_STATUS_PATH,
-  holderOf,
-  nagios,
+  firstActiveNodeOf,
+  nagiosResultOf,
   type StatusDocument,
   verifiesReadiness,
 } from "../../views/status/mod.ts";
@@ -60,7 +60,7 @@ export const drill: Command = {
     if (!status.ok) return reportFailure(status.problem, world);
     const chosen = choose(given.operands[0], status.value);
     if (typeof chosen === "string") return refused(chosen, world);
-    const home = holderOf(chosen, status.value.snapshot);
+    const home = firstActiveNodeOf(chosen, status.value.snapshot);
     const danger = whyUnsafe(chosen, home, status.value);
     if (danger !== null || home === null) {
       return refused(danger ?? "the resource is not running", world);
@@ -131,7 +131,7 @@ function whyUnsafe(
   }
   if (!quorum.held) return "the cluster has no quorum";
   if (coordinator === null) return "the cluster has no DC";
-  const { code, line } = nagios(document);
+  const { code, line } = nagiosResultOf(document);
   if (code !== 0) {
     return `the cluster is not healthy: ${line.replace(/^CLUSTER \w+: |\|.*$/g, "").trim()}`;
   }
@@ -180,7 +180,7 @@ async function rehearse(
     if (!status.ok) return false;
     const { snapshot } = status.value;
     const unit = snapshot.units.find((one) => one.name === name);
-    return unit !== undefined && holderOf(unit, snapshot) !== null;
+    return unit !== undefined && firstActiveNodeOf(unit, snapshot) !== null;
   };
   const options = forwardOptions(given, "timeout", "socket");
   const interrupted = Promise.withResolvers<null>();

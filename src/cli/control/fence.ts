@@ -4,7 +4,7 @@
  */
 import * as v from "valibot";
 import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
-import { fencingOf, renderFencing } from "../../views/status/mod.ts";
+import { filterFencingByNode, renderFencing } from "../../views/status/mod.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, postToDaemon, reportFailure } from "../daemon_client.ts";
 import { parseTimeoutOption, requestAndWait, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
@@ -101,7 +101,9 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
     return ExitCode.couldNot;
   }
   if (given.flags.has("json")) {
-    world.print(jsonLines(fencingOf(node as NodeName | null, document.value.snapshot.fencing)));
+    world.print(
+      jsonLines(filterFencingByNode(node as NodeName | null, document.value.snapshot.fencing)),
+    );
     return ExitCode.done;
   }
   world.draw(renderFencing(document.value, node as NodeName | null, { colour: world.colour }));

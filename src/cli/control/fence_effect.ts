@@ -11,7 +11,7 @@ import {
   type OrderId,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import { namesUp, partlyActiveOn, type StatusDocument } from "../../views/status/mod.ts";
+import { partlyActiveOn, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import { NO_LONGER_CONFIGURED, NOT_PROPAGATED, type RequestProgress } from "./await_effect.ts";
 import { formatElapsed } from "../format.ts";
 
@@ -95,7 +95,7 @@ export function fenceConfirmWarning(node: NodeName, document: StatusDocument): T
   const heardAgo = view?.heardAgo ?? null;
   const last = heardAgo === null ? "never" : `${formatElapsed(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
-    namesUp(snapshot).has(node)
+    upNodeNames(snapshot).has(node)
       ? partlyActiveOn(unit, snapshot).includes(node)
       : unit.resources.some(({ id, on }) =>
         view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")

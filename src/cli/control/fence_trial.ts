@@ -14,7 +14,7 @@ import { readConfig } from "../config_file.ts";
 import { reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 interface Row {
@@ -45,7 +45,7 @@ export async function testFenceDevice(name: string, file: string, world: World):
     rows.push(await runStep(operation, config.value, world));
   }
   const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
-  world.print(inColumns([["STEP", "TIME", "RESULT"], ...table]));
+  world.print(formatColumns([["STEP", "TIME", "RESULT"], ...table]));
   const wrong = rows.filter((row) => row.wrong).length;
   if (wrong === 0) return ExitCode.done;
   world.complain(`${wrong} of ${rows.length} steps failed`);

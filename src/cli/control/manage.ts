@@ -18,7 +18,7 @@ import {
 } from "./await_effect.ts";
 import { reportUsageError } from "../exit_code.ts";
 import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
-import { targetOf, underWay } from "../target.ts";
+import { operationsInProgress, resolveTarget } from "../target.ts";
 
 export const unmanage: Command = {
   name: "unmanage",
@@ -104,7 +104,7 @@ const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
   warnOfUnknownState(snapshot).map(({ text }) => text);
 
 function judgeManaged(name: string, managed: boolean, document: StatusDocument): RequestProgress {
-  const target = targetOf(name, document);
+  const target = resolveTarget(name, document);
   if (target === null) return NO_LONGER_CONFIGURED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
@@ -114,7 +114,7 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
   }
-  const [busy] = underWay(resources, document);
+  const [busy] = operationsInProgress(resources, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   return awaitingPeers(document) ??
     { kind: "done", text: `${name} is unmanaged`, more: ["its monitors keep running"] };
@@ -133,7 +133,7 @@ function judgeMaintenance(
     ...resource,
     on: resource.on.filter((one) => node === null || one.node as string === node),
   }));
-  const [busy] = underWay(here, document);
+  const [busy] = operationsInProgress(here, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   const what = node ?? "the cluster";
   if (on) {

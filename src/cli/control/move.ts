@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
-  holderOf,
+  firstActiveNodeOf,
   partlyActiveOn,
   promotedOn,
   type StatusDocument,
@@ -17,7 +17,7 @@ import {
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
 import { describeNewLocation, groupMembersSuffix } from "../format.ts";
-import { whyStuck } from "../target.ts";
+import { describeFailedStop } from "../target.ts";
 
 export const move: Command = {
   name: "move",
@@ -32,7 +32,7 @@ export const move: Command = {
   run: runWithStatus((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
-    const from = unit === undefined ? null : holderOf(unit, before.snapshot);
+    const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
       const text = `${unit.name} already runs on ${node}${groupMembersSuffix(unit)}`;
       return { what: `move ${unit.name}`, code: ExitCode.done, text };
@@ -85,13 +85,13 @@ function judgeMove(
     const { snapshot } = document;
     const unit = snapshot.units.find((one) => one.name === name);
     if (unit === undefined) return NO_LONGER_CONFIGURED;
-    const holder = holderOf(unit, snapshot);
+    const holder = firstActiveNodeOf(unit, snapshot);
     const arrived = to === undefined ? holder !== from : holder === to;
     if (holder !== null && arrived) {
       return { kind: "done", text: describeNewLocation(unit, holder) };
     }
     // Fencing may still complete the move, and a clone can be promoted beside a failed instance.
-    const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : whyStuck(unit);
+    const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : describeFailedStop(unit);
     if (stuck !== null) return { kind: "failed", text: stuck };
     const places = nodesRunning(unit, document);
     leftOvers = leftOvers.filter((node) => places.includes(node));

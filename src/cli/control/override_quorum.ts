@@ -1,7 +1,11 @@
 /** `hb fence confirm --override-quorum`: runs the resources in a partition without a majority. */
 import type { TextLines } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import { overrideCommand, type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
+import {
+  describeMissingQuorum,
+  quorumOverrideCommand,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
 import { parseTimeoutOption, requestAndWait, type RequestProgress } from "./await_effect.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
@@ -27,7 +31,7 @@ export async function overrideQuorum(
       "will write to the same disks and use the same virtual IPs (split brain).",
       ...risks(self),
       "Check the console of each node or disconnect its power, then run:",
-      `  ${overrideCommand(nodes)} --yes`,
+      `  ${quorumOverrideCommand(nodes)} --yes`,
     ]);
     return ExitCode.usage;
   }
@@ -69,7 +73,7 @@ function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Re
   const { snapshot } = document;
   const confirmed = trackFenceConfirmation(nodes)(document);
   if (confirmed.kind === "failed") return confirmed;
-  const isolated = withoutQuorum(snapshot);
+  const isolated = describeMissingQuorum(snapshot);
   if (isolated !== null) return { kind: "waiting", what: isolated };
   if (confirmed.kind === "waiting") return confirmed;
   const more = [];

@@ -5,7 +5,7 @@
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import { constraintClosureOf, initialScheduleInput, schedule } from "../../engine/scheduler/mod.ts";
 import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
-import { underWay } from "../target.ts";
+import { operationsInProgress } from "../target.ts";
 
 /**
  * The cluster at one moment. `picture` is the planner's input, and is null in Heartbeat 3 mode,
@@ -30,7 +30,7 @@ export function pendingWork(
   const { units } = document.snapshot;
   const matters = (name: string): boolean => related?.has(stripInstanceSuffix(name)) ?? true;
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
-  const [operation] = underWay(resources, document);
+  const [operation] = operationsInProgress(resources, document);
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = schedule(initialScheduleInput(picture));

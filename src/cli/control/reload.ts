@@ -7,13 +7,13 @@ import {
   standaloneOperation,
 } from "../../engine/executor/mod.ts";
 import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
-import { listOf } from "../../views/status/mod.ts";
+import { joinWithAnd } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
-import { runsOn, targetOf } from "../target.ts";
+import { nodesRunningTarget, resolveTarget } from "../target.ts";
 
 export const reload: Command = {
   name: "reload",
@@ -37,21 +37,23 @@ export const reload: Command = {
     if (!status.ok) return reportFailure(status.problem, world);
     const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
-    const target = targetOf(name, status.value);
+    const target = resolveTarget(name, status.value);
     if (resource === undefined || target === null) {
       return cannot(
-        `there is no such resource; the resources are ${listOf(resources.map(({ id }) => id))}`,
+        `there is no such resource; the resources are ${
+          joinWithAnd(resources.map(({ id }) => id))
+        }`,
       );
     }
     if (isVirtualIp(resource.agent)) return cannot("a virtual IP does not support reload");
     const { madeBy } = status.value;
-    const places = runsOn(target, status.value);
+    const places = nodesRunningTarget(target, status.value);
     const others = places.filter((node) => node !== madeBy);
     if (!places.includes(madeBy)) {
       return cannot(
         others.length === 0
           ? "it is not running"
-          : `it runs on ${listOf(others)}; run hb reload there`,
+          : `it runs on ${joinWithAnd(others)}; run hb reload there`,
       );
     }
     const start = world.now();
@@ -66,7 +68,9 @@ export const reload: Command = {
       return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }
     world.print(`${name} was reloaded on ${madeBy} after ${formatElapsed(world.now() - start)}`);
-    if (others.length > 0) world.print(`It runs on ${listOf(others)} too; run hb reload there`);
+    if (others.length > 0) {
+      world.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
+    }
     return ExitCode.done;
   },
 };

@@ -5,11 +5,11 @@ import type { NodeName, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
-  holderOf,
+  describeMissingQuorum,
+  firstActiveNodeOf,
   partlyActiveOn,
   promotedOn,
-  upkeepOf,
-  withoutQuorum,
+  unmanagedLabelOf,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { reportUsageError } from "../exit_code.ts";
@@ -108,9 +108,9 @@ function judgeStandby(
     const names = left.map((unit) => `${unit.name}${groupMembersSuffix(unit)}`).join(", ");
     return { kind: "waiting", what: `${names} still on ${node}${stuck ? `: ${stuck}` : ""}` };
   }
-  const visible = withoutQuorum(snapshot) === null ? snapshot.units : [];
+  const visible = describeMissingQuorum(snapshot) === null ? snapshot.units : [];
   const moved = visible.filter((unit) => moving.has(unit.name) && !alone.includes(unit))
-    .map((unit) => ({ unit, holder: holderOf(unit, snapshot) }));
+    .map((unit) => ({ unit, holder: firstActiveNodeOf(unit, snapshot) }));
   const late = moved.find(({ unit, holder }) => holder === null && unit.blocked === null);
   if (late !== undefined) {
     return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
@@ -130,12 +130,12 @@ function judgeStandby(
 }
 
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
-  [unit, ...unit.resources].some((one) => upkeepOf(one, [node], snapshot) !== null);
+  [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node], snapshot) !== null);
 
 function judgeOnline(node: NodeName, { snapshot }: StatusDocument): RequestProgress {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") return NOT_PROPAGATED;
-  if (withoutQuorum(snapshot) !== null || view.standing === "unclean") {
+  if (describeMissingQuorum(snapshot) !== null || view.standing === "unclean") {
     return { kind: "done", text: `${node} is no longer in standby` };
   }
   return view.standing === "offline"

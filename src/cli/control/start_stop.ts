@@ -13,14 +13,14 @@ import {
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
-  membersOf,
-  runsOn,
-  stoppedBesides,
-  type Target,
-  targetOf,
-  underWay,
-  whyLeftAlone,
-  whyStuck,
+  type CommandTarget,
+  describeFailedStop,
+  nodesRunningTarget,
+  operationsInProgress,
+  otherStoppedUnits,
+  resolveTarget,
+  targetMembersSuffix,
+  unmanagedReason,
 } from "../target.ts";
 
 export const stop: Command = {
@@ -48,8 +48,11 @@ export const start: Command = {
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAIT_OPTIONS,
   run: runWithStatus(({ operands: [name = ""] }, before) => {
-    const target = targetOf(name, before);
-    if (target !== null && !hasTargetRoleStopped(target) && runsOn(target, before).length > 0) {
+    const target = resolveTarget(name, before);
+    if (
+      target !== null && !hasTargetRoleStopped(target) &&
+      nodesRunningTarget(target, before).length > 0
+    ) {
       // The request still overrides an earlier stop that an unreachable node may have stored.
       const failing = describeHealthCheck("failing", [name], before);
       const text = `${describeRunning(target, before)} already${
@@ -75,8 +78,11 @@ export const restart: Command = {
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAIT_OPTIONS,
   run: runWithStatus(({ operands: [name = ""] }, before) => {
-    const target = targetOf(name, before);
-    if (target !== null && !hasTargetRoleStopped(target) && runsOn(target, before).length === 0) {
+    const target = resolveTarget(name, before);
+    if (
+      target !== null && !hasTargetRoleStopped(target) &&
+      nodesRunningTarget(target, before).length === 0
+    ) {
       const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
       const text = `Cannot restart ${name}: it is not running${why}`;
       return { what: `restart ${name}`, code: ExitCode.couldNot, text };
@@ -92,7 +98,7 @@ export const restart: Command = {
 };
 
 /** True if the unit or any of the selected resources has the target role stopped. */
-export const hasTargetRoleStopped = ({ unit, resources }: Target): boolean =>
+export const hasTargetRoleStopped = ({ unit, resources }: CommandTarget): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 
 function judgeStop(
@@ -100,31 +106,31 @@ function judgeStop(
   before: StatusDocument,
   document: StatusDocument,
 ): RequestProgress {
-  const target = targetOf(name, document);
+  const target = resolveTarget(name, document);
   if (target === null) return NO_LONGER_CONFIGURED;
   if (!hasTargetRoleStopped(target)) return NOT_PROPAGATED;
   const places = possiblyActiveOn(target, document.snapshot);
   if (places.length === 0) {
-    const besides = stoppedBesides(target, before, document);
+    const besides = otherStoppedUnits(target, before, document);
     return awaitingReports(target.resources, document) ?? {
       kind: "done",
-      text: `${name} is stopped${membersOf(target)}`,
+      text: `${name} is stopped${targetMembersSuffix(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
     };
   }
-  const alone = whyLeftAlone(target, document);
+  const alone = unmanagedReason(target, document);
   if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
-  const stuck = whyStuck(target);
+  const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
 }
 
 export function startProgressOf(name: string, document: StatusDocument): RequestProgress {
-  const target = targetOf(name, document);
+  const target = resolveTarget(name, document);
   if (target === null) return NO_LONGER_CONFIGURED;
   if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return NOT_PROPAGATED;
   if (isSettled(target, document)) return { kind: "done", text: describeRunning(target, document) };
-  const alone = whyLeftAlone(target, document);
+  const alone = unmanagedReason(target, document);
   if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
   const { lacks } = target.unit;
   if (lacks !== null) {
@@ -140,11 +146,11 @@ function judgeRestart(
   before: StatusDocument,
   document: StatusDocument,
 ): RequestProgress {
-  const target = targetOf(name, document);
+  const target = resolveTarget(name, document);
   if (target === null) return NO_LONGER_CONFIGURED;
-  const stuck = whyStuck(target);
+  const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
-  const old = targetOf(name, before);
+  const old = resolveTarget(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
     const what = target.unit.blocked ??
       `it runs on ${possiblyActiveOn(target, document.snapshot).join(", ")}`;
@@ -165,7 +171,7 @@ function judgeRestart(
  * Serializes the start times in the operation history. If the result is unchanged, no resource has
  * restarted.
  */
-const startsOf = ({ resources }: Target): string =>
+const startsOf = ({ resources }: CommandTarget): string =>
   resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, history }) =>
       history.filter(({ action }) => action === "start")
@@ -174,19 +180,21 @@ const startsOf = ({ resources }: Target): string =>
   ).join();
 
 /** True if the target is running and, for a clone, no instance has an operation in progress. */
-const isSettled = (target: Target, document: StatusDocument): boolean =>
-  runsOn(target, document).length > 0 &&
-  (target.unit.clone === null || underWay(target.resources, document).length === 0);
+const isSettled = (target: CommandTarget, document: StatusDocument): boolean =>
+  nodesRunningTarget(target, document).length > 0 &&
+  (target.unit.clone === null || operationsInProgress(target.resources, document).length === 0);
 
-const busyText = ({ resources }: Target, document: StatusDocument): string =>
-  underWay(resources, document)[0] ?? "it has not started yet";
+const busyText = ({ resources }: CommandTarget, document: StatusDocument): string =>
+  operationsInProgress(resources, document)[0] ?? "it has not started yet";
 
 /**
  * Describes where the target runs, e.g. `web runs on n1 (vip, nginx)` or `dbs runs on n1, n2,
  * promoted on n1`.
  */
-function describeRunning(target: Target, document: StatusDocument): string {
+function describeRunning(target: CommandTarget, document: StatusDocument): string {
   const promoted = promotedOn(target, document.snapshot);
   const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
-  return `${target.name} runs on ${runsOn(target, document).join(", ")}${role}${membersOf(target)}`;
+  return `${target.name} runs on ${nodesRunningTarget(target, document).join(", ")}${role}${
+    targetMembersSuffix(target)
+  }`;
 }

@@ -1,5 +1,5 @@
 /** `hb takeover`: moves groups to this node with `hb move`, like Heartbeat's hb_takeover. */
-import { holderOf } from "../../views/status/mod.ts";
+import { firstActiveNodeOf } from "../../views/status/mod.ts";
 import { printConclusion, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
@@ -18,7 +18,7 @@ export const takeover: Command = {
     if (!status.ok) return reportFailure(status.problem, world);
     const { madeBy, snapshot } = status.value;
     const elsewhere = snapshot.units.filter((unit) => {
-      const holder = holderOf(unit, snapshot);
+      const holder = firstActiveNodeOf(unit, snapshot);
       return unit.clone === null && holder !== null && holder !== madeBy;
     });
     const names = given.operands.length > 0 ? given.operands : elsewhere.map(({ name }) => name);

@@ -71,7 +71,7 @@ export function bashCompletion(commands: readonly Command[]): string {
   const firstWords = [...new Set(commands.map(({ name }) => name.replace(/ .*/, "")))];
   const caseOf = (typed: string): string => {
     const words = commands.flatMap(({ name, operands, options }) => {
-      if (name === typed) return [...wordsFor(operands), ...options.map(spelled)];
+      if (name === typed) return [...completionsFor(operands), ...options.map(spelled)];
       return name.startsWith(`${typed} `) ? [name.slice(typed.length + 1)] : [];
     });
     return `    "${typed} "*) words="${[...words, "--help"].join(" ")}" ;;`;
@@ -109,10 +109,10 @@ const spelled = ({ name }: CommandOption): string => `--${name}`;
  * Returns the completions for a usage string. A placeholder such as NODE queries the daemon, and
  * keywords such as `on|off` are offered literally.
  */
-function wordsFor(operands: string): readonly string[] {
+function completionsFor(operands: string): readonly string[] {
   return operands.split(/[\s[\]|]+/).flatMap((word) => {
     if (word === "KIND") return CONSTRAINT_KINDS;
-    if (word === "TARGET…") return wordsFor("RESOURCE NODE");
+    if (word === "TARGET…") return completionsFor("RESOURCE NODE");
     const what = NAMES_FOR[word.replace("…", "")];
     if (what !== undefined) return [`$(hb completion ${what} 2>/dev/null)`];
     return /^[a-z]+$/.test(word) ? [word] : [];

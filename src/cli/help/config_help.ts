@@ -10,17 +10,17 @@ import {
   tomlValue,
 } from "../../config/mod.ts";
 import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
-import { inLines } from "./help.ts";
+import { wrapWords } from "./help.ts";
 
 /** Returns the help for all tables and keys. */
-export const helpOnKeys = (): readonly string[] =>
+export const allConfigKeysHelp = (): readonly string[] =>
   configReference().flatMap((table) => ["", ...tableLines(table)]);
 
 /**
  * Returns the help for one table (`node`, `[[node]]`), or for one key in every table that has it
  * (`keepalive`, `node.votes`). An unknown topic yields an error message.
  */
-export function helpOnKey(topic: string): Result<readonly string[], string> {
+export function configKeyHelp(topic: string): Result<readonly string[], string> {
   const wanted = nameOf(topic);
   const tables = configReference();
   const whole = tables.filter(({ header }) =>
@@ -45,7 +45,7 @@ export function helpOnKey(topic: string): Result<readonly string[], string> {
  * Returns a key's description, followed by its type and its default or the condition that requires
  * it.
  */
-export function sentencesOn({ about, form, usual, needed }: KeyReference): readonly string[] {
+export function describeConfigKey({ about, form, usual, needed }: KeyReference): readonly string[] {
   const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;
   if (needed !== null) return [about, `${kind} Required: ${needed}`];
   return [about, usual === null ? kind : `${kind} Default: ${usual.text}`];
@@ -54,7 +54,9 @@ export function sentencesOn({ about, form, usual, needed }: KeyReference): reado
 /**
  * Lists the table's keys that an earlier table already documents, grouped by that table's header.
  */
-export function keysLike({ keys }: TableReference): readonly (readonly [string, string])[] {
+export function keysDocumentedElsewhere(
+  { keys }: TableReference,
+): readonly (readonly [string, string])[] {
   const headers = new Set(keys.flatMap(({ like }) => like ?? []));
   return [...headers].map((header) =>
     [header, keys.filter(({ like }) => like === header).map(({ key }) => key).join(", ")] as const
@@ -65,27 +67,29 @@ const tableLines = (table: TableReference): readonly string[] => [
   table.header,
   ...wrapped(table.about, "  "),
   ...table.keys.filter(({ like }) => like === null).flatMap(keyLines),
-  ...keysLike(table).flatMap(([header, keys]) => wrapped(`Same as in ${header}: ${keys}`, "  ")),
+  ...keysDocumentedElsewhere(table).flatMap(([header, keys]) =>
+    wrapped(`Same as in ${header}: ${keys}`, "  ")
+  ),
 ];
 
 const keyLines = (key: KeyReference): readonly string[] => [
   `  ${key.key}`,
-  ...sentencesOn(key).flatMap((sentence) => wrapped(sentence, "      ")),
+  ...describeConfigKey(key).flatMap((sentence) => wrapped(sentence, "      ")),
 ];
 
-/** An example assignment, or null if `sentencesOn` already shows a value. */
-export const exampleOf = ({ key, needed, usual, example }: KeyReference): string | null =>
+/** An example assignment, or null if `describeConfigKey` already shows a value. */
+export const configKeyExample = ({ key, needed, usual, example }: KeyReference): string | null =>
   needed !== null || usual?.isValue || example === undefined
     ? null
     : `${key} = ${tomlValue(example)}`;
 
 function exampleLines(key: KeyReference): readonly string[] {
-  const example = exampleOf(key);
+  const example = configKeyExample(key);
   return example === null ? [] : [`      Example: ${example}`];
 }
 
 const wrapped = (text: string, indent: string): readonly string[] =>
-  inLines(text.split(" "), indent);
+  wrapWords(text.split(" "), indent);
 
 const apart = (parts: readonly (readonly string[])[]): readonly string[] =>
   parts.flatMap((lines, at) => at === 0 ? lines : ["", ...lines]);

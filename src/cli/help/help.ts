@@ -3,7 +3,7 @@
  */
 import type { Command, CommandOption, ListedCommand } from "../command.ts";
 
-export const EXIT_STATUS: readonly string[] = [
+export const EXIT_STATUS_HELP: readonly string[] = [
   "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
   "75 configuration change is unsafe to apply in one step, 78 invalid configuration.",
 ];
@@ -15,7 +15,7 @@ export const groupByHeading = (
 ];
 
 /** Returns the overview, with a one-line summary of every command. */
-export function helpOnAll(
+export function overviewHelp(
   commands: readonly ListedCommand[],
   oldNames: readonly string[],
 ): readonly string[] {
@@ -27,28 +27,30 @@ export function helpOnAll(
     "",
     ...groupByHeading(commands).flatMap(([heading, group]) => [
       heading,
-      ...inColumns(group.map((command) => [usageOf(command).padEnd(width), command.summary])),
+      ...formatColumns(group.map((command) => [usageOf(command).padEnd(width), command.summary])),
       "",
     ]),
     "Run hb help COMMAND for details, options and examples.",
     "",
     "hb emulates these commands when you run it through a symlink with that name:",
-    ...inLines(oldNames),
+    ...wrapWords(oldNames),
     "Example: ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon (see hb help tool)",
     "",
-    ...EXIT_STATUS,
+    ...EXIT_STATUS_HELP,
   ];
 }
 
 /** Returns the full help of one command. */
-export function helpOn(command: Command): readonly string[] {
-  const options = command.options.map((option) => [spellingOf(option), option.help] as const);
+export function commandHelp(command: Command): readonly string[] {
+  const options = command.options.map((option) =>
+    [formatOptionUsage(option), option.help] as const
+  );
   return [
     `Usage: hb ${usageOf(command)}${options.length > 0 ? " [OPTIONS]" : ""}`,
     "",
     `${command.summary}.`,
     ...(command.details === "" ? [] : ["", ...command.details.split("\n")]),
-    ...(options.length === 0 ? [] : ["", "Options:", ...inColumns(options)]),
+    ...(options.length === 0 ? [] : ["", "Options:", ...formatColumns(options)]),
     "",
     ...exampleLines(command),
   ];
@@ -64,7 +66,7 @@ export function exampleLines({ name, examples }: Command): readonly string[] {
   const rows = examples.map((
     { args, purpose },
   ) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]);
-  const aligned = inColumns(rows);
+  const aligned = formatColumns(rows);
   const fits = aligned.every(({ length }) => length <= TERMINAL_WIDTH);
   return [
     examples.length === 1 ? "Example:" : "Examples:",
@@ -75,13 +77,13 @@ export function exampleLines({ name, examples }: Command): readonly string[] {
 export const usageOf = ({ name, operands }: Command): string =>
   operands === "" ? name : `${name} ${operands}`;
 
-export function spellingOf({ name, letter, value }: CommandOption): string {
+export function formatOptionUsage({ name, letter, value }: CommandOption): string {
   const long = value === undefined ? `--${name}` : `--${name} ${value}`;
   return letter === undefined ? `    ${long}` : `-${letter}, ${long}`;
 }
 
 /** Aligns rows as an indented table. Every column except the last is padded to its widest cell. */
-export function inColumns(rows: readonly (readonly string[])[]): readonly string[] {
+export function formatColumns(rows: readonly (readonly string[])[]): readonly string[] {
   const widths =
     rows[0]?.slice(0, -1).map((_, column) =>
       Math.max(...rows.map((row) => row[column]?.length ?? 0))
@@ -90,7 +92,7 @@ export function inColumns(rows: readonly (readonly string[])[]): readonly string
 }
 
 /** Wraps words into indented lines of at most 78 characters. */
-export function inLines(words: readonly string[], indent = "  "): readonly string[] {
+export function wrapWords(words: readonly string[], indent = "  "): readonly string[] {
   const lines: string[] = [];
   for (const word of words) {
     const longer = `${lines.at(-1) ?? ""} ${word}`;

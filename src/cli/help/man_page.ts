@@ -4,8 +4,14 @@
  */
 import { configReference, type TableReference } from "../../config/mod.ts";
 import type { Command, ListedCommand } from "../command.ts";
-import { keysLike, sentencesOn } from "./config_help.ts";
-import { exampleLines, EXIT_STATUS, groupByHeading, spellingOf, usageOf } from "./help.ts";
+import { describeConfigKey, keysDocumentedElsewhere } from "./config_help.ts";
+import {
+  exampleLines,
+  EXIT_STATUS_HELP,
+  formatOptionUsage,
+  groupByHeading,
+  usageOf,
+} from "./help.ts";
 
 export function manPage(commands: readonly ListedCommand[], version: string): string {
   return [
@@ -21,7 +27,7 @@ export function manPage(commands: readonly ListedCommand[], version: string): st
       ...group.flatMap(describe),
     ]),
     ".SH EXIT STATUS",
-    ...EXIT_STATUS.map(plain),
+    ...EXIT_STATUS_HELP.map(plain),
     ".SH FILES",
     ...entry("/etc/hb/cluster.toml", "The configuration file. It must be identical on all nodes."),
     ...entry("/etc/hb/keys", "The shared keys that authenticate cluster messages."),
@@ -55,9 +61,11 @@ const describeTable = (table: TableReference): readonly string[] => [
   ...table.keys.filter(({ like }) => like === null).flatMap((key) => [
     ".TP",
     plain(key.key),
-    ...sentencesOn(key).map(plain),
+    ...describeConfigKey(key).map(plain),
   ]),
-  ...keysLike(table).flatMap(([header, keys]) => [".PP", plain(`As in ${header}: ${keys}`)]),
+  ...keysDocumentedElsewhere(table).flatMap((
+    [header, keys],
+  ) => [".PP", plain(`As in ${header}: ${keys}`)]),
 ];
 
 const describe = (command: Command): readonly string[] => [
@@ -68,7 +76,7 @@ const describe = (command: Command): readonly string[] => [
   ...(command.details === ""
     ? []
     : [".PP", ".nf", ...command.details.split("\n").map(plain), ".fi"]),
-  ...command.options.flatMap((option) => entry(spellingOf(option).trim(), option.help)),
+  ...command.options.flatMap((option) => entry(formatOptionUsage(option).trim(), option.help)),
   ".PP",
   ".nf",
   ...exampleLines(command).map(plain),

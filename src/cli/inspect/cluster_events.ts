@@ -5,7 +5,7 @@ import {
   buildTimeline,
   EVENTS_PATH,
   formatAge,
-  type OwnHistory,
+  type LocalEventHistory,
   type PeerHistory,
   type Timeline,
   type TimelineSource,
@@ -13,12 +13,20 @@ import {
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { fetchDaemonJson, SOCKET_OPTION } from "../daemon_client.ts";
-import { formatMoment, keeperOf, readEvents, STATE_DIR } from "./event_file.ts";
+import {
+  formatEventTime,
+  readStoredEvents,
+  recordingNodeOf,
+  STATE_DIR_OPTION,
+} from "./event_file.ts";
 import type { World } from "../world.ts";
 
 export const TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },
-  { ...STATE_DIR, help: "Read only the files in this state directory, such as one from hb report" },
+  {
+    ...STATE_DIR_OPTION,
+    help: "Read only the files in this state directory, such as one from hb report",
+  },
   SOCKET_OPTION,
 ];
 
@@ -33,14 +41,21 @@ export async function readTimeline(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<Timeline, string>> {
-  const own = given.values.has("state")
-    ? null
-    : await fetchDaemonJson<OwnHistory>("query the daemon's events", EVENTS_PATH, given, world);
-  const stored = await readEvents(given, world, own?.ok ? own.value.stateDirectory : undefined);
+  const own = given.values.has("state") ? null : await fetchDaemonJson<LocalEventHistory>(
+    "query the daemon's events",
+    EVENTS_PATH,
+    given,
+    world,
+  );
+  const stored = await readStoredEvents(
+    given,
+    world,
+    own?.ok ? own.value.stateDirectory : undefined,
+  );
   if (!own?.ok) {
     if (own !== null) world.complain(own.problem.text);
     if (!stored.ok) return stored;
-    const self = keeperOf(stored.value, world);
+    const self = recordingNodeOf(stored.value, world);
     if (own !== null) world.complain(`Using only the events in the history file of ${self}`);
     const sources = [{ node: self, completeSince: -Infinity, clockOffset: 0 }];
     return ok({ self, events: stored.value, sources, missing: [] });
@@ -60,7 +75,11 @@ export async function readTimeline(
 }
 
 /** Warns of events that are missing from `since` on, and of clock offsets between the nodes. */
-export function reportCaveats({ sources, missing }: Timeline, since: WallTime, world: World): void {
+export function warnOfTimelineGaps(
+  { sources, missing }: Timeline,
+  since: WallTime,
+  world: World,
+): void {
   for (const { problem } of missing) world.complain(problem);
   for (const source of sources) {
     if (since <= source.completeSince) world.complain(describeTruncation(source));
@@ -71,7 +90,7 @@ export function reportCaveats({ sources, missing }: Timeline, since: WallTime, w
 function describeTruncation({ node, completeSince }: TimelineSource): string {
   const range = completeSince === Infinity
     ? ""
-    : ` before ${formatMoment(completeSince).slice(0, 19)}`;
+    : ` before ${formatEventTime(completeSince).slice(0, 19)}`;
   return `Incomplete history: the events of ${node}${range} are not included. To see them, run ` +
     `this command as root on ${node}`;
 }

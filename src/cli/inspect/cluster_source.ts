@@ -28,13 +28,13 @@ import type { World } from "../world.ts";
 type NodeView = StatusDocument["snapshot"]["nodes"][number];
 
 /** A cluster state on which what-if simulations can run. */
-export interface KnownCluster {
+export interface SimulatedCluster {
   readonly input: SchedulerInput;
   /** Simulates the cluster after `changes`, which must refer to existing nodes and resources. */
   readonly simulate: (changes: readonly SimulatedEvent[], explain: boolean) => Simulation;
 }
 
-export function knownBy(picture: ClusterState): KnownCluster {
+export function simulatedClusterOf(picture: ClusterState): SimulatedCluster {
   const known = initialScheduleInput(picture);
   return {
     input: currentSchedulerInput(known),
@@ -46,20 +46,22 @@ export function knownBy(picture: ClusterState): KnownCluster {
  * Builds the cluster from a configuration file and a status. If `document` is null, all nodes are
  * online and no resource runs.
  */
-export async function readCluster(
+export async function readSimulatedCluster(
   file: string,
   document: StatusDocument | null,
   world: World,
-): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
+): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const config = await readConfig(file, world);
-  return config.ok ? ok(knownBy(pictureFrom(config.value, document, world.wallClock()))) : config;
+  return config.ok
+    ? ok(simulatedClusterOf(clusterStateFromStatus(config.value, document, world.wallClock())))
+    : config;
 }
 
 /**
  * Reconstructs the planner's input from a configuration and a status. @param now seconds since
  * 1970.
  */
-export function pictureFrom(
+export function clusterStateFromStatus(
   config: ClusterConfig,
   document: StatusDocument | null,
   now: number,

@@ -10,9 +10,9 @@ import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
 /** The read limit in MiB, slightly above the maximum size of each of the two history files. */
-const LARGEST = 8;
+const MAX_FILE_MIB = 8;
 
-export const STATE_DIR: CommandOption = {
+export const STATE_DIR_OPTION: CommandOption = {
   name: "state",
   value: "DIR",
   help: "State directory (default: $STATE_DIRECTORY or /var/lib/hb)",
@@ -22,7 +22,7 @@ export const STATE_DIR: CommandOption = {
  * Returns the stored events, oldest first, or a complete error message.
  * @param daemonState the state directory of the running daemon, if it is known.
  */
-export async function readEvents(
+export async function readStoredEvents(
   { values }: ParsedArgs,
   world: World,
   daemonState?: string,
@@ -31,25 +31,25 @@ export async function readEvents(
   const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
   const state = values.get("state") ?? daemonState ?? (ofUnit || "/var/lib/hb");
   const path = `${state}/history.jsonl`;
-  const last = await world.readFile(path, LARGEST);
+  const last = await world.readFile(path, MAX_FILE_MIB);
   if (!last.ok) {
     const hint = values.has("state") ? "" : "; use --state DIR to read another directory";
     return { ok: false, problem: `Cannot read ${path}: ${last.problem}${hint}` };
   }
-  const before = await world.readFile(`${path}.old`, LARGEST);
+  const before = await world.readFile(`${path}.old`, MAX_FILE_MIB);
   const lines = [...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")];
   return ok(parseEvents(lines));
 }
 
 /** Returns the node that recorded the events. Its name can differ from the host name. */
-export const keeperOf = (events: readonly StoredEvent[], world: World): NodeName =>
+export const recordingNodeOf = (events: readonly StoredEvent[], world: World): NodeName =>
   events.at(-1)?.node ?? nodeName(world.hostname());
 
 /**
  * Parses a duration ago, a time of day within the last 24 hours, or a date. Returns null for any
  * other text.
  */
-export function momentOf(typed: string, now: WallTime): WallTime | null {
+export function parseTimeArgument(typed: string, now: WallTime): WallTime | null {
   const ago = parseTime(typed);
   if (ago !== null) return now - ago;
   if (/^\d\d?:\d\d(:\d\d)?$/.test(typed)) {
@@ -62,5 +62,5 @@ export function momentOf(typed: string, now: WallTime): WallTime | null {
 }
 
 /** Formats a time in the local time zone, e.g. `2026-12-23 03:12:04.120`. */
-export const formatMoment = (at: WallTime): string =>
+export const formatEventTime = (at: WallTime): string =>
   formatLocalTime(at).replace("T", " ").slice(0, 23);

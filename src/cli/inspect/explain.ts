@@ -12,7 +12,13 @@ import { type Command, CONFIG_FILE } from "../command.ts";
 import { reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { readSource, SOURCE, SUPPOSED, unknownNode, unknownResource } from "./simulation_source.ts";
+import {
+  readSimulationSource,
+  SIMULATION_SOURCE_OPTIONS,
+  unknownNodeError,
+  unknownResourceError,
+  WHAT_IF_OPTIONS,
+} from "./simulation_source.ts";
 
 export const explain: Command = {
   name: "explain",
@@ -32,19 +38,19 @@ export const explain: Command = {
       help: `Configuration file for --state (default: ${CONFIG_FILE})`,
     },
     SOCKET_OPTION,
-    ...SOURCE,
-    ...SUPPOSED,
+    ...SIMULATION_SOURCE_OPTIONS,
+    ...WHAT_IF_OPTIONS,
     { name: "json", help: "Print the explanation as JSON" },
   ],
   run: async (given, world) => {
     const [resource = "", node] = given.operands;
     const file = given.values.get("config") ?? CONFIG_FILE;
-    const source = await readSource(given, world, { file, running: true });
+    const source = await readSimulationSource(given, world, { file, running: true });
     if (!source.ok) return reportFailure(source.problem, world);
     const { plan } = source.value.simulate(true);
-    const stranger = node === undefined ? null : unknownNode(plan.input, node);
+    const stranger = node === undefined ? null : unknownNodeError(plan.input, node);
     const found = explainResource(plan, resource);
-    const problem = found.length === 0 ? unknownResource(plan, resource) : stranger;
+    const problem = found.length === 0 ? unknownResourceError(plan, resource) : stranger;
     if (problem !== null) {
       world.complain(`Cannot explain ${resource}: ${problem}`);
       return ExitCode.usage;
@@ -71,16 +77,16 @@ const linesOf = (one: PlacementExplanation): readonly string[] => [
   ),
 ];
 
-const wordOf = (role: Role): string => role === "unknown" ? "not probed yet" : role;
+const roleText = (role: Role): string => role === "unknown" ? "not probed yet" : role;
 
 const nowText = ({ role, runsOn }: PlacementExplanation): string =>
-  runsOn.length === 0 ? wordOf(role) : `${wordOf(role)} on ${runsOn.join(", ")}`;
+  runsOn.length === 0 ? roleText(role) : `${roleText(role)} on ${runsOn.join(", ")}`;
 
 function nextText({ change, node, nextRole, because }: PlacementExplanation): string {
   const why = because === null ? "" : ` (${because})`;
   if (change === null) return node === null ? "no change planned" : "stays there";
   if (node === null || nextRole === "stopped") return `will be stopped${why}`;
-  return `${change.toLowerCase()}: will be ${wordOf(nextRole)} on ${node}${why}`;
+  return `${change.toLowerCase()}: will be ${roleText(nextRole)} on ${node}${why}`;
 }
 
 function placeLines(

@@ -2,9 +2,9 @@
 import { closestMatch } from "../../base/mod.ts";
 import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
 import {
-  everywhere,
+  allReportedResources,
   formatTask,
-  formatWall,
+  formatWallTime,
   resourceNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
@@ -12,7 +12,7 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 export const failcount: Command = {
@@ -49,7 +49,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
     world.complain(`Cannot show fail counts: ${problem}`);
     return ExitCode.couldNot;
   }
-  const found = everywhere(snapshot).flatMap(({ unit, resource, here }) => {
+  const found = allReportedResources(snapshot).flatMap(({ unit, resource, here }) => {
     const named = [unit.name, unit.clone?.of, resource.id, stripInstanceSuffix(resource.id)];
     if (name !== null && !(named as readonly unknown[]).includes(name)) return [];
     if (node !== null && here.node as string !== node) return [];
@@ -74,15 +74,15 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
     `${formatTask(action, interval)}${role === null ? "" : ` (${role})`}`,
     formatScore(count),
     formatScore(limit),
-    formatWall(times.wall),
-    times.forgottenAt === null ? "never" : formatWall(times.forgottenAt),
+    formatWallTime(times.wall),
+    times.forgottenAt === null ? "never" : formatWallTime(times.forgottenAt),
   ]);
   if (rows.length === 0) {
     world.print("there are no failures");
     return ExitCode.done;
   }
   const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "EXPIRES"];
-  for (const line of inColumns([titles, ...rows])) world.print(line.trim());
+  for (const line of formatColumns([titles, ...rows])) world.print(line.trim());
   return ExitCode.done;
 }
 

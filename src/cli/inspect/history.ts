@@ -1,9 +1,9 @@
 /** `hb history`: the events of all nodes. */
 import type { WallTime } from "../../model/mod.ts";
 import type { Timeline } from "../../views/status/mod.ts";
-import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
+import { readTimeline, TIMELINE_OPTIONS, warnOfTimelineGaps } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
-import { formatMoment, momentOf } from "./event_file.ts";
+import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 
 export const history: Command = {
@@ -27,7 +27,7 @@ export const history: Command = {
   ],
   run: async (given, world) => {
     const typed = given.values.get("since");
-    const since = typed === undefined ? 0 : momentOf(typed, world.wallClock() * 1000);
+    const since = typed === undefined ? 0 : parseTimeArgument(typed, world.wallClock() * 1000);
     if (since === null) return reportUsageError("history", `${typed} is not a valid time`, world);
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {
@@ -36,7 +36,7 @@ export const history: Command = {
     }
     const lines = linesOf(timeline.value, since, given.flags.has("json"));
     if (lines.length > 0) world.print(lines);
-    reportCaveats(timeline.value, since, world);
+    warnOfTimelineGaps(timeline.value, since, world);
     return ExitCode.done;
   },
 };
@@ -50,6 +50,6 @@ function linesOf(
   return events.filter(({ wall }) => wall >= since).map(({ wall, node, level, text, line }) => {
     const recorder = sources.length === 1 ? "" : `${(node ?? self).padEnd(width)}  `;
     const mark = level === "info" ? "" : `${level}: `;
-    return asJson ? line : `${formatMoment(wall)}  ${recorder}${mark}${text}`;
+    return asJson ? line : `${formatEventTime(wall)}  ${recorder}${mark}${text}`;
   });
 }

@@ -7,7 +7,7 @@ import type { Command } from "../command.ts";
 import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { inColumns } from "../help/help.ts";
+import { formatColumns } from "../help/help.ts";
 
 type Cell = string | number | boolean | null | readonly string[];
 
@@ -34,7 +34,7 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
     if (given.flags.has("json")) world.print(jsonOf(rows));
     else if (rows.length === 0) world.print(`No ${noun}s are configured`);
-    else world.print(inColumns([Object.values(columns), ...cells]).map((line) => line.trim()));
+    else world.print(formatColumns([Object.values(columns), ...cells]).map((line) => line.trim()));
     return ExitCode.done;
   },
 });

@@ -14,7 +14,11 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { readSource, SOURCE, SUPPOSED } from "./simulation_source.ts";
+import {
+  readSimulationSource,
+  SIMULATION_SOURCE_OPTIONS,
+  WHAT_IF_OPTIONS,
+} from "./simulation_source.ts";
 import type { World } from "../world.ts";
 
 export const simulate: Command = {
@@ -30,8 +34,8 @@ export const simulate: Command = {
     { args: "running --node-down node1", purpose: "Show what would happen if node1 failed" },
   ],
   options: [
-    ...SOURCE,
-    ...SUPPOSED,
+    ...SIMULATION_SOURCE_OPTIONS,
+    ...WHAT_IF_OPTIONS,
     SOCKET_OPTION,
     { name: "verify", help: "Only report configuration problems, as crm_verify does" },
     { name: "scores", help: "Show each resource's score on each node" },
@@ -40,7 +44,7 @@ export const simulate: Command = {
   run: async (given, world) => {
     const [file] = given.operands;
     const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING };
-    const source = await readSource(given, withRunning(given, world), cluster);
+    const source = await readSimulationSource(given, withRunning(given, world), cluster);
     if (!source.ok) return reportFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");

@@ -9,16 +9,20 @@ import type {
   WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { simulate, type Simulation } from "../../views/simulation/mod.ts";
-import { knownBy, type KnownCluster, readCluster } from "./cluster_source.ts";
+import {
+  readSimulatedCluster,
+  type SimulatedCluster,
+  simulatedClusterOf,
+} from "./cluster_source.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { badConfigFailure } from "../config_file.ts";
 import { type CommandFailure, fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { readState } from "./state_file.ts";
+import { parseSavedStatus } from "./state_file.ts";
 import type { World } from "../world.ts";
 
 /** The options that select the cluster state to simulate. */
-export const SOURCE: readonly CommandOption[] = [
+export const SIMULATION_SOURCE_OPTIONS: readonly CommandOption[] = [
   {
     name: "state",
     value: "STATE",
@@ -37,7 +41,7 @@ export const SOURCE: readonly CommandOption[] = [
 ];
 
 /** The what-if options, which modify the cluster state before the simulation. */
-export const SUPPOSED: readonly CommandOption[] = [
+export const WHAT_IF_OPTIONS: readonly CommandOption[] = [
   { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
   { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
   { name: "node-standby", value: "NODE", many: true, help: "Assume that NODE is in standby" },
@@ -52,7 +56,7 @@ export const SUPPOSED: readonly CommandOption[] = [
 /**
  * The read limit in MiB. A CIB with 10,000 resources on 32 nodes and its full history has 60 MiB.
  */
-export const MAX_CIB = 128;
+export const MAX_CIB_MIB = 128;
 
 export interface SimulationSource {
   /** Runs the simulation. If `explain` is true, it records the named components of every score. */
@@ -65,7 +69,7 @@ export interface SimulationSource {
  * Loads the CIB that --cib names, or else the hb cluster `cluster`. If `cluster` is null, --cib is
  * required.
  */
-export async function readSource(
+export async function readSimulationSource(
   given: ParsedArgs,
   world: World,
   cluster: ClusterSource | null,
@@ -81,7 +85,7 @@ export async function readSource(
       ? wrong("Cannot simulate: specify a cluster.toml, or a Pacemaker CIB with --cib FILE")
       : await readOwn(cluster, given, world);
   }
-  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB);
+  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB_MIB);
   if (!text.ok) return badConfigFailure(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
   if (!read.ok) return badConfigFailure(problemLines(file, read.problem));
@@ -108,48 +112,48 @@ async function readOwn(
   world: World,
 ): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
   const cluster = running && !given.values.has("state")
-    ? await askCluster(file, given, world)
-    : await readStated(file, given, world);
+    ? await fetchCluster(file, given, world)
+    : await readSavedCluster(file, given, world);
   if (!cluster.ok) return cluster;
   const supposed = suppose(cluster.value, given);
   return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
 }
 
 /** Loads the cluster from the daemon's cluster state, or from its status if it has no planner. */
-async function askCluster(
+async function fetchCluster(
   file: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
+): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const picture = await fetchClusterState(given, world);
   if (!picture.ok) return picture;
-  if (picture.value !== null) return ok(knownBy(picture.value));
+  if (picture.value !== null) return ok(simulatedClusterOf(picture.value));
   const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
-  return await readCluster(file, document.value, world);
+  return await readSimulatedCluster(file, document.value, world);
 }
 
 /**
  * Loads the cluster from the file that --state names. Without --state, all nodes are online and no
  * resource runs.
  */
-async function readStated(
+async function readSavedCluster(
   file: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
+): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const state = given.values.get("state");
   const text = state === undefined
     ? null
-    : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB);
+    : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB_MIB);
   if (text?.ok === false) return badConfigFailure(`Cannot read ${state}: ${text.problem}`);
-  const document = text === null ? null : readState(text.value);
+  const document = text === null ? null : parseSavedStatus(text.value);
   if (text !== null && document === null) {
     return badConfigFailure(
       `Cannot use ${state} as the cluster state: expected the output of hb status --json`,
     );
   }
-  return await readCluster(file, document, world);
+  return await readSimulatedCluster(file, document, world);
 }
 
 const wrong = (text: string) => refuse({ text, code: ExitCode.usage });
@@ -198,20 +202,20 @@ function dateText(at: string | undefined, xml: string): string | null {
 }
 
 function suppose(
-  { input, simulate }: KnownCluster,
+  { input, simulate }: SimulatedCluster,
   given: ParsedArgs,
 ): Result<SimulationSource["simulate"], CommandFailure<TextLines>> {
   const changes: SimulatedEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
-      const problem = unknownNode(input, node);
+      const problem = unknownNodeError(input, node);
       if (problem !== null) return wrong(`Cannot simulate --node-${kind} ${node}: ${problem}`);
       changes.push({ kind, node });
     }
   }
   for (const what of given.lists.get("fail") ?? []) {
     const [resource = "", node = ""] = what.split("@");
-    const problem = unknownNode(input, node);
+    const problem = unknownNodeError(input, node);
     if (problem !== null) return wrong(`Cannot simulate --fail ${what}: ${problem}`);
     const running = runningFact(input, resource, node);
     if (running === undefined) {
@@ -235,7 +239,7 @@ const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) 
 const RUNNING: ReadonlySet<ResourceFact["role"]> = new Set(["started", "unpromoted", "promoted"]);
 
 /** Returns an error message with a suggestion if the node does not exist, and null otherwise. */
-export function unknownNode({ nodes }: SchedulerInput, name: string): string | null {
+export function unknownNodeError({ nodes }: SchedulerInput, name: string): string | null {
   const names = nodes.map((node) => node.name);
   if (names.includes(name)) return null;
   const meant = closestMatch(name, names);
@@ -244,7 +248,7 @@ export function unknownNode({ nodes }: SchedulerInput, name: string): string | n
 }
 
 /** Returns the error message for an unknown resource, with the closest name as a suggestion. */
-export function unknownResource({ byId }: WorkingSet, name: string): string {
+export function unknownResourceError({ byId }: WorkingSet, name: string): string {
   const meant = closestMatch(name, [...byId.keys()]);
   return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;
 }

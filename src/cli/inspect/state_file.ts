@@ -11,7 +11,7 @@ import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 
 /** Parses the output of `hb status --json`. Returns null if the text has a different form. */
-export function readState(json: string): StatusDocument | null {
+export function parseSavedStatus(json: string): StatusDocument | null {
   const document = parseStatusDocument(json);
   return v.is(STATE, document) ? document : null;
 }

@@ -2,9 +2,9 @@
 import {
   CURRENT_STATUS_PATH,
   formatAge,
-  nagios,
-  nagiosWithout,
-  renderText,
+  nagiosResultOf,
+  nagiosUnavailable,
+  renderStatusText,
   type ScreenFlags,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
@@ -68,7 +68,7 @@ async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
     return reportFailure(document.problem, world);
   }
-  world.draw(renderText(document.value, flagsOf(given), { colour: world.colour }));
+  world.draw(renderStatusText(document.value, flagsOf(given), { colour: world.colour }));
   return ExitCode.done;
 }
 
@@ -87,7 +87,7 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
     `hb is not running on this node. This status was saved ${age} ago and may be out of date:`,
     "",
   ]);
-  world.draw(renderText(last, flagsOf(given), { colour: world.colour }));
+  world.draw(renderStatusText(last, flagsOf(given), { colour: world.colour }));
 }
 
 async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
@@ -104,8 +104,8 @@ async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
 async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok
-    ? nagios(document.value)
-    : nagiosWithout(document.problem.text);
+    ? nagiosResultOf(document.value)
+    : nagiosUnavailable(document.problem.text);
   world.print(line);
   return code;
 }

@@ -1,9 +1,14 @@
 /** `hb why`: shows the timeline of a failure or move, from the first symptom to the recovery. */
 import type { NodeName, WallTime } from "../../model/mod.ts";
-import { listOf, storiesOf, type Story, type Timeline } from "../../views/status/mod.ts";
-import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
+import {
+  type IncidentNarrative,
+  joinWithAnd,
+  narrateIncidents,
+  type Timeline,
+} from "../../views/status/mod.ts";
+import { readTimeline, TIMELINE_OPTIONS, warnOfTimelineGaps } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
-import { formatMoment, momentOf } from "./event_file.ts";
+import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 
@@ -33,7 +38,7 @@ export const why: Command = {
     }
     const { self, sources, events } = timeline.value;
     const nodes = sources.map(({ node }) => node).sort();
-    const stories = storiesOf(events, self);
+    const stories = narrateIncidents(events, self);
     const [typed] = given.operands;
     const story = choose(stories, typed, world.wallClock() * 1000);
     const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
@@ -41,12 +46,12 @@ export const why: Command = {
     if (story === undefined) {
       const isGroup = typed !== undefined && stories.length > 0;
       world.complain(
-        `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${listOf(nodes)}`,
+        `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );
     } else {world.print(
         given.flags.has("json") ? jsonLines(story) : storyLines(story, nodes),
       );}
-    reportCaveats(timeline.value, story?.from ?? 0, world);
+    warnOfTimelineGaps(timeline.value, story?.from ?? 0, world);
     return story === undefined ? ExitCode.couldNot : ExitCode.done;
   },
 };
@@ -61,43 +66,45 @@ function startWithoutQuorum({ self, events: all }: Timeline): string | null {
   const missing = rest.flatMap(({ event }) => event.kind === "peerDead" ? event.node : []);
   if (missing.length === 0 || rest.some(({ event }) => event.kind === "quorum")) return null;
   return `${self} has had no quorum since hb started at ${
-    formatMoment(start.wall).slice(0, 19)
+    formatEventTime(start.wall).slice(0, 19)
   }, ` +
     `and received no heartbeats from ${
-      listOf([...new Set(missing)])
+      joinWithAnd([...new Set(missing)])
     }. For the remedy, run: hb status`;
 }
 
 function choose(
-  stories: readonly Story[],
+  stories: readonly IncidentNarrative[],
   typed: string | undefined,
   now: WallTime,
-): Story | undefined {
+): IncidentNarrative | undefined {
   if (typed === undefined) return stories.at(-1);
   const ofName = stories.findLast(({ about }) => about.includes(typed));
-  const moment = ofName === undefined ? momentOf(typed, now) : null;
+  const moment = ofName === undefined ? parseTimeArgument(typed, now) : null;
   if (moment === null) return ofName;
-  const distance = ({ from, to }: Story) => Math.max(0, from - moment, moment - to);
+  const distance = ({ from, to }: IncidentNarrative) => Math.max(0, from - moment, moment - to);
   return stories.toSorted((one, other) => distance(one) - distance(other))[0];
 }
 
-function storyLines(story: Story, nodes: readonly NodeName[]): readonly string[] {
+function storyLines(story: IncidentNarrative, nodes: readonly NodeName[]): readonly string[] {
   const { from, steps, coordinator } = story;
   const lines = steps.map(({ at, text }, index) =>
-    `${String(index + 1).padStart(2)}. ${formatMoment(at).slice(11)}  ${text}.`
+    `${String(index + 1).padStart(2)}. ${formatEventTime(at).slice(11)}  ${text}.`
   );
   const left = lines.length - MAX_STEPS;
   const half = MAX_STEPS / 2;
   const shown = left <= 0 ? lines : [
     ...lines.slice(0, half),
-    `    … ${left} more: hb history --since ${formatMoment(from).slice(0, 19).replace(" ", "T")}`,
+    `    … ${left} more: hb history --since ${
+      formatEventTime(from).slice(0, 19).replace(" ", "T")
+    }`,
     ...lines.slice(-half),
   ];
   const more = coordinator === null || nodes.includes(coordinator)
     ? []
     : [`${coordinator} was the DC. Run hb why there to see the reasons and the recovery time.`];
   return [
-    `${formatMoment(from).slice(0, 10)}, as recorded on ${listOf(nodes)}:`,
+    `${formatEventTime(from).slice(0, 10)}, as recorded on ${joinWithAnd(nodes)}:`,
     ...shown,
     ...more,
   ];

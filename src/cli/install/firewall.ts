@@ -15,7 +15,7 @@ import {
 import { firewallCmd, readFirewall } from "../../host/mod.ts";
 import { nodeName } from "../../model/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
-import { type Job, type Problem, report } from "./job.ts";
+import { type InstallJob, reportChange, type StepError } from "./job.ts";
 import type { World } from "../world.ts";
 
 const DEFAULT_PORT = 694;
@@ -25,7 +25,7 @@ const RECORD = "/etc/hb/firewall-ports";
 
 const describe = ({ zone, port }: ZonePort): string => `${port}/udp in zone ${zone}`;
 
-export async function openFirewall(job: Job): Promise<Problem> {
+export async function openFirewall(job: InstallJob): Promise<StepError> {
   const firewall = await readFirewall(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
@@ -36,7 +36,7 @@ export async function openFirewall(job: Job): Promise<Problem> {
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
     if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
-    else report(job, "opened", `firewalld: ${name}`);
+    else reportChange(job, "opened", `firewalld: ${name}`);
   }
   return null;
 }
@@ -47,7 +47,7 @@ export async function openFirewall(job: Job): Promise<Problem> {
  */
 async function neededPorts(
   firewall: Firewall,
-  { world, changed }: Job,
+  { world, changed }: InstallJob,
 ): Promise<readonly ZonePort[]> {
   const text = changed.includes(CONFIG_FILE) ? null : await world.readFile(CONFIG_FILE);
   const config = text?.ok ? parseConfig(text.value, CONFIG_FILE).config : null;
@@ -57,7 +57,7 @@ async function neededPorts(
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
 }
 
-export async function closeFirewall(job: Job): Promise<Problem> {
+export async function closeFirewall(job: InstallJob): Promise<StepError> {
   const { world, isTrial } = job;
   const [firewall, opened] = [await readFirewall(world, "udp"), await recordedPorts(world)];
   if (firewall === null) {
@@ -76,7 +76,7 @@ export async function closeFirewall(job: Job): Promise<Problem> {
       for (const { what, options } of rules) {
         const problem = await change(job, [scope], options);
         if (problem !== null) return problem;
-        report(job, "closed", `firewalld: ${what} (${scope})`);
+        reportChange(job, "closed", `firewalld: ${what} (${scope})`);
       }
     }
   }
@@ -85,10 +85,10 @@ export async function closeFirewall(job: Job): Promise<Problem> {
 }
 
 async function change(
-  { world, isTrial }: Job,
+  { world, isTrial }: InstallJob,
   scopes: readonly FirewallScope[],
   options: readonly string[],
-): Promise<Problem> {
+): Promise<StepError> {
   for (const scope of isTrial ? [] : scopes) {
     const changed = await firewallCmd(world, scope, ...options);
     if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
@@ -102,7 +102,7 @@ async function recordedPorts(world: World): Promise<readonly ZonePort[]> {
   return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
 }
 
-async function record(added: ZonePort, world: World): Promise<Problem> {
+async function record(added: ZonePort, world: World): Promise<StepError> {
   const lines = [...await recordedPorts(world), added].map(({ zone, port }) => `${zone} ${port}\n`);
   const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
   const problem = await world.putInPlace({ path: RECORD, mode: 0o644, text });

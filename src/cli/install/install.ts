@@ -5,11 +5,24 @@ import { BUILD } from "../build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "../command.ts";
 import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
 import { closeFirewall, openFirewall } from "./firewall.ts";
-import { exists, type Job, keepOld, type Problem, remove, report } from "./job.ts";
+import {
+  backUpFile,
+  type InstallJob,
+  installPathExists,
+  removeInstalledFile,
+  reportChange,
+  type StepError,
+} from "./job.ts";
 import { createLinks, removeLinks } from "./links.ts";
 import { conflictWithPackage, hasPackage, removeRedirect, replaceStandalone } from "./package.ts";
 import { printManagedUnits } from "./units.ts";
-import { exampleAt, EXECUTABLE, PACKAGED, STANDALONE, supportFiles } from "./installed_files.ts";
+import {
+  exampleConfigFile,
+  EXECUTABLE,
+  PACKAGED_LAYOUT,
+  STANDALONE_LAYOUT,
+  supportFiles,
+} from "./installed_files.ts";
 import type { World } from "../world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
@@ -48,10 +61,10 @@ export const install: Command = {
       world.complain("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const layout = await hasPackage(world) ? PACKAGED : STANDALONE;
+    const layout = await hasPackage(world) ? PACKAGED_LAYOUT : STANDALONE_LAYOUT;
     const isCheck = given.flags.has("check");
     const isTrial = isCheck || given.flags.has("dry-run");
-    const job: Job = { world, layout, isTrial, changed: [], hasChanges: false };
+    const job: InstallJob = { world, layout, isTrial, changed: [], hasChanges: false };
     const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
     const problem = await run(job, commands, given.flags.has("uninstall"));
     if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
@@ -61,17 +74,25 @@ export const install: Command = {
 };
 
 async function runForAdministrator(
-  job: Job,
+  job: InstallJob,
   commands: Commands,
   isRemoval: boolean,
-): Promise<Problem> {
-  const conflict = job.layout === PACKAGED ? await conflictWithPackage(job.world, isRemoval) : null;
-  return conflict ?? await (isRemoval ? takeOut : putIn)(job, commands);
+): Promise<StepError> {
+  const conflict = job.layout === PACKAGED_LAYOUT
+    ? await conflictWithPackage(job.world, isRemoval)
+    : null;
+  return conflict ?? await (isRemoval ? uninstallAll : installAll)(job, commands);
 }
 
 /** The package's scripts control systemd themselves, and a package opens no port. */
-async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): Promise<Problem> {
-  if (job.layout !== PACKAGED) return "Cannot use --from-package: the hb package is not installed";
+async function runForPackage(
+  job: InstallJob,
+  commands: Commands,
+  isRemoval: boolean,
+): Promise<StepError> {
+  if (job.layout !== PACKAGED_LAYOUT) {
+    return "Cannot use --from-package: the hb package is not installed";
+  }
   if (isRemoval) {
     // The package manager continues after a failure, so the firewall, which can fail, comes last.
     const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
@@ -86,10 +107,12 @@ async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): 
   return problem;
 }
 
-async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
+async function prepareHost(job: InstallJob, commands: Commands): Promise<StepError> {
   const files = await filesOf(job, commands);
-  const example = await exists(CONFIG_FILE, job.world) ? [] : [exampleAt(CONFIG_FILE)];
-  const placed = job.layout === PACKAGED
+  const example = await installPathExists(CONFIG_FILE, job.world)
+    ? []
+    : [exampleConfigFile(CONFIG_FILE)];
+  const placed = job.layout === PACKAGED_LAYOUT
     ? await replaceStandalone(job, files)
     : await putFiles(job, [EXECUTABLE, ...files]);
   const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
@@ -98,7 +121,7 @@ async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
   return problem;
 }
 
-async function refuseIfRunning(job: Job): Promise<Problem> {
+async function refuseIfRunning(job: InstallJob): Promise<StepError> {
   const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   // In a chroot, systemctl ignores the command and exits with status 0.
   if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
@@ -107,22 +130,22 @@ async function refuseIfRunning(job: Job): Promise<Problem> {
   return null;
 }
 
-async function putIn(job: Job, commands: Commands): Promise<Problem> {
+async function installAll(job: InstallJob, commands: Commands): Promise<StepError> {
   const { world, isTrial } = job;
-  const problem = await prepareHost(job, commands) ?? await readUnits(job);
+  const problem = await prepareHost(job, commands) ?? await reloadSystemd(job);
   if (problem !== null) return problem;
   const blocked = await openFirewall(job);
   if (blocked !== null || isTrial) return blocked;
-  const config = await world.whatIsInPlace(exampleAt(CONFIG_FILE));
+  const config = await world.whatIsInPlace(exampleConfigFile(CONFIG_FILE));
   world.print([
     "",
-    ...job.layout === PACKAGED ? [] : await fapolicydAdvice(world),
+    ...job.layout === PACKAGED_LAYOUT ? [] : await fapolicydAdvice(world),
     ...await nextSteps(job, config.ok && config.value === "same"),
   ]);
   return null;
 }
 
-async function takeOut(job: Job, commands: Commands): Promise<Problem> {
+async function uninstallAll(job: InstallJob, commands: Commands): Promise<StepError> {
   const { world } = job;
   // Close the firewall first, because firewalld rejects a zone that names a service whose file is
   // missing.
@@ -137,25 +160,28 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
       world.print(`kept (locally modified): ${file.path}`);
       continue;
     }
-    const problem = await remove(job, file.path);
+    const problem = await removeInstalledFile(job, file.path);
     if (problem !== null) return problem;
   }
-  const problem = await readUnits(job);
+  const problem = await reloadSystemd(job);
   if (problem !== null) return problem;
   world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
   await printManagedUnits(world);
   return null;
 }
 
-const filesOf = async ({ world }: Job, { all }: Commands): Promise<readonly InstalledFile[]> =>
+const filesOf = async (
+  { world }: InstallJob,
+  { all }: Commands,
+): Promise<readonly InstalledFile[]> =>
   supportFiles(
-    STANDALONE,
+    STANDALONE_LAYOUT,
     await all(),
     BUILD.version,
     async (directory) => (await world.namesIn(directory)).ok,
   );
 
-async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Problem> {
+async function putFiles(job: InstallJob, files: readonly InstalledFile[]): Promise<StepError> {
   const { world, isTrial, changed } = job;
   for (const file of files) {
     const { path, text } = file;
@@ -166,32 +192,32 @@ async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Prob
       continue;
     }
     const isKept = found.value === "other" && text !== null;
-    const problem = isTrial ? null : await (isKept ? keepOld(path, world) : null) ??
+    const problem = isTrial ? null : await (isKept ? backUpFile(path, world) : null) ??
       await world.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
     changed.push(path);
-    report(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
+    reportChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
   }
   return null;
 }
 
 /** Creates the group haclient, whose members can control hb without being root. */
-async function makeGroup(job: Job): Promise<Problem> {
+async function makeGroup(job: InstallJob): Promise<StepError> {
   const { world, isTrial } = job;
-  const isThere = (await world.runTool(["getent", "group", GROUP])).status === 0;
-  if (!isThere && !isTrial) {
+  const groupExists = (await world.runTool(["getent", "group", GROUP])).status === 0;
+  if (!groupExists && !isTrial) {
     const isFree = (await world.runTool(["getent", "group", GROUP_ID])).status !== 0;
     const id = isFree ? ["--gid", GROUP_ID] : [];
     const made = await world.runTool(["groupadd", "--system", ...id, GROUP]);
     if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
-  if (isThere) world.print(`unchanged: group ${GROUP}`);
-  else report(job, "created", `group ${GROUP}`);
+  if (groupExists) world.print(`unchanged: group ${GROUP}`);
+  else reportChange(job, "created", `group ${GROUP}`);
   return null;
 }
 
 /** Release 0.2.0 made hb.service require sbd. The link is in /etc, so the new unit does not remove it. */
-async function detachSbd(job: Job): Promise<Problem> {
+async function detachSbd(job: InstallJob): Promise<StepError> {
   if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool([
@@ -202,21 +228,21 @@ async function detachSbd(job: Job): Promise<Problem> {
     ]);
     if (status !== 0) return `Cannot enable hb-sbd.service: ${output}`;
   }
-  return await remove(job, SBD_REQUIREMENT);
+  return await removeInstalledFile(job, SBD_REQUIREMENT);
 }
 
-async function readUnits({ world, isTrial, changed }: Job): Promise<Problem> {
+async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<StepError> {
   if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
   const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
 }
 
 /** The daemon writes these scripts if /run is mounted `noexec`. */
-async function removeToolClients(job: Job): Promise<Problem> {
+async function removeToolClients(job: InstallJob): Promise<StepError> {
   const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
     const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
-    const problem = await remove(job, path);
+    const problem = await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }
   return null;
@@ -234,7 +260,10 @@ async function fapolicydAdvice(world: World): Promise<readonly string[]> {
 }
 
 /** Lists the administrator's remaining steps in order. */
-async function nextSteps({ world, changed }: Job, isNew: boolean): Promise<readonly string[]> {
+async function nextSteps(
+  { world, changed }: InstallJob,
+  isNew: boolean,
+): Promise<readonly string[]> {
   const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
   if (isRunning) {
     return changed.includes(EXECUTABLE.path)

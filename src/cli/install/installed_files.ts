@@ -8,7 +8,7 @@ import type { ListedCommand } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
 import { configManPage, manPage } from "../help/man_page.ts";
 
-export interface Layout {
+export interface InstallLayout {
   readonly executable: string;
   readonly units: string;
   readonly share: string;
@@ -16,7 +16,7 @@ export interface Layout {
 }
 
 /** The layout of `hb install`. */
-export const STANDALONE: Layout = {
+export const STANDALONE_LAYOUT: InstallLayout = {
   executable: "/usr/local/bin/hb",
   units: "/etc/systemd/system",
   share: "/usr/local/share",
@@ -24,7 +24,7 @@ export const STANDALONE: Layout = {
 };
 
 /** The layout of the RPM and the deb. SELinux's default file contexts cover these directories. */
-export const PACKAGED: Layout = {
+export const PACKAGED_LAYOUT: InstallLayout = {
   executable: "/usr/bin/hb",
   units: "/usr/lib/systemd/system",
   share: "/usr/share",
@@ -32,15 +32,19 @@ export const PACKAGED: Layout = {
 };
 
 /** Every release installs this unit, so it identifies an installation. */
-export const resourcesTarget = ({ units }: Layout): string => `${units}/hb-resources.target`;
+export const resourcesTarget = ({ units }: InstallLayout): string => `${units}/hb-resources.target`;
 
-export const EXECUTABLE: InstalledFile = { path: STANDALONE.executable, mode: 0o755, text: null };
+export const EXECUTABLE: InstalledFile = {
+  path: STANDALONE_LAYOUT.executable,
+  mode: 0o755,
+  text: null,
+};
 
 /**
  * The example configuration, which is installed if none exists. It is not world-readable because it
  * may later contain fence passwords.
  */
-export const exampleAt = (path: string): InstalledFile => ({
+export const exampleConfigFile = (path: string): InstalledFile => ({
   path,
   mode: 0o640,
   text: exampleConfig,
@@ -50,18 +54,19 @@ const LOGROTATE = "/etc/logrotate.d";
 
 /** @param isThere checks for the directories of logrotate and firewalld, which are optional. */
 export async function supportFiles(
-  layout: Layout,
+  layout: InstallLayout,
   commands: readonly ListedCommand[],
   version: string,
   isThere: (directory: string) => Promise<boolean>,
 ): Promise<readonly InstalledFile[]> {
   const { executable, units, share, firewalld } = layout;
-  const relocate = (text: string): string => text.replaceAll(STANDALONE.executable, executable);
+  const relocate = (text: string): string =>
+    text.replaceAll(STANDALONE_LAYOUT.executable, executable);
   const texts: Readonly<Record<string, string>> = {
     [`${units}/hb.service`]: relocate(unit),
-    [`${units}/hb@.service`]: relocate(oneOfMany(unit)),
+    [`${units}/hb@.service`]: relocate(asTemplateUnit(unit)),
     [`${units}/hb-cleanup.service`]: relocate(cleanupUnit),
-    [`${units}/hb-cleanup@.service`]: relocate(oneOfMany(cleanupUnit)),
+    [`${units}/hb-cleanup@.service`]: relocate(asTemplateUnit(cleanupUnit)),
     [`${units}/hb-sbd.service`]: sbdUnit,
     [resourcesTarget(layout)]: TARGET,
     [`${share}/bash-completion/completions/hb`]: bashCompletion(commands),
@@ -78,7 +83,7 @@ export async function supportFiles(
  * /etc/hb/web.toml. Each instance has its own state directory, control socket and journal
  * identifier.
  */
-const oneOfMany = (text: string): string =>
+const asTemplateUnit = (text: string): string =>
   text
     .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
     .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")

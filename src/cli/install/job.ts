@@ -1,10 +1,10 @@
 /** The state and the file operations that the steps of `hb install` share. */
-import type { Layout } from "./installed_files.ts";
+import type { InstallLayout } from "./installed_files.ts";
 import type { World } from "../world.ts";
 
-export interface Job {
+export interface InstallJob {
   readonly world: World;
-  readonly layout: Layout;
+  readonly layout: InstallLayout;
   /** True for --dry-run and --check. */
   readonly isTrial: boolean;
   /** The paths that were written or removed. */
@@ -14,33 +14,33 @@ export interface Job {
 }
 
 /** The error message of a failed step, or null. */
-export type Problem = string | null;
+export type StepError = string | null;
 
 /**
  * Prints and records a change. Every step calls this for each change that it makes, or would make
  * in a dry run.
  */
-export function report(job: Job, done: string, what: string): void {
+export function reportChange(job: InstallJob, done: string, what: string): void {
   job.hasChanges = true;
   job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** True if the path exists or cannot be read. */
-export async function exists(path: string, world: World): Promise<boolean> {
+export async function installPathExists(path: string, world: World): Promise<boolean> {
   const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
   return !found.ok || found.value !== "absent";
 }
 
-export async function remove(job: Job, path: string): Promise<Problem> {
+export async function removeInstalledFile(job: InstallJob, path: string): Promise<StepError> {
   const problem = job.isTrial ? null : await job.world.removeFile(path);
   if (problem !== null) return `Cannot remove ${path}: ${problem}`;
   job.changed.push(path);
-  report(job, "removed", path);
+  reportChange(job, "removed", path);
   return null;
 }
 
 /** Backs up a file that an administrator may have changed. */
-export async function keepOld(path: string, world: World): Promise<Problem> {
+export async function backUpFile(path: string, world: World): Promise<StepError> {
   const old = await world.readFile(path);
   return old.ok
     ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })

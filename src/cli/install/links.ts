@@ -4,8 +4,14 @@
  */
 import { COMMAND_PATH } from "../../host/mod.ts";
 import { TOOL_NAMES } from "../../interop/tools/mod.ts";
-import { exists, type Job, type Problem, remove, report } from "./job.ts";
-import { PACKAGED } from "./installed_files.ts";
+import {
+  type InstallJob,
+  installPathExists,
+  removeInstalledFile,
+  reportChange,
+  type StepError,
+} from "./job.ts";
+import { PACKAGED_LAYOUT } from "./installed_files.ts";
 
 const DIRECTORY = "/usr/sbin";
 
@@ -17,12 +23,12 @@ const NOT_LINKED = /^(cl_status|haresources2cib|hb_.*|heartbeat|pacemakerd)$/;
 const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINKED.test(name))];
 
 /** A failure is only a warning, because /usr may be read-only and the daemon needs no link. */
-export async function createLinks(job: Job): Promise<void> {
+export async function createLinks(job: InstallJob): Promise<void> {
   const { world, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
   const taken: string[] = [];
   for (const name of NAMES) {
-    if (name === "hb" && job.layout === PACKAGED) continue;
+    if (name === "hb" && job.layout === PACKAGED_LAYOUT) continue;
     const path = `${DIRECTORY}/${name}`;
     if (await isHb(path, job)) continue;
     if (await hasOtherProgram(name, job)) {
@@ -33,27 +39,29 @@ export async function createLinks(job: Job): Promise<void> {
     if (problem === null) linked.push(name);
     else world.complain(`warning: Cannot link ${path} to ${executable}: ${problem}`);
   }
-  if (linked.length > 0) report(job, `linked in ${DIRECTORY}`, linked.join(", "));
+  if (linked.length > 0) reportChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
-export async function removeLinks(job: Job): Promise<Problem> {
+export async function removeLinks(job: InstallJob): Promise<StepError> {
   for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
     if (!await isHb(path, job)) continue;
-    const problem = await remove(job, path);
+    const problem = await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }
   return null;
 }
 
-const isHb = async (path: string, { world, layout: { executable } }: Job): Promise<boolean> =>
-  path === executable || await world.readLink(path) === executable;
+const isHb = async (
+  path: string,
+  { world, layout: { executable } }: InstallJob,
+): Promise<boolean> => path === executable || await world.readLink(path) === executable;
 
 /** Searches the whole PATH, because a link could hide a program in another directory. */
-async function hasOtherProgram(name: string, job: Job): Promise<boolean> {
+async function hasOtherProgram(name: string, job: InstallJob): Promise<boolean> {
   for (const directory of COMMAND_PATH) {
     const path = `${directory}/${name}`;
-    if (await exists(path, job.world) && !await isHb(path, job)) return true;
+    if (await installPathExists(path, job.world) && !await isHb(path, job)) return true;
   }
   return false;
 }

@@ -1,15 +1,28 @@
 /** The steps of `hb install` on a host that has the RPM or the deb. */
 import type { InstalledFile } from "../../host/mod.ts";
-import { exists, type Job, keepOld, type Problem, remove, report } from "./job.ts";
-import { EXECUTABLE, PACKAGED, resourcesTarget, STANDALONE } from "./installed_files.ts";
+import {
+  backUpFile,
+  type InstallJob,
+  installPathExists,
+  removeInstalledFile,
+  reportChange,
+  type StepError,
+} from "./job.ts";
+import {
+  EXECUTABLE,
+  PACKAGED_LAYOUT,
+  resourcesTarget,
+  STANDALONE_LAYOUT,
+} from "./installed_files.ts";
 import type { World } from "../world.ts";
 
 export const hasPackage = async (world: World): Promise<boolean> =>
-  await exists(PACKAGED.executable, world) && await exists(resourcesTarget(PACKAGED), world);
+  await installPathExists(PACKAGED_LAYOUT.executable, world) &&
+  await installPathExists(resourcesTarget(PACKAGED_LAYOUT), world);
 
 /** Only the package manager may replace or remove the package's files. */
-export async function conflictWithPackage(world: World, isRemoval: boolean): Promise<Problem> {
-  const path = PACKAGED.executable;
+export async function conflictWithPackage(world: World, isRemoval: boolean): Promise<StepError> {
+  const path = PACKAGED_LAYOUT.executable;
   if (isRemoval) {
     return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
   }
@@ -26,65 +39,71 @@ export async function conflictWithPackage(world: World, isRemoval: boolean): Pro
  * drop-ins and scripts may name it. The steps are ordered so that a failed run can be repeated.
  */
 export async function replaceStandalone(
-  job: Job,
+  job: InstallJob,
   files: readonly InstalledFile[],
-): Promise<Problem> {
+): Promise<StepError> {
   const { world } = job;
-  const [old, target] = [STANDALONE.executable, resourcesTarget(STANDALONE)];
-  if (!await exists(old, world) || await isRedirected(world)) return null;
-  if (!await exists(target, world)) {
-    world.complain(`warning: ${old} hides ${PACKAGED.executable}; remove or rename it`);
+  const [old, target] = [STANDALONE_LAYOUT.executable, resourcesTarget(STANDALONE_LAYOUT)];
+  if (!await installPathExists(old, world) || await isRedirected(world)) return null;
+  if (!await installPathExists(target, world)) {
+    world.complain(`warning: ${old} hides ${PACKAGED_LAYOUT.executable}; remove or rename it`);
     return null;
   }
   // firewalld may drop a service from its zones when the file disappears, so that file stays.
-  const obsolete = files.filter(({ path }) => isUnit(path) || path.startsWith(STANDALONE.share));
+  const obsolete = files.filter(({ path }) =>
+    isUnit(path) || path.startsWith(STANDALONE_LAYOUT.share)
+  );
   return await removeFiles(job, obsolete.filter(({ path }) => path !== target)) ??
-    await redirectLinks(job, "/usr/sbin", old, PACKAGED.executable) ??
-    await redirect(job, old, PACKAGED.executable) ??
+    await redirectLinks(job, "/usr/sbin", old, PACKAGED_LAYOUT.executable) ??
+    await redirect(job, old, PACKAGED_LAYOUT.executable) ??
     await removeFiles(job, obsolete.filter(({ path }) => path === target));
 }
 
 /** Removes the symlink that `replaceStandalone` created. */
-export const removeRedirect = async (job: Job): Promise<Problem> =>
-  await isRedirected(job.world) ? await remove(job, STANDALONE.executable) : null;
+export const removeRedirect = async (job: InstallJob): Promise<StepError> =>
+  await isRedirected(job.world)
+    ? await removeInstalledFile(job, STANDALONE_LAYOUT.executable)
+    : null;
 
 const isRedirected = async (world: World): Promise<boolean> =>
-  await world.readLink(STANDALONE.executable) === PACKAGED.executable;
+  await world.readLink(STANDALONE_LAYOUT.executable) === PACKAGED_LAYOUT.executable;
 
-const isUnit = (path: string): boolean => path.startsWith(STANDALONE.units);
+const isUnit = (path: string): boolean => path.startsWith(STANDALONE_LAYOUT.units);
 
-async function removeFiles(job: Job, files: readonly InstalledFile[]): Promise<Problem> {
+async function removeFiles(job: InstallJob, files: readonly InstalledFile[]): Promise<StepError> {
   for (const file of files) {
     const { path } = file;
     // A masked unit is a symlink, and must stay masked.
-    if (!await exists(path, job.world) || await job.world.readLink(path) !== null) continue;
+    if (!await installPathExists(path, job.world) || await job.world.readLink(path) !== null) {
+      continue;
+    }
     const problem = (isUnit(path) ? await preserveUnit(job, file) : null) ??
-      await remove(job, path);
+      await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }
   return null;
 }
 
 /** Backs up a unit that may have local changes, and keeps the unit and its instances enabled. */
-async function preserveUnit(job: Job, file: InstalledFile): Promise<Problem> {
+async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<StepError> {
   const { path } = file;
   const found = await job.world.whatIsInPlace(file);
   if (!found.ok || found.value !== "same") {
-    const problem = job.isTrial ? null : await keepOld(path, job.world);
+    const problem = job.isTrial ? null : await backUpFile(path, job.world);
     if (problem !== null) return `Cannot back up ${path}: ${problem}`;
-    report(job, "saved", `${path}.old`);
+    reportChange(job, "saved", `${path}.old`);
   }
-  const packaged = path.replace(STANDALONE.units, PACKAGED.units);
-  return await redirectLinks(job, STANDALONE.units, path, packaged);
+  const packaged = path.replace(STANDALONE_LAYOUT.units, PACKAGED_LAYOUT.units);
+  return await redirectLinks(job, STANDALONE_LAYOUT.units, path, packaged);
 }
 
 /** Redirects every symlink below `directory` that points to `from`. */
 async function redirectLinks(
-  job: Job,
+  job: InstallJob,
   directory: string,
   from: string,
   to: string,
-): Promise<Problem> {
+): Promise<StepError> {
   if (job.isTrial) return null;
   const { status, output } = await job.world.runTool(
     ["find", `${directory}/`, "-lname", from, "-exec", "sh", "-ec", RELINK, to, "{}", "+"],
@@ -92,13 +111,13 @@ async function redirectLinks(
   return status === 0 ? null : `Cannot update the links to ${from}: ${output}`;
 }
 
-async function redirect(job: Job, path: string, to: string): Promise<Problem> {
+async function redirect(job: InstallJob, path: string, to: string): Promise<StepError> {
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool(["sh", "-ec", RELINK, to, path]);
     if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;
   }
   job.changed.push(path);
-  report(job, "replaced", `${path} (by a link to ${to})`);
+  reportChange(job, "replaced", `${path} (by a link to ${to})`);
   return null;
 }
 

@@ -42,20 +42,20 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
   "space.txt": [["df", "--human-readable", "/var/lib/hb", "/run", "/var/log"], ["free", "--mega"]],
 };
 
-export const hostFiles = (world: World): Promise<readonly (readonly [string, string])[]> =>
+export const collectHostFiles = (world: World): Promise<readonly (readonly [string, string])[]> =>
   Promise.all(
     Object.entries(FILES).map(async ([name, lines]) =>
-      [name, await answers(lines, world)] as const
+      [name, await outputsOf(lines, world)] as const
     ),
   );
 
-export async function versionsOf(world: World): Promise<string> {
+export async function collectHostVersions(world: World): Promise<string> {
   const release = await world.readFile("/etc/os-release");
-  const kernel = await answers([["uname", "-a"], ["systemctl", "--version"]], world);
+  const kernel = await outputsOf([["uname", "-a"], ["systemctl", "--version"]], world);
   return `\n${kernel}\n${release.ok ? release.value : `/etc/os-release: ${release.problem}`}`;
 }
 
-async function answers(lines: readonly CommandLine[], world: World): Promise<string> {
+async function outputsOf(lines: readonly CommandLine[], world: World): Promise<string> {
   const texts = await Promise.all(lines.map(async (line) => {
     const { status, output } = await world.runTool(line, MAX_BYTES);
     return `$ ${line.join(" ")}\n${output}\n${status === 0 ? "" : `(exit status ${status})\n`}`;

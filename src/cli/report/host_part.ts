@@ -13,7 +13,7 @@ const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Redacts the files and serializes them as one line of JSON, the output of `hb report --here`. */
-export const partOf = (files: Files, secrets: readonly string[]): string =>
+export const serializeHostReport = (files: Files, secrets: readonly string[]): string =>
   printableJson({
     hbReport: Object.fromEntries(
       [...files].map(([path, text]) => [path, redactText(text, secrets)]),
@@ -24,7 +24,10 @@ export const partOf = (files: Files, secrets: readonly string[]): string =>
  * Runs `hb report --here` on the node over non-interactive ssh. An error is a clause for a longer
  * message.
  */
-export async function askBySsh(node: NodeName, world: World): Promise<Result<Files, string>> {
+export async function fetchHostReport(
+  node: NodeName,
+  world: World,
+): Promise<Result<Files, string>> {
   const { status, output } = await world.runTool([
     "ssh",
     "-o",
@@ -37,12 +40,12 @@ export async function askBySsh(node: NodeName, world: World): Promise<Result<Fil
   ], MAX_BYTES);
   const part = output.split("\n").map(read).find((one) => one !== null);
   if (part === undefined || part === null) {
-    const said = output.trim().split("\n").at(-1) ?? "";
-    return refuse(`ssh: ${said || `exit status ${status}`}`);
+    const lastLine = output.trim().split("\n").at(-1) ?? "";
+    return refuse(`ssh: ${lastLine || `exit status ${status}`}`);
   }
   const own = Object.entries(part)
     .filter(([path]) => path !== "README.txt" && /^\w[\w.-]*(\/\w[\w.-]*)?$/.test(path));
-  return ok(new Map(own.map(([path, text]) => [placeOf(path, node), text])));
+  return ok(new Map(own.map(([path, text]) => [pathUnderNode(path, node), text])));
 }
 
 function read(line: string): Readonly<Record<string, string>> | null {
@@ -56,5 +59,5 @@ function read(line: string): Readonly<Record<string, string>> | null {
 }
 
 /** Moves a path into the node's directory, unless it is already there. */
-const placeOf = (path: string, node: NodeName): string =>
+const pathUnderNode = (path: string, node: NodeName): string =>
   path.startsWith(`${node}/`) ? path : `${node}/${path}`;

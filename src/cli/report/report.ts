@@ -2,7 +2,7 @@
 import { parseConfig, redactForReport, redactText } from "../../config/mod.ts";
 import { refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
-import { count, renderText } from "../../views/status/mod.ts";
+import { countWithNoun, renderStatusText } from "../../views/status/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import {
   type Command,
@@ -14,12 +14,12 @@ import {
 import { configLines } from "../config/config.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { fetchDaemonText, parseStatusDocument, SOCKET_OPTION } from "../daemon_client.ts";
-import { formatMoment, readEvents, STATE_DIR } from "../inspect/event_file.ts";
+import { formatEventTime, readStoredEvents, STATE_DIR_OPTION } from "../inspect/event_file.ts";
 import { ExitCode } from "../exit_code.ts";
-import { askBySsh, partOf } from "./host_part.ts";
-import { hostFiles, versionsOf } from "./host_details.ts";
-import { knownSecrets, withoutQuotedLines } from "./secrets.ts";
-import { packed } from "./tar.ts";
+import { fetchHostReport, serializeHostReport } from "./host_part.ts";
+import { collectHostFiles, collectHostVersions } from "./host_details.ts";
+import { knownSecrets, redactConfigErrors } from "./secrets.ts";
+import { createTarGz } from "./tar.ts";
 import type { World } from "../world.ts";
 
 const README = [
@@ -58,7 +58,7 @@ export const report: Command = {
     },
     { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
     { name: "here", help: "Print only this host's data, as JSON on standard output" },
-    STATE_DIR,
+    STATE_DIR_OPTION,
     SOCKET_OPTION,
   ],
   run: async (given, world, commands) => {
@@ -69,15 +69,15 @@ export const report: Command = {
     const loaded = await fetchActiveConfig(given, world);
     const active = loaded.ok ? loaded.value : null;
     const socket = forwardOptions(given, "socket");
-    const said = (args: readonly string[]) => saidBy(args, world, commands);
+    const output = (args: readonly string[]) => captureOutput(args, world, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
-      ["why.txt", await said(["why", ...forwardOptions(given, "state"), ...socket])],
-      ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
-      ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
+      ["why.txt", await output(["why", ...forwardOptions(given, "state"), ...socket])],
+      ["config/check.txt", await output(["check", file, "--verbose", ...socket])],
+      ["host/versions.txt", `${await output(["version"])}${await collectHostVersions(world)}`],
     ]);
     // Without an active configuration, hb config prints the reason.
-    if (active === null) files.set("config/in_force.toml", await said(["config", ...socket]));
+    if (active === null) files.set("config/in_force.toml", await output(["config", ...socket]));
     const secrets: string[] = [];
     for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
       if (each === null) continue;
@@ -85,35 +85,35 @@ export const report: Command = {
       secrets.push(...await knownSecrets(each, agents, world));
       files.set(`config/${name}.toml`, configLines(redactForReport(each, agents)).join("\n"));
     }
-    for (const [name, facts] of await hostFiles(world)) files.set(`host/${name}`, facts);
+    for (const [name, facts] of await collectHostFiles(world)) files.set(`host/${name}`, facts);
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
     for (const [path, content] of files) {
       // The secrets of a file that parses are known, so its errors stay readable.
       const isSafe = path === "config/check.txt" && config !== null;
-      if (!isSafe) files.set(path, withoutQuotedLines(path, content));
+      if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }
     if (isAll) return await write(files, secrets, nodes, given, world);
     if (nodes.missing.length > 0) files.set("missing.txt", nodes.missing.join("\n"));
-    world.print(partOf(files, secrets));
+    world.print(serializeHostReport(files, secrets));
     return ExitCode.done;
   },
 };
 
 /** Runs an hb command and returns its standard output and standard error, interleaved. */
-async function saidBy(
+async function captureOutput(
   args: readonly string[],
   world: World,
   { run }: Commands,
 ): Promise<string> {
-  const said: string[] = [];
-  const hear = (lines: TextLines) => void said.push(...[lines].flat());
-  await run(args, { ...world, print: hear, complain: hear });
-  return `${said.join("\n")}\n`;
+  const output: string[] = [];
+  const capture = (lines: TextLines) => void output.push(...[lines].flat());
+  await run(args, { ...world, print: capture, complain: capture });
+  return `${output.join("\n")}\n`;
 }
 
 /** The nodes whose status was collected, and the reasons for any missing data. */
-interface Asked {
+interface Collected {
   readonly found: readonly NodeName[];
   readonly missing: readonly string[];
 }
@@ -124,7 +124,7 @@ async function addNodes(
   config: ClusterConfig | null,
   given: ParsedArgs,
   world: World,
-): Promise<Asked> {
+): Promise<Collected> {
   const found: NodeName[] = [];
   const missing: string[] = [];
   const others = config?.nodes.map(({ name }) => name).filter((name) => name !== self) ?? [];
@@ -139,7 +139,7 @@ async function addNodes(
     if (why === null) found.push(node);
     else missing.push(`${node}: ${why}`);
   }));
-  const kept = await readEvents(given, world);
+  const kept = await readStoredEvents(given, world);
   if (kept.ok) files.set(`${self}/history.jsonl`, kept.value.map(({ line }) => line).join("\n"));
   else missing.push(`${self}: ${kept.problem}`);
   return { found, missing };
@@ -157,7 +157,7 @@ async function addOther(
   config: ClusterConfig | null,
   world: World,
 ): Promise<string | null> {
-  const part = await askBySsh(node, world);
+  const part = await fetchHostReport(node, world);
   if (!part.ok) {
     const why = await addStatus(files, node, (path) => getFrom(node, path, config, world));
     return why === null ? null : `${part.problem}: ${why}`;
@@ -178,7 +178,7 @@ async function addStatus(
   if (!status.ok) return status.problem;
   const document = parseStatusDocument(status.value);
   if (document === null) return "the response is not a valid status document";
-  const screen = renderText(document, { attributes: true, failcounts: true, inactive: true });
+  const screen = renderStatusText(document, { attributes: true, failcounts: true, inactive: true });
   files.set(`${node}/status.txt`, screen.join("\n"));
   files.set(`${node}/status.json`, status.value);
   const events = await get("/api/v1/events");
@@ -216,19 +216,19 @@ async function getFrom(
 async function write(
   files: Map<string, string>,
   secrets: readonly string[],
-  { found, missing }: Asked,
+  { found, missing }: Collected,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const now = world.wallClock();
-  const stamp = formatMoment(now * 1000).slice(0, 19).replace(" ", "T").replaceAll(/[-:]/g, "");
+  const stamp = formatEventTime(now * 1000).slice(0, 19).replace(" ", "T").replaceAll(/[-:]/g, "");
   const name = `hb-report-${world.hostname()}-${stamp}`;
   const path = given.values.get("output") ?? `${name}.tar.gz`;
   if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
   const clean = new Map(
     [...files].map(([file, text]) => [`${name}/${file}`, redactText(text, secrets)]),
   );
-  const problem = await world.writeBytes(path, packed(clean, now));
+  const problem = await world.writeBytes(path, createTarGz(clean, now));
   if (problem !== null) {
     world.complain(`Cannot write ${path}: ${problem}`);
     return ExitCode.couldNot;
@@ -239,7 +239,7 @@ async function write(
     : `with the status of ${found.toSorted().join(", ")}`;
   world.print(
     `${path}: ${
-      count(clean.size, "file")
+      countWithNoun(clean.size, "file")
     }, ${whose}; known secrets are redacted, but review the archive before you share it`,
   );
   return ExitCode.done;

@@ -29,5 +29,5 @@ const ERROR_IN_TEXT = /(:\d+:\d+: error: ).*/g;
 const ERROR_IN_JSON = /(:\d+:\d+: error: )(?:[^"\\\n]|\\.)*/g;
 
 /** Keeps only the position of each configuration error. */
-export const withoutQuotedLines = (path: string, text: string): string =>
+export const redactConfigErrors = (path: string, text: string): string =>
   text.replace(/\.jsonl?$/.test(path) ? ERROR_IN_JSON : ERROR_IN_TEXT, "$1****");

@@ -12,7 +12,7 @@ const BLOCK = 512;
  * @param files the contents, keyed by ASCII paths of at most 100 characters.
  * @param seconds the modification time of every file, in seconds since 1970.
  */
-export function packed(files: ReadonlyMap<string, string>, seconds: number): Uint8Array {
+export function createTarGz(files: ReadonlyMap<string, string>, seconds: number): Uint8Array {
   const parts = [...files].flatMap(([path, text]) => {
     const content = new TextEncoder().encode(text);
     const padding = new Uint8Array((BLOCK - content.length % BLOCK) % BLOCK);

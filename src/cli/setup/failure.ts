@@ -9,15 +9,15 @@ export class SetupFailure extends Error {}
 /** A usage error that can be detected only after connecting to the hosts. */
 export class SetupMisuse extends Error {}
 
-export function abort(message: string): never {
+export function abortSetup(message: string): never {
   throw new SetupFailure(message);
 }
 
-export const valueOf = <Value>(result: Result<Value, string>): Value =>
-  result.ok ? result.value : abort(result.problem);
+export const valueOrAbort = <Value>(result: Result<Value, string>): Value =>
+  result.ok ? result.value : abortSetup(result.problem);
 
 /** Runs all tasks concurrently, waits for all of them, and reports their failures together. */
-export async function forAll<Item, Value>(
+export async function runConcurrently<Item, Value>(
   items: readonly Item[],
   task: (item: Item) => Value | Promise<Value>,
 ): Promise<readonly Value[]> {
@@ -25,15 +25,15 @@ export async function forAll<Item, Value>(
   const errors: Error[] = results.flatMap((one) => one.status === "rejected" ? [one.reason] : []);
   const bug = errors.find((error) => !(error instanceof SetupFailure));
   if (bug !== undefined) throw bug;
-  if (errors.length > 0) abort(errors.map(({ message }) => message).join("\n"));
+  if (errors.length > 0) abortSetup(errors.map(({ message }) => message).join("\n"));
   return results.flatMap((one) => one.status === "fulfilled" ? [one.value] : []);
 }
 
-export function validConfig(text: string): ClusterConfig {
+export function parseConfigOrAbort(text: string): ClusterConfig {
   const { config, problems } = parseConfig(text, "cluster.toml");
   const errors = problems.filter(({ severity }) => severity === "error");
   return config ??
-    abort(
+    abortSetup(
       ["The configuration would be invalid:", ...errors.map((one) => formatProblem(one))].join(
         "\n",
       ),

@@ -2,7 +2,7 @@
 import { type LinkEnd, tomlValue } from "../../config/mod.ts";
 import type { SetupRequest } from "./request.ts";
 
-export interface Member extends LinkEnd {
+export interface SetupNode extends LinkEnd {
   readonly name: string;
   readonly prefix: number;
   readonly witness: boolean;
@@ -11,14 +11,14 @@ export interface Member extends LinkEnd {
 /** The site's content is unknown, so redirects, logins and a missing index page count as healthy. */
 const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403, 404];
 
-export function firstConfig(
+export function generateInitialConfig(
   request: SetupRequest,
-  members: readonly Member[],
+  members: readonly SetupNode[],
   pingNode: string | null,
 ): string {
   const { name, vip, prefix, service } = request;
-  const [first] = members as readonly [Member];
-  const byNode = (some: readonly Member[], key: keyof LinkEnd): string =>
+  const [first] = members as readonly [SetupNode];
+  const byNode = (some: readonly SetupNode[], key: keyof LinkEnd): string =>
     tomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
   const id = service?.replaceAll(/[@:]/g, "-") ?? "";

@@ -1,45 +1,52 @@
 /** `hb setup --config`: deploys an existing configuration file. */
 import { formatProblem, guaranteesOf, parseConfig, parseKeys } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
-import { nagios } from "../../views/status/mod.ts";
+import { nagiosResultOf } from "../../views/status/mod.ts";
 import { protectionLines } from "../check/check.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
-import { abort, forAll } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
-import { inspect, type Inventory, refuseExisting, refuseUsed, survey } from "./inventory.ts";
-import { addressNear, requireUnused } from "./network.ts";
-import { type Plan, type Step, waitUntilClear } from "./procedure.ts";
+import { abortSetup, runConcurrently } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
+import {
+  collectInventory,
+  type HostInventory,
+  inspectSetupHost,
+  refuseExistingCluster,
+  refuseUsedHost,
+} from "./inventory.ts";
+import { addressInSubnetOf, requireUnusedAddresses } from "./network.ts";
+import { type SetupPlan, type SetupStep, waitUntilClear } from "./procedure.ts";
 import { isWitness, phasesOf, prepareHost, provision, sharedKeys } from "./provision.ts";
 import { clientEndpoint, virtualIps } from "./services.ts";
-import { awaitNodes, awaitService, snapshotOf, statusOf } from "./verify.ts";
+import { awaitNodes, awaitService, fetchHostSnapshot, fetchHostStatus } from "./verify.ts";
 
 /** @param starts false leaves the services, and any other cluster software, running. */
 export async function planFromFile(
   file: string,
   starts: boolean,
-  connect: () => Promise<readonly Host[]>,
+  connect: () => Promise<readonly SetupHost[]>,
   world: World,
-): Promise<Plan> {
+): Promise<SetupPlan> {
   const { text, config } = await readConfigFile(file, world);
   const supplied = await readKeysBeside(file, config, world);
   const hosts = await connect();
   requireAllNodes(hosts, config, file);
-  const all = await forAll(hosts, starts ? inspect : survey);
-  const copies = (await forAll(all, (one) => planReplacement(one, all, text, config))).flat();
+  const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectInventory);
+  const copies = (await runConcurrently(all, (one) => planReplacement(one, all, text, config)))
+    .flat();
   const keys = await sharedKeys(hosts, config.keysFile, world, supplied);
   const files = { text, config, keys };
   if (!starts) {
     const stopped = all.filter(({ isRunning }) => !isRunning);
     return {
-      phases: [copies, (await forAll(stopped, (one) => prepareHost(one, files))).flat()],
+      phases: [copies, (await runConcurrently(stopped, (one) => prepareHost(one, files))).flat()],
       finish: () =>
         world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
     };
   }
   const nodes = all.filter(({ host }) => !isWitness(host, config));
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
-  const provisions = await forAll(all, (one) => provision(one, files));
+  const provisions = await runConcurrently(all, (one) => provision(one, files));
   await warnOfClosedPorts(nodes, config, world);
   return {
     phases: [copies, ...phasesOf(provisions)],
@@ -52,10 +59,10 @@ async function readConfigFile(
   world: World,
 ): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
   const text = await world.readFile(file);
-  if (!text.ok) abort(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) abortSetup(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
   const lines = problems.map((problem) => formatProblem(problem));
-  if (config === null) abort(lines.join("\n"));
+  if (config === null) abortSetup(lines.join("\n"));
   lines.forEach((line) => world.complain(line));
   return { text: text.value, config };
 }
@@ -70,26 +77,30 @@ async function readKeysBeside(
   const name = keysFile.slice(keysFile.lastIndexOf("/") + 1);
   const path = `${directory}${name}`;
   const names = await world.namesIn(directory);
-  if (!names.ok) abort(`Cannot read ${directory}: ${names.problem}`);
+  if (!names.ok) abortSetup(`Cannot read ${directory}: ${names.problem}`);
   if (!names.value.includes(name)) {
     world.print(`There is no ${path}; using the hosts' key, or a new key if they have none`);
     return null;
   }
   const text = await world.readFile(path);
-  if (!text.ok) abort(`Cannot read ${path}: ${text.problem}`);
+  if (!text.ok) abortSetup(`Cannot read ${path}: ${text.problem}`);
   const { keys, problems } = parseKeys(text.value, path);
-  if (keys === null) abort(problems.map((problem) => formatProblem(problem)).join("\n"));
+  if (keys === null) abortSetup(problems.map((problem) => formatProblem(problem)).join("\n"));
   world.print(`Using the keys in ${path}`);
   return text.value;
 }
 
 /** A cluster that starts without one of its nodes could fence that node, or run beside it. */
-function requireAllNodes(hosts: readonly Host[], { nodes }: ClusterConfig, file: string): void {
+function requireAllNodes(
+  hosts: readonly SetupHost[],
+  { nodes }: ClusterConfig,
+  file: string,
+): void {
   const [found, wanted] = [hosts, nodes].map((all) =>
     all.map(({ name }) => name).sort().join(", ")
   );
   if (found !== wanted) {
-    abort(
+    abortSetup(
       `${file} has the nodes ${wanted}, but the hosts are named ${found} (uname -n). ` +
         "List one host for each node, or correct the names",
     );
@@ -98,17 +109,17 @@ function requireAllNodes(hosts: readonly Host[], { nodes }: ClusterConfig, file:
 
 /** A corrected file may replace that of an earlier attempt, until any node has started. */
 function planReplacement(
-  inventory: Inventory,
-  all: readonly Inventory[],
+  inventory: HostInventory,
+  all: readonly HostInventory[],
   text: string,
   { name }: ClusterConfig,
-): readonly Step[] {
+): readonly SetupStep[] {
   const { host, configText } = inventory;
-  if (configText === null) refuseUsed(inventory);
+  if (configText === null) refuseUsedHost(inventory);
   if (configText === null || configText === text) return [];
   const hasStarted = all.some(({ isRunning, hasState }) => isRunning || hasState);
   if (hasStarted || parseConfig(configText, CONFIG_FILE).config?.name !== name) {
-    refuseExisting(inventory, `${CONFIG_FILE} differs from the file to deploy`);
+    refuseExistingCluster(inventory, `${CONFIG_FILE} differs from the file to deploy`);
   }
   return [{
     where: host.name,
@@ -119,20 +130,26 @@ function planReplacement(
 
 /** Probes each virtual IP from a node in its subnet. A routed address has no such node. */
 async function requireFreeAddresses(
-  nodes: readonly Inventory[],
+  nodes: readonly HostInventory[],
   config: ClusterConfig,
 ): Promise<void> {
   const vips = virtualIps(config);
-  await forAll(nodes, ({ host, addresses }) => {
+  await runConcurrently(nodes, ({ host, addresses }) => {
     const own = addresses.find(({ address }) => vips.includes(address));
     if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
   });
-  const probes = Map.groupBy(vips, (vip) => nodes.find((one) => addressNear(one, vip)) ?? nodes[0]);
-  await forAll([...probes], ([from, some]) => from && requireUnused(some, from.host));
+  const probes = Map.groupBy(
+    vips,
+    (vip) => nodes.find((one) => addressInSubnetOf(one, vip)) ?? nodes[0],
+  );
+  await runConcurrently(
+    [...probes],
+    ([from, some]) => from && requireUnusedAddresses(some, from.host),
+  );
 }
 
 async function warnOfClosedPorts(
-  nodes: readonly Inventory[],
+  nodes: readonly HostInventory[],
   config: ClusterConfig,
   world: World,
 ): Promise<void> {
@@ -141,7 +158,7 @@ async function warnOfClosedPorts(
     resource.agent.class === "systemd" && clientEndpoint(resource, vips) === null
   );
   if (unknown.length === 0) return;
-  const firewalls = await forAll(nodes, ({ host }) => host.unit("firewalld"));
+  const firewalls = await runConcurrently(nodes, ({ host }) => host.unit("firewalld"));
   if (!firewalls.some(({ isActive }) => isActive)) return;
   world.complain(
     `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
@@ -150,29 +167,29 @@ async function warnOfClosedPorts(
 }
 
 async function verify(
-  nodes: readonly Inventory[],
+  nodes: readonly HostInventory[],
   config: ClusterConfig,
   timeout: Millis,
   world: World,
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
-  const [observer] = hosts as [Host];
+  const [observer] = hosts as [SetupHost];
   await awaitNodes(
     config.nodes.map(({ name }) => name),
-    () => snapshotOf(observer),
+    () => fetchHostSnapshot(observer),
     timeout,
     world,
   );
   world.print("Waiting for the cluster to become healthy");
   await waitUntilClear(
     async () => {
-      const { code, line } = nagios(await statusOf(observer));
+      const { code, line } = nagiosResultOf(await fetchHostStatus(observer));
       return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
     },
     timeout,
     world,
   );
-  const started = (await snapshotOf(observer)).units.flatMap(({ resources }) => resources)
+  const started = (await fetchHostSnapshot(observer)).units.flatMap(({ resources }) => resources)
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
   const vips = virtualIps(config);
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {

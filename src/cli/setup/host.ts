@@ -2,7 +2,7 @@
 import type { RootShell, ScriptInput } from "../../host/mod.ts";
 import { shellWord } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import { abort } from "./failure.ts";
+import { abortSetup } from "./failure.ts";
 
 /** A template tag that quotes each value as one shell word. */
 export const sh = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
@@ -10,11 +10,11 @@ export const sh = (parts: TemplateStringsArray, ...values: readonly (string | nu
 
 const SSH_FAILED = 255;
 
-export class Host {
+export class SetupHost {
   constructor(readonly name: NodeName, readonly shell: RootShell) {}
 
   fail(problem: string): never {
-    return abort(`${this.name}: ${problem}`);
+    return abortSetup(`${this.name}: ${problem}`);
   }
 
   /** Returns the output of a script that must succeed. */
@@ -47,7 +47,7 @@ chmod ${mode} "$part"; sync "$part"; mv -f "$part" ${path}`,
     );
   }
 
-  async unit(name: string): Promise<Unit> {
+  async unit(name: string): Promise<SystemdUnitState> {
     const text = await this.run(
       sh`systemctl show -p LoadState,ActiveState,UnitFileState -- ${name}`,
     );
@@ -60,7 +60,7 @@ chmod ${mode} "$part"; sync "$part"; mv -f "$part" ${path}`,
   }
 }
 
-export interface Unit {
+export interface SystemdUnitState {
   readonly name: string;
   readonly isLoaded: boolean;
   /** True also while the unit is starting or stopping. */

@@ -1,7 +1,7 @@
 /** Inspects a host without changing it. */
 import { CONFIG_FILE } from "../command.ts";
-import { exampleAt } from "../install/installed_files.ts";
-import { type Host, sh } from "./host.ts";
+import { exampleConfigFile } from "../install/installed_files.ts";
+import { type SetupHost, sh } from "./host.ts";
 
 const STATE_DIRECTORY = "/var/lib/hb";
 
@@ -15,8 +15,8 @@ export interface HostAddress {
   readonly isDynamic: boolean;
 }
 
-export interface Inventory {
-  readonly host: Host;
+export interface HostInventory {
+  readonly host: SetupHost;
   readonly addresses: readonly HostAddress[];
   /** Null if there is no cluster.toml, or only the unedited example. */
   readonly configText: string | null;
@@ -43,20 +43,20 @@ const NO_OTHER_CLUSTER = `for unit in pacemaker corosync heartbeat 'hb@*'; do
   fi
 done`;
 
-export async function inspect(host: Host): Promise<Inventory> {
-  const inventory = await survey(host);
+export async function inspectSetupHost(host: SetupHost): Promise<HostInventory> {
+  const inventory = await collectInventory(host);
   await host.run(NO_OTHER_CLUSTER);
   return inventory;
 }
 
 /** Like `inspectSetupHost`, but accepts a host that still runs other cluster software. */
-export async function survey(host: Host): Promise<Inventory> {
+export async function collectInventory(host: SetupHost): Promise<HostInventory> {
   await host.run(REQUIREMENTS);
   const text = await host.read(CONFIG_FILE);
   return {
     host,
     addresses: parseAddresses(await host.run("ip -o address show up scope global")),
-    configText: text === exampleAt(CONFIG_FILE).text ? null : text,
+    configText: text === exampleConfigFile(CONFIG_FILE).text ? null : text,
     hasState: await host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`),
     isRunning: (await host.unit("hb")).isActive,
   };
@@ -73,12 +73,14 @@ const parseAddresses = (listing: string): readonly HostAddress[] =>
     })).sort((one, other) => Number(one.isDynamic) - Number(other.isDynamic));
 
 /** Refuses a host that has no cluster.toml, but on which hb has run. */
-export function refuseUsed(inventory: Inventory): void {
-  if (inventory.isRunning) refuseExisting(inventory, "hb is running");
-  if (inventory.hasState) refuseExisting(inventory, `${STATE_DIRECTORY} contains saved state`);
+export function refuseUsedHost(inventory: HostInventory): void {
+  if (inventory.isRunning) refuseExistingCluster(inventory, "hb is running");
+  if (inventory.hasState) {
+    refuseExistingCluster(inventory, `${STATE_DIRECTORY} contains saved state`);
+  }
 }
 
-export const refuseExisting = ({ host }: Inventory, reason: string): never =>
+export const refuseExistingCluster = ({ host }: HostInventory, reason: string): never =>
   host.fail(
     `existing cluster found: ${reason}. Change it with hb config edit or hb node add. To ` +
       `discard it, stop hb on all its nodes and remove /etc/hb, ${STATE_DIRECTORY} and /run/hb`,

@@ -7,17 +7,23 @@ import { type Command, CONFIG_FILE } from "../command.ts";
 import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, validConfig } from "./failure.ts";
-import type { Host } from "./host.ts";
+import { abortSetup, parseConfigOrAbort, runConcurrently } from "./failure.ts";
+import type { SetupHost } from "./host.ts";
 import {
-  type Plan,
   PROCEDURE_OPTIONS,
-  runProcedure,
-  type Step,
+  runSetupProcedure,
+  type SetupPlan,
+  type SetupStep,
   waitUntilClear,
 } from "./procedure.ts";
-import { firstRound, keysAfter, LAST_ROUND, markedKey, roundOf } from "./rotation_rounds.ts";
-import { isMember, statusOf } from "./verify.ts";
+import {
+  keysFileAfterRound,
+  LAST_ROUND,
+  markedKey,
+  rotationRoundOf,
+  roundToResume,
+} from "./rotation_rounds.ts";
+import { fetchHostStatus, isMember } from "./verify.ts";
 
 export const keyRotate: Command = {
   name: "key rotate",
@@ -38,7 +44,7 @@ export const keyRotate: Command = {
     if (timeout === null) return ExitCode.usage;
     const local = given.operands.length === 0 ? await fetchDaemonStatus(given, world) : null;
     if (local?.ok === false) return reportFailure(local.problem, world);
-    return await runProcedure(
+    return await runSetupProcedure(
       "key rotate",
       local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,
       async (connect) => await planRotation(await connect(), timeout, world),
@@ -49,7 +55,7 @@ export const keyRotate: Command = {
 };
 
 interface KeysFile {
-  readonly host: Host;
+  readonly host: SetupHost;
   readonly path: string;
   readonly text: string;
   readonly keys: ClusterKeys;
@@ -62,16 +68,20 @@ const ROUNDS: readonly string[] = [
   "remove the old key",
 ];
 
-async function planRotation(hosts: readonly Host[], timeout: Millis, world: World): Promise<Plan> {
-  const files = await forAll(hosts, (host) => readKeysFile(host, hosts));
+async function planRotation(
+  hosts: readonly SetupHost[],
+  timeout: Millis,
+  world: World,
+): Promise<SetupPlan> {
+  const files = await runConcurrently(hosts, (host) => readKeysFile(host, hosts));
   const [marked] = files.flatMap(({ text }) => markedKey(text) ?? []);
   const newKey = marked ?? generateKey(world.randomBytes);
   world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
-  const first = firstRound(files.map(({ keys }) => roundOf(keys, newKey)));
+  const first = roundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
   const phases = ROUNDS.flatMap((what, index) => {
     const round = index + 1;
     if (round < first) return [];
-    const steps = files.map((file): Step => ({
+    const steps = files.map((file): SetupStep => ({
       where: file.host.name,
       what: `${what}, and reload hb`,
       run: async () => {
@@ -94,21 +104,21 @@ async function planRotation(hosts: readonly Host[], timeout: Millis, world: Worl
 }
 
 const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey): string =>
-  roundOf(keys, newKey) > round ? text : keysAfter(round, keys, newKey);
+  rotationRoundOf(keys, newKey) > round ? text : keysFileAfterRound(round, keys, newKey);
 
 /** Reads a node's keys file. It aborts if the node's daemon must not be reloaded now. */
-async function readKeysFile(host: Host, hosts: readonly Host[]): Promise<KeysFile> {
+async function readKeysFile(host: SetupHost, hosts: readonly SetupHost[]): Promise<KeysFile> {
   if (!(await host.unit("hb")).isActive) {
     host.fail("hb is not running. Start it, or remove the node with hb node remove");
   }
-  const status = await statusOf(host);
+  const status = await fetchHostStatus(host);
   const nodes = status.snapshot.nodes.map(({ name }) => name);
   if (nodes.length !== hosts.length || hosts.some(({ name }) => !nodes.includes(name))) {
     host.fail(`its cluster has the nodes ${nodes.join(", ")}; list exactly these hosts`);
   }
   const obstacle = obstacleIn(status);
-  if (obstacle !== null) abort(obstacle);
-  const config = validConfig(await host.read(CONFIG_FILE) ?? "");
+  if (obstacle !== null) abortSetup(obstacle);
+  const config = parseConfigOrAbort(await host.read(CONFIG_FILE) ?? "");
   if (config.heartbeat !== null) host.fail("Heartbeat 3 mode signs with Heartbeat's authkeys file");
   const path = config.keysFile;
   const text = await host.read(path) ?? "";
@@ -141,11 +151,11 @@ async function verifyRound(
   timeout: Millis,
   world: World,
 ): Promise<void> {
-  await forAll(files, async (file) => {
+  await runConcurrently(files, async (file) => {
     const { host, path } = file;
     await waitUntilClear(
       async () => {
-        const status = await statusOf(host);
+        const status = await fetchHostStatus(host);
         const [keyless] = status.snapshot.config.keyless;
         return keyless === undefined
           ? obstacleIn(status)

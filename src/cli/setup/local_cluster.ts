@@ -9,8 +9,8 @@ import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "../config/fence_guard.ts";
 import type { World } from "../world.ts";
-import { abort, validConfig } from "./failure.ts";
-import type { Step } from "./procedure.ts";
+import { abortSetup, parseConfigOrAbort } from "./failure.ts";
+import type { SetupStep } from "./procedure.ts";
 import type { ClusterFiles } from "./provision.ts";
 
 export interface LocalCluster extends ClusterFiles {
@@ -21,7 +21,7 @@ export async function localStatus(given: ParsedArgs, world: World): Promise<Stat
   const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   return status.ok
     ? status.value
-    : abort(`${status.problem.text}\nRun this command as root on a running cluster node`);
+    : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
 export const localSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
@@ -31,26 +31,26 @@ export const localSnapshot = async (given: ParsedArgs, world: World): Promise<Sn
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
  * commit a change now.
  */
-export async function readCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
+export async function readLocalCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
   const snapshot = await localSnapshot(given, world);
   if (!snapshot.quorum.held) {
-    abort(
+    abortSetup(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
         "If they are lost permanently, run hb fence confirm NODE for each. If quorum does not " +
         "return, remove them with hb apply FILE --without-quorum",
     );
   }
   if (snapshot.revisions === undefined) {
-    abort("This daemon does not support configuration transactions; upgrade all nodes first");
+    abortSetup("This daemon does not support configuration transactions; upgrade all nodes first");
   }
   if (snapshot.config.next !== null) {
-    abort("Another configuration change is pending; see hb status");
+    abortSetup("Another configuration change is pending; see hb status");
   }
   const text = await fetchConfigText(given, world, "loaded");
-  if (!text.ok) abort(text.problem.text);
-  const config = validConfig(text.value);
+  if (!text.ok) abortSetup(text.problem.text);
+  const config = parseConfigOrAbort(text.value);
   const keys = await world.readFile(config.keysFile);
-  if (!keys.ok) abort(`Cannot read ${config.keysFile}: ${keys.problem}`);
+  if (!keys.ok) abortSetup(`Cannot read ${config.keysFile}: ${keys.problem}`);
   return { snapshot, text: text.value, config, keys: keys.value };
 }
 
@@ -61,12 +61,12 @@ export function planCommit(
   text: string,
   given: ParsedArgs,
   world: World,
-): Step {
-  const config = validConfig(text);
+): SetupStep {
+  const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
-  if (problem !== null) abort(problem);
+  if (problem !== null) abortSetup(problem);
   const conflicts = newFenceConflicts(cluster.config, config);
-  if (conflicts.length > 0) abort(conflicts.join("\n"));
+  if (conflicts.length > 0) abortSetup(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));
   world.print([
@@ -92,7 +92,7 @@ export function planCommit(
         given,
         world,
       );
-      if (status !== ExitCode.done) abort("The configuration change did not complete");
+      if (status !== ExitCode.done) abortSetup("The configuration change did not complete");
     },
   };
 }

@@ -1,37 +1,40 @@
 /** Discovers and tests the network of the hosts. */
 import { isInNetwork, parseNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { forAll } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
-import type { HostAddress, Inventory } from "./inventory.ts";
+import { runConcurrently } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
+import type { HostAddress, HostInventory } from "./inventory.ts";
 
 /** The host's own address in the subnet of `other`. */
-export const addressNear = ({ addresses }: Inventory, other: string): HostAddress | undefined =>
+export const addressInSubnetOf = (
+  { addresses }: HostInventory,
+  other: string,
+): HostAddress | undefined =>
   addresses.find(({ address, prefix }) => {
     const network = parseNetwork(`${address}/${prefix}`);
     return address !== other && network !== null && isInNetwork(other, network);
   });
 
-export function requireSubnet(inventory: Inventory, other: string): HostAddress {
+export function requireSubnet(inventory: HostInventory, other: string): HostAddress {
   const found = inventory.addresses.map((one) =>
     `${one.address}/${one.prefix} on ${one.interface}`
   );
-  return addressNear(inventory, other) ??
+  return addressInSubnetOf(inventory, other) ??
     inventory.host.fail(
       `no interface is in the subnet of ${other}; found ${found.join(", ") || "no address"}`,
     );
 }
 
 /** The address from which the host reaches `peer`, possibly through a router. */
-export async function addressTowards(inventory: Inventory, peer: string): Promise<HostAddress> {
+export async function addressTowards(inventory: HostInventory, peer: string): Promise<HostAddress> {
   const { host, addresses } = inventory;
-  const near = addressNear(inventory, peer);
+  const near = addressInSubnetOf(inventory, peer);
   if (near !== undefined) return near;
   const source = / src (\S+)/.exec(await host.run(sh`ip -o route get ${peer} || true`))?.[1];
   return addresses.find(({ address }) => address === source) ?? host.fail(`no route to ${peer}`);
 }
 
-export const answersPing = (from: Host, address: string): Promise<boolean> =>
+export const answersPing = (from: SetupHost, address: string): Promise<boolean> =>
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
 /**
@@ -45,10 +48,13 @@ const PROBE_ADDRESS = `probe() {
   then echo "$1" $(ip neighbor show to "$1"); fi
 }`;
 
-export async function requireUnused(addresses: readonly string[], from: Host): Promise<void> {
+export async function requireUnusedAddresses(
+  addresses: readonly string[],
+  from: SetupHost,
+): Promise<void> {
   const probes = addresses.map((address) => sh`probe ${address} &`);
   const answers = await from.run([PROBE_ADDRESS, ...probes, "wait"].join("\n"));
-  await forAll(answers.split("\n").filter((line) => line !== ""), (line) => {
+  await runConcurrently(answers.split("\n").filter((line) => line !== ""), (line) => {
     const mac = /lladdr (\S+)/.exec(line)?.[1];
     from.fail(
       `the virtual IP ${line.split(" ")[0]} is already in use${
@@ -60,8 +66,8 @@ export async function requireUnused(addresses: readonly string[], from: Host): P
 
 /** Returns the first host's default gateway, or the reason why it cannot be the ping node. */
 export async function findPingNode(
-  first: Inventory,
-  all: readonly Inventory[],
+  first: HostInventory,
+  all: readonly HostInventory[],
   vip: string,
 ): Promise<Result<string, string>> {
   const device = requireSubnet(first, vip).interface;
@@ -76,9 +82,11 @@ export async function findPingNode(
   if (all.some(({ addresses }) => addresses.some(({ address }) => address === gateway))) {
     return refuse(`the gateway ${gateway} is a cluster node`);
   }
-  const failed =
-    (await forAll(all, async ({ host }) => await answersPing(host, gateway) ? [] : [host.name]))
-      .flat();
+  const failed = (await runConcurrently(
+    all,
+    async ({ host }) => await answersPing(host, gateway) ? [] : [host.name],
+  ))
+    .flat();
   return failed.length === 0
     ? ok(gateway)
     : refuse(`the gateway ${gateway} does not answer pings from ${failed.join(", ")}`);
@@ -86,7 +94,7 @@ export async function findPingNode(
 
 /** The local addresses of the sockets that listen on a port. */
 export async function listenersOn(
-  host: Host,
+  host: SetupHost,
   protocol: "tcp" | "udp",
   port: number,
 ): Promise<readonly string[]> {
@@ -94,7 +102,7 @@ export async function listenersOn(
   return [...listing.matchAll(/ \[?(\S+?)\]?(?:%\S+)?:\d+ /g)].map(([, address = ""]) => address);
 }
 
-export const dynamicWarnings = (
+export const dynamicAddressWarnings = (
   node: string,
   ends: readonly (HostAddress | null)[],
 ): readonly string[] =>

@@ -17,18 +17,28 @@ import type { Snapshot } from "../../engine/node/mod.ts";
 import { protectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, validConfig, valueOf } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
+import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
 import {
   DELETE_STATE,
   type HostAddress,
-  inspect,
-  type Inventory,
-  refuseExisting,
+  type HostInventory,
+  inspectSetupHost,
+  refuseExistingCluster,
 } from "./inventory.ts";
-import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
-import { addressNear, addressTowards, dynamicWarnings, requireSubnet } from "./network.ts";
-import { type Plan, PROCEDURE_OPTIONS, runProcedure, type Step } from "./procedure.ts";
+import { type LocalCluster, localSnapshot, planCommit, readLocalCluster } from "./local_cluster.ts";
+import {
+  addressInSubnetOf,
+  addressTowards,
+  dynamicAddressWarnings,
+  requireSubnet,
+} from "./network.ts";
+import {
+  PROCEDURE_OPTIONS,
+  runSetupProcedure,
+  type SetupPlan,
+  type SetupStep,
+} from "./procedure.ts";
 import { provision } from "./provision.ts";
 import { awaitNodes, isMember } from "./verify.ts";
 
@@ -47,13 +57,13 @@ export const nodeAdd: Command = {
   ],
   options: [{ name: "witness", help: "Add a node that only votes" }, ...PROCEDURE_OPTIONS],
   run: (given, world) =>
-    runProcedure(
+    runSetupProcedure(
       "node add",
       given.operands,
       async (connect) => {
-        const cluster = await readCluster(given, world);
-        const [host] = await connect() as readonly [Host];
-        return await planAddition(cluster, await inspect(host), given, world);
+        const cluster = await readLocalCluster(given, world);
+        const [host] = await connect() as readonly [SetupHost];
+        return await planAddition(cluster, await inspectSetupHost(host), given, world);
       },
       given,
       world,
@@ -62,10 +72,10 @@ export const nodeAdd: Command = {
 
 async function planAddition(
   cluster: LocalCluster,
-  inventory: Inventory,
+  inventory: HostInventory,
   given: ParsedArgs,
   world: World,
-): Promise<Plan> {
+): Promise<SetupPlan> {
   const { host } = inventory;
   const witness = given.flags.has("witness");
   const listed = cluster.snapshot.nodes.find(({ name }) => name === host.name);
@@ -85,19 +95,21 @@ async function planAddition(
         `${host.name} --yes`,
     );
   }
-  const ends = await forAll(
+  const ends = await runConcurrently(
     listed ? [] : cluster.config.links,
     (link) => findEnd(link, inventory, cluster, world),
   );
-  dynamicWarnings(host.name, ends).forEach((line) => world.complain(line));
+  dynamicAddressWarnings(host.name, ends).forEach((line) => world.complain(line));
   const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
     : missingFenceDevice(host.name, cluster.text);
-  const added = listed ? cluster.text : valueOf(addNode(host.name, witness, ends)(cluster.text));
+  const added = listed
+    ? cluster.text
+    : valueOrAbort(addNode(host.name, witness, ends)(cluster.text));
   const text = fenceDevice === null
     ? added
-    : valueOf(addManualFencing(fenceDevice, host.name)(added));
-  const config = validConfig(text);
+    : valueOrAbort(addManualFencing(fenceDevice, host.name)(added));
+  const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await provision(inventory, {
     text,
@@ -157,14 +169,14 @@ function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): vo
 
 async function findEnd(
   link: LinkConfig,
-  inventory: Inventory,
+  inventory: HostInventory,
   { config, snapshot: { node } }: LocalCluster,
   world: World,
 ): Promise<HostAddress | null> {
   if (link.kind === "serial") return null;
   if (link.kind === "ucast") {
     const peer = link.addresses[node] ?? "";
-    if (addressNear(inventory, peer) === undefined) {
+    if (addressInSubnetOf(inventory, peer) === undefined) {
       world.complain(
         `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
           "so that link needs a route in both directions",
@@ -175,33 +187,34 @@ async function findEnd(
   const local = world.hostFacts(config.keysFile).interfaces.find(({ name }) =>
     name === linkInterface(link, node)
   );
-  const address = local?.addresses[0] ?? abort(`${node} has no address on the link ${link.name}`);
+  const address = local?.addresses[0] ??
+    abortSetup(`${node} has no address on the link ${link.name}`);
   return requireSubnet(inventory, address.replace(/\/.*/, ""));
 }
 
 /** Accepts a new host, the files of an interrupted command, or a former member, which it resets. */
 async function planReset(
-  inventory: Inventory,
+  inventory: HostInventory,
   { config, keys }: LocalCluster,
   text: string,
-): Promise<readonly Step[]> {
+): Promise<readonly SetupStep[]> {
   const { host, configText, hasState, isRunning } = inventory;
   const ownKeys = await host.read(config.keysFile);
   if (ownKeys !== null && ownKeys !== keys) {
-    refuseExisting(inventory, `${config.keysFile} has different keys`);
+    refuseExistingCluster(inventory, `${config.keysFile} has different keys`);
   }
   const isListed = (name: string): boolean => config.nodes.some((node) => node.name === name);
   if (configText === text && (isRunning || !hasState || isListed(host.name))) return [];
   if (configText === null) {
     if (isRunning || hasState) {
-      refuseExisting(inventory, "hb has run with a different configuration");
+      refuseExistingCluster(inventory, "hb has run with a different configuration");
     }
     return [];
   }
   const own = parseConfig(configText, CONFIG_FILE).config;
   const isOurs = ownKeys !== null && own?.name === config.name &&
     own.nodes.some(({ name }) => name !== host.name && isListed(name));
-  if (!isOurs) refuseExisting(inventory, `${CONFIG_FILE} belongs to a different cluster`);
+  if (!isOurs) refuseExistingCluster(inventory, `${CONFIG_FILE} belongs to a different cluster`);
   if (!isRunning && !hasState) return [];
   if (isListed(host.name)) {
     host.fail(

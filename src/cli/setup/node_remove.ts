@@ -2,27 +2,27 @@
 import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
 import { didYouMean } from "../../base/mod.ts";
 import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
-import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../views/status/mod.ts";
+import { partlyActiveOn, type StatusDocument, unmanagedLabelOf } from "../../views/status/mod.ts";
 import { awaitIdle } from "../control/await_idle.ts";
 import { protectionLines } from "../check/check.ts";
 import { hasStopped } from "../check/against.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
-import { abort, SetupFailure, validConfig, valueOf } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
+import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
 import { DELETE_STATE } from "./inventory.ts";
 import {
   type LocalCluster,
   localSnapshot,
   localStatus,
   planCommit,
-  readCluster,
+  readLocalCluster,
 } from "./local_cluster.ts";
 import {
-  type Plan,
   PROCEDURE_OPTIONS,
-  runProcedure,
-  type Step,
+  runSetupProcedure,
+  type SetupPlan,
+  type SetupStep,
   waitUntilClear,
 } from "./procedure.ts";
 import { haveQuorum } from "./votes.ts";
@@ -52,7 +52,7 @@ export const nodeRemove: Command = {
   run: (given, world) => {
     const [name = ""] = given.operands;
     const destinations = given.flags.has("no-ssh") ? [] : [given.values.get("host") ?? name];
-    return runProcedure(
+    return runSetupProcedure(
       "node remove",
       destinations,
       (connect) => planRemoval(name, connect, given, world),
@@ -64,19 +64,19 @@ export const nodeRemove: Command = {
 
 async function planRemoval(
   name: string,
-  connect: () => Promise<readonly Host[]>,
+  connect: () => Promise<readonly SetupHost[]>,
   given: ParsedArgs,
   world: World,
-): Promise<Plan> {
-  const cluster = await readCluster(given, world);
+): Promise<SetupPlan> {
+  const cluster = await readLocalCluster(given, world);
   const node = requireRemovable(name, await localStatus(given, world));
-  const text = valueOf(removeNode(name)(cluster.text));
+  const text = valueOrAbort(removeNode(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
     if (!(error instanceof SetupFailure && hasStopped(node))) throw error;
-    return abort(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
+    return abortSetup(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
   });
   if (host !== undefined) await requireIdentity(host, node, cluster);
-  else if (!hasStopped(node)) abort(`${name} is still running hb; omit --no-ssh`);
+  else if (!hasStopped(node)) abortSetup(`${name} is still running hb; omit --no-ssh`);
   else {
     world.complain(
       `Warning: Split brain possible: ${name} keeps its configuration and key, and may start the ` +
@@ -93,9 +93,9 @@ async function planRemoval(
     finish: async (timeout) => {
       for (const unit of moving) {
         const problem = await awaitIdle(timeout, unit.name, given, world);
-        if (problem !== null) abort(`${name} was removed, but ${problem}`);
+        if (problem !== null) abortSetup(`${name} was removed, but ${problem}`);
       }
-      const config = validConfig(text);
+      const config = parseConfigOrAbort(text);
       world.print([
         `${name} was removed from the cluster.`,
         "",
@@ -113,42 +113,48 @@ const isSafelyStopped = (node: NodeView): boolean =>
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
-    abort(`There is no node ${name}${didYouMean(name, nodes.map((one) => one.name))}`);
-  if (name === snapshot.node) abort(`${name} is this node; run the command on a node that stays`);
+    abortSetup(`There is no node ${name}${didYouMean(name, nodes.map((one) => one.name))}`);
+  if (name === snapshot.node) {
+    abortSetup(`${name} is this node; run the command on a node that stays`);
+  }
   if (isSafelyStopped(node)) return node;
   if (!isMember(node)) {
-    if (node.because === "heard") abort(`${name} is ${node.standing}; see hb status`);
-    abort(
+    if (node.because === "heard") abortSetup(`${name} is ${node.standing}; see hb status`);
+    abortSetup(
       `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
         "Start hb on it, or make sure that it is powered off and run:\n" +
         `  hb fence confirm ${name} --yes\n  hb node remove ${name} --no-ssh`,
     );
   }
   const unmonitored = units.flatMap((unit) => unit.resources).find((resource) =>
-    upkeepOf(resource, [node.name], snapshot) === "maintenance"
+    unmanagedLabelOf(resource, [node.name], snapshot) === "maintenance"
   );
   if (unmonitored !== undefined && !node.witness) {
-    abort(
+    abortSetup(
       `${unmonitored.id} is in maintenance mode, so hb neither monitors nor stops it on ` +
         `${name}. End the maintenance first; see hb status`,
     );
   }
   const others = nodes.filter((one) => one !== node && isMember(one));
   const differing = others.find(({ sameConfig }) => sameConfig === false);
-  if (differing) abort(`${differing.name} has a different configuration; see hb status`);
+  if (differing) abortSetup(`${differing.name} has a different configuration; see hb status`);
   if (!haveQuorum(others, snapshot)) {
-    abort(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
+    abortSetup(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
   }
   for (const unit of units.filter((one) => partlyActiveOn(one, snapshot).includes(node.name))) {
-    if ([unit, ...unit.resources].some((one) => upkeepOf(one, [node.name], snapshot) !== null)) {
-      abort(`${unit.name} is unmanaged and would keep running on ${name}`);
+    if (
+      [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node.name], snapshot) !== null)
+    ) {
+      abortSetup(`${unit.name} is unmanaged and would keep running on ${name}`);
     }
     if (!failover) {
-      abort(`The failover readiness of ${unit.name} is not known; first run: hb standby ${name}`);
+      abortSetup(
+        `The failover readiness of ${unit.name} is not known; first run: hb standby ${name}`,
+      );
     }
     const entry = failover.units.find((one) => one.unit === unit.name && one.from === name);
     if (entry !== undefined && (cannotFailOver(entry) || entry.state === "pinned")) {
-      abort(
+      abortSetup(
         `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
       );
     }
@@ -158,7 +164,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
 
 /** An interrupted removal may already have deleted the files. */
 async function requireIdentity(
-  host: Host,
+  host: SetupHost,
   node: NodeView,
   { config, keys }: LocalCluster,
 ): Promise<void> {
@@ -180,11 +186,11 @@ async function requireIdentity(
  * can never start with its old configuration.
  */
 function retire(
-  host: Host,
+  host: SetupHost,
   { config }: LocalCluster,
   given: ParsedArgs,
   world: World,
-): readonly Step[] {
+): readonly SetupStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
     const node = (await localSnapshot(given, world)).nodes.find(({ name }) => name === host.name);
     return node !== undefined && isSafelyStopped(node)

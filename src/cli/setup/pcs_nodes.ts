@@ -8,14 +8,14 @@ import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
 import { CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { exampleAt } from "../install/installed_files.ts";
+import { exampleConfigFile } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, SetupFailure } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
+import { abortSetup, runConcurrently, SetupFailure } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
 import { DELETE_STATE } from "./inventory.ts";
 import { requireName } from "./pcs_setup.ts";
-import { connect, waitUntilClear } from "./procedure.ts";
-import { awaitNodes, isMember, snapshotOf } from "./verify.ts";
+import { connectToHosts, waitUntilClear } from "./procedure.ts";
+import { awaitNodes, fetchHostSnapshot, isMember } from "./verify.ts";
 import { haveQuorum } from "./votes.ts";
 
 const JOIN_TIMEOUT = 60_000;
@@ -35,7 +35,7 @@ export async function controlNodes(
 ): Promise<ExitCode> {
   const shells: RootShell[] = [];
   const problems: string[] = [];
-  const record = (error: unknown): readonly Host[] => {
+  const record = (error: unknown): readonly SetupHost[] => {
     if (!(error instanceof SetupFailure)) throw error;
     problems.push(...error.message.split("\n"));
     return [];
@@ -47,7 +47,7 @@ export async function controlNodes(
       (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];
     const names = selectNodes(request, members, snapshot?.node ?? world.hostname());
     if (request.action === "stop" && !request.force) requireQuorumWithout(names, snapshot);
-    const hosts: Host[] = [];
+    const hosts: SetupHost[] = [];
     // As in pcs, an unreachable node does not keep the command from the other nodes.
     for (const name of names) {
       if (request.action === "start" && isOnline(name, snapshot)) {
@@ -70,7 +70,7 @@ export async function controlNodes(
 }
 
 const configIn = (text: string | null): ClusterConfig | null =>
-  text === null || text === exampleAt(CONFIG_FILE).text
+  text === null || text === exampleConfigFile(CONFIG_FILE).text
     ? null
     : parseConfig(text, CONFIG_FILE).config;
 
@@ -86,11 +86,11 @@ function selectNodes(
 ): readonly string[] {
   const needsCluster = nodes === "all" || (action !== "auth" && action !== "destroy");
   if (needsCluster && members.length === 0) {
-    abort(`cluster is not currently configured on this node, or ${CONFIG_FILE} is unreadable`);
+    abortSetup(`cluster is not currently configured on this node, or ${CONFIG_FILE} is unreadable`);
   }
   if (nodes === "all") return members;
   const unknown = needsCluster ? nodes.find((name) => !members.includes(name)) : undefined;
-  if (unknown !== undefined) abort(`node '${unknown}' does not exist`);
+  if (unknown !== undefined) abortSetup(`node '${unknown}' does not exist`);
   return nodes.length === 0 ? [self] : [...new Set(nodes)];
 }
 
@@ -101,7 +101,7 @@ function requireQuorumWithout(names: readonly string[], snapshot: Snapshot | nul
   if (!snapshot?.quorum.held) return;
   const remaining = snapshot.nodes.filter((node) => isMember(node) && !names.includes(node.name));
   if (remaining.length === 0 || haveQuorum(remaining, snapshot)) return;
-  abort("Stopping the node(s) will cause a loss of the quorum, use --force to override");
+  abortSetup("Stopping the node(s) will cause a loss of the quorum, use --force to override");
 }
 
 async function reach(
@@ -109,8 +109,8 @@ async function reach(
   { action }: NodesRequest,
   shells: RootShell[],
   world: World,
-): Promise<readonly Host[]> {
-  const hosts = await connect([name], shells, { ...world, print: () => {} });
+): Promise<readonly SetupHost[]> {
+  const hosts = await connectToHosts([name], shells, { ...world, print: () => {} });
   // A name that resolves to the wrong host must not stop that host.
   if (action !== "auth") hosts.forEach((host) => requireName(host, name));
   else world.print(`${name}: Authorized`);
@@ -119,28 +119,28 @@ async function reach(
 
 async function perform(
   { action }: NodesRequest,
-  hosts: readonly Host[],
+  hosts: readonly SetupHost[],
   world: World,
 ): Promise<void> {
   if (action === "auth") return;
   if (action === "destroy") return await destroy(hosts, world);
-  await forAll(hosts, async (host) => {
+  await runConcurrently(hosts, async (host) => {
     await host.run(sh`systemctl ${action} hb`);
     world.print(`${host.name}: ${SERVICE[action]}`);
   });
 }
 
 /** All nodes stop before any file is removed. The configuration remains as a backup. */
-async function destroy(hosts: readonly Host[], world: World): Promise<void> {
-  await forAll(
+async function destroy(hosts: readonly SetupHost[], world: World): Promise<void> {
+  await runConcurrently(
     hosts,
     async (host) =>
       (await host.unit("hb")).isLoaded &&
       host.run("systemctl disable hb; systemctl stop hb hb-cleanup"),
   );
-  await forAll(hosts, async (host) => {
+  await runConcurrently(hosts, async (host) => {
     const text = await host.read(CONFIG_FILE);
-    if (text !== null && text !== exampleAt(CONFIG_FILE).text) {
+    if (text !== null && text !== exampleConfigFile(CONFIG_FILE).text) {
       await host.run(sh`mv ${CONFIG_FILE} ${CONFIG_FILE}.removed`);
     }
     await host.run(sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_STATE);
@@ -155,16 +155,21 @@ async function destroy(hosts: readonly Host[], world: World): Promise<void> {
 async function awaitStart(
   { nodes, timeout }: NodesRequest,
   names: readonly string[],
-  observer: Host,
+  observer: SetupHost,
   world: World,
 ): Promise<void> {
   if (nodes === "all") {
-    return await awaitNodes(names, () => snapshotOf(observer), timeout ?? JOIN_TIMEOUT, world);
+    return await awaitNodes(
+      names,
+      () => fetchHostSnapshot(observer),
+      timeout ?? JOIN_TIMEOUT,
+      world,
+    );
   }
   if (timeout === null) return;
   await waitUntilClear(
     async () => {
-      const snapshot = await snapshotOf(observer);
+      const snapshot = await fetchHostSnapshot(observer);
       const missing = names.filter((name) =>
         snapshot.phase !== "joined" || !isOnline(name, snapshot)
       );

@@ -5,16 +5,16 @@ import { formatMillis } from "../../model/mod.ts";
 import { protectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { forAll, validConfig } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
-import { type HostAddress, inspect, type Inventory } from "./inventory.ts";
-import { dynamicWarnings } from "./network.ts";
-import { type Plan, runProcedure } from "./procedure.ts";
+import { parseConfigOrAbort, runConcurrently } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
+import { type HostAddress, type HostInventory, inspectSetupHost } from "./inventory.ts";
+import { dynamicAddressWarnings } from "./network.ts";
+import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
 import { provision, sharedKeys } from "./provision.ts";
-import { awaitNodes, snapshotOf } from "./verify.ts";
+import { awaitNodes, fetchHostSnapshot } from "./verify.ts";
 
 export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitCode> =>
-  runProcedure(
+  runSetupProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
     async (connect) => await planCluster(request, await connect(), world),
@@ -26,7 +26,7 @@ export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitC
  * Aborts unless `name` is the host name. hb names a node after its host, so later commands would
  * fail otherwise.
  */
-export function requireName(host: Host, name: string): void {
+export function requireName(host: SetupHost, name: string): void {
   if (host.name === name) return;
   host.fail(
     `the node name ${name} is not the host name. Use ${host.name}, or run there: ` +
@@ -36,30 +36,33 @@ export function requireName(host: Host, name: string): void {
 
 async function planCluster(
   request: SetupRequest,
-  hosts: readonly Host[],
+  hosts: readonly SetupHost[],
   world: World,
-): Promise<Plan> {
-  const all = await forAll([...request.nodes.entries()], async ([at, { name, addresses }]) => {
-    const host = hosts[at] as Host;
-    requireName(host, name);
-    const inventory = await inspect(host);
-    const ends = await forAll(
-      addresses.length > 0 ? addresses : [name],
-      (address) => resolve(address, inventory, hosts),
-    );
-    dynamicWarnings(name, ends).forEach((line) => world.complain(line));
-    return { ...inventory, ends };
-  });
+): Promise<SetupPlan> {
+  const all = await runConcurrently(
+    [...request.nodes.entries()],
+    async ([at, { name, addresses }]) => {
+      const host = hosts[at] as SetupHost;
+      requireName(host, name);
+      const inventory = await inspectSetupHost(host);
+      const ends = await runConcurrently(
+        addresses.length > 0 ? addresses : [name],
+        (address) => resolve(address, inventory, hosts),
+      );
+      dynamicAddressWarnings(name, ends).forEach((line) => world.complain(line));
+      return { ...inventory, ends };
+    },
+  );
   const text = emptyCluster(request, all);
-  const config = validConfig(text);
+  const config = parseConfigOrAbort(text);
   // The files of an interrupted run are accepted.
-  await forAll(all, ({ host, configText, isRunning, hasState }) => {
+  await runConcurrently(all, ({ host, configText, isRunning, hasState }) => {
     if (configText === null ? isRunning || hasState : configText !== text) {
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
   const keys = await sharedKeys(hosts, config.keysFile, world);
-  const provisions = await forAll(all, (one) => provision(one, { text, config, keys }));
+  const provisions = await runConcurrently(all, (one) => provision(one, { text, config, keys }));
   const systemctl = (verb: "enable" | "start") =>
     hosts.filter(() => request[verb]).map((host) => ({
       where: host.name,
@@ -70,7 +73,7 @@ async function planCluster(
     phases: [provisions.flatMap(({ prepare }) => prepare), systemctl("enable"), systemctl("start")],
     finish: async (timeout) => {
       if (request.start) {
-        const observe = () => snapshotOf(hosts[0] as Host);
+        const observe = () => fetchHostSnapshot(hosts[0] as SetupHost);
         await awaitNodes(hosts.map(({ name }) => name), observe, request.timeout ?? timeout, world);
       }
       world.print([
@@ -85,10 +88,13 @@ async function planCluster(
 /** Queries all hosts, because a host often resolves its own name to a loopback address. */
 async function resolve(
   name: string,
-  { host, addresses }: Inventory,
-  hosts: readonly Host[],
+  { host, addresses }: HostInventory,
+  hosts: readonly SetupHost[],
 ): Promise<HostAddress> {
-  const answers = await forAll(hosts, (one) => one.run(sh`getent ahosts -- ${name} || true`));
+  const answers = await runConcurrently(
+    hosts,
+    (one) => one.run(sh`getent ahosts -- ${name} || true`),
+  );
   const resolved = [name, ...answers.join("\n").split(/\s+/)];
   return addresses.find(({ address }) => resolved.includes(address)) ??
     host.fail(
@@ -98,7 +104,7 @@ async function resolve(
 }
 
 interface Member {
-  readonly host: Host;
+  readonly host: SetupHost;
   /** The host's address on each link. */
   readonly ends: readonly HostAddress[];
 }

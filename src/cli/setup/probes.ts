@@ -1,15 +1,17 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
 import type { CheckEndpoint, HealthCheck } from "../../model/mod.ts";
-import { type Host, sh } from "./host.ts";
+import { type SetupHost, sh } from "./host.ts";
 
 const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
 
-export const acceptsConnection = (client: Host, { host, port }: CheckEndpoint): Promise<boolean> =>
-  client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
+export const acceptsConnection = (
+  client: SetupHost,
+  { host, port }: CheckEndpoint,
+): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
 
 /** Sends the request of a plain HTTP check to `target`. Returns null for any other check. */
 export async function probeHttp(
-  client: Host,
+  client: SetupHost,
   target: CheckEndpoint,
   check: HealthCheck,
 ): Promise<{ readonly passed: boolean; readonly result: string } | null> {

@@ -5,8 +5,8 @@ import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, SetupFailure, SetupMisuse } from "./failure.ts";
-import { Host } from "./host.ts";
+import { abortSetup, runConcurrently, SetupFailure, SetupMisuse } from "./failure.ts";
+import { SetupHost } from "./host.ts";
 
 export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
@@ -14,16 +14,16 @@ export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
   ...WAIT_OPTIONS.filter(({ name }) => name === "timeout"),
 ];
 
-export interface Step {
+export interface SetupStep {
   /** A node's name, or "cluster". */
   readonly where: string;
   readonly what: string;
   readonly run: () => Promise<unknown>;
 }
 
-export interface Plan {
+export interface SetupPlan {
   /** Phases run in order. Within a phase, the hosts run their steps concurrently. */
-  readonly phases: readonly (readonly Step[])[];
+  readonly phases: readonly (readonly SetupStep[])[];
   /** Verifies and reports the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
 }
@@ -37,10 +37,10 @@ const INTERRUPTED = "Interrupted";
  * Connects to the hosts, prints the plan, asks for confirmation and executes it. @param makePlan
  * must not change any host.
  */
-export async function runProcedure(
+export async function runSetupProcedure(
   command: string,
   destinations: readonly string[],
-  makePlan: (connect: () => Promise<readonly Host[]>) => Promise<Plan>,
+  makePlan: (connect: () => Promise<readonly SetupHost[]>) => Promise<SetupPlan>,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
@@ -59,14 +59,16 @@ export async function runProcedure(
   let restoreSignal = (): void => {};
   let outcome = "Nothing was changed";
   try {
-    const { phases, finish } = await makePlan(() => connect(destinations, shells, world));
+    const { phases, finish } = await makePlan(() => connectToHosts(destinations, shells, world));
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
     world.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
     if (given.flags.has("dry-run")) return ExitCode.done;
     if (steps.length > 0) {
       const approved = given.flags.has("yes") || world.confirm("Continue?");
       if (!approved) {
-        abort(approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled");
+        abortSetup(
+          approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled",
+        );
       }
       outcome =
         "The completed steps remain in effect. Fix the problem and repeat the command to resume";
@@ -77,7 +79,7 @@ export async function runProcedure(
       execute(phases, interrupt.signal, world).then(() => finish(timeout)),
       new Promise((resolve) => interrupt.signal.addEventListener("abort", resolve)),
     ]);
-    if (interrupt.signal.aborted) abort(INTERRUPTED);
+    if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
     if (error instanceof SetupMisuse) return reportUsageError(command, error.message, world);
@@ -94,37 +96,41 @@ export async function runProcedure(
 }
 
 /** Connects to one host at a time, so that password prompts do not overlap. */
-export async function connect(
+export async function connectToHosts(
   destinations: readonly string[],
   opened: RootShell[],
   world: World,
-): Promise<readonly Host[]> {
-  const hosts: Host[] = [];
+): Promise<readonly SetupHost[]> {
+  const hosts: SetupHost[] = [];
   const ownNames = [world.hostname(), world.hostname().split(".")[0]];
   for (const destination of destinations) {
     const isLocal = ownNames.includes(destination);
     world.print(`Checking ${destination}${isLocal ? " (this host)" : ""}`);
     const shell = await world.openRootShell(isLocal ? null : destination);
-    if (!shell.ok) abort(`${destination}: ${shell.problem}`);
+    if (!shell.ok) abortSetup(`${destination}: ${shell.problem}`);
     opened.push(shell.value);
-    const name = (await new Host(nodeName(destination), shell.value).run("uname -n")).trim();
+    const name = (await new SetupHost(nodeName(destination), shell.value).run("uname -n")).trim();
     if (/^localhost(\.|$)/.test(name) || hosts.some((host) => host.name === name)) {
-      abort(
+      abortSetup(
         `${destination}: the host name ${name} is not unique. List each host once, or run ` +
           "there: hostnamectl set-hostname NAME",
       );
     }
-    hosts.push(new Host(nodeName(name), shell.value));
+    hosts.push(new SetupHost(nodeName(name), shell.value));
   }
   return hosts;
 }
 
-async function execute(phases: Plan["phases"], signal: AbortSignal, world: World): Promise<void> {
+async function execute(
+  phases: SetupPlan["phases"],
+  signal: AbortSignal,
+  world: World,
+): Promise<void> {
   let started = 0;
   for (const phase of phases) {
-    await forAll([...Map.groupBy(phase, ({ where }) => where).values()], async (steps) => {
+    await runConcurrently([...Map.groupBy(phase, ({ where }) => where).values()], async (steps) => {
       for (const { where, what, run } of steps) {
-        if (signal.aborted) abort(INTERRUPTED);
+        if (signal.aborted) abortSetup(INTERRUPTED);
         world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
         await run();
       }
@@ -141,6 +147,6 @@ export async function waitUntilClear(
   for (const end = world.now() + timeout;; await world.pause(500)) {
     const problem = await obstacle();
     if (problem === null) return;
-    if (world.now() >= end) abort(`Timed out after ${formatMillis(timeout)}: ${problem}`);
+    if (world.now() >= end) abortSetup(`Timed out after ${formatMillis(timeout)}: ${problem}`);
   }
 }

@@ -8,12 +8,12 @@ import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
-import { abort, forAll } from "./failure.ts";
-import { type Host, sh } from "./host.ts";
-import type { Inventory } from "./inventory.ts";
+import { abortSetup, runConcurrently } from "./failure.ts";
+import { type SetupHost, sh } from "./host.ts";
+import type { HostInventory } from "./inventory.ts";
 import { listenersOn } from "./network.ts";
-import type { Plan, Step } from "./procedure.ts";
-import { openServicePorts, releaseUnits, shortenStops } from "./services.ts";
+import type { SetupPlan, SetupStep } from "./procedure.ts";
+import { openServicePorts, planFastStops, planUnitHandover } from "./services.ts";
 
 export interface ClusterFiles {
   readonly text: string;
@@ -23,18 +23,18 @@ export interface ClusterFiles {
 
 export interface Provision {
   /** These steps disturb no service. */
-  readonly prepare: readonly Step[];
-  readonly release: readonly Step[];
-  readonly start: readonly Step[];
+  readonly prepare: readonly SetupStep[];
+  readonly release: readonly SetupStep[];
+  readonly start: readonly SetupStep[];
 }
 
 /** /tmp and home directories may be mounted noexec. */
 const UPLOAD = "/usr/local/bin/hb-setup";
 
-export async function provision(inventory: Inventory, files: ClusterFiles): Promise<Provision> {
+export async function provision(inventory: HostInventory, files: ClusterFiles): Promise<Provision> {
   const { host, isRunning } = inventory;
   if (isRunning) return { prepare: [], release: [], start: [] };
-  const release = isWitness(host, files.config) ? [] : await releaseUnits(host, files.config);
+  const release = isWitness(host, files.config) ? [] : await planUnitHandover(host, files.config);
   await requireFreePorts(host, files.config);
   const run = () => host.run("systemctl enable --now hb");
   return {
@@ -45,21 +45,25 @@ export async function provision(inventory: Inventory, files: ClusterFiles): Prom
 }
 
 /** Combines the hosts' steps, so that no service stops before every host is prepared. */
-export const phasesOf = (provisions: readonly Provision[]): Plan["phases"] =>
+export const phasesOf = (provisions: readonly Provision[]): SetupPlan["phases"] =>
   (["prepare", "release", "start"] as const).map((phase) =>
     provisions.flatMap((one) => one[phase])
   );
 
-export const isWitness = (host: Host, { nodes }: ClusterConfig): boolean =>
+export const isWitness = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
   nodes.some(({ name, witness }) => name === host.name && witness);
 
 /** Returns the steps that install hb and its files. They disturb no service and no other cluster. */
 export async function prepareHost(
-  inventory: Inventory,
+  inventory: HostInventory,
   { text, config, keys }: ClusterFiles,
-): Promise<readonly Step[]> {
+): Promise<readonly SetupStep[]> {
   const { host, configText } = inventory;
-  const step = (what: string, run: Step["run"]): Step => ({ where: host.name, what, run });
+  const step = (what: string, run: SetupStep["run"]): SetupStep => ({
+    where: host.name,
+    what,
+    run,
+  });
   const ports = await checkLinks(inventory, config);
   const firewall = (await host.unit("firewalld")).isActive
     ? ` and open ${ports.join(", ")} in firewalld`
@@ -79,13 +83,13 @@ export async function prepareHost(
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
     ...isWitness(host, config) ? [] : await openServicePorts(inventory, config),
-    ...await shortenStops(host, config),
+    ...await planFastStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
 }
 
-const requireFreePorts = (host: Host, { links }: ClusterConfig): Promise<unknown> =>
-  forAll(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
+const requireFreePorts = (host: SetupHost, { links }: ClusterConfig): Promise<unknown> =>
+  runConcurrently(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
     if ((await listenersOn(host, "udp", port)).length > 0) {
       host.fail(`another program uses the heartbeat port ${port}/udp`);
     }
@@ -93,10 +97,10 @@ const requireFreePorts = (host: Host, { links }: ClusterConfig): Promise<unknown
 
 /** Returns a description of each heartbeat port. */
 const checkLinks = (
-  { host, addresses }: Inventory,
+  { host, addresses }: HostInventory,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
-  forAll(links.filter((link) => link.kind !== "serial"), (link) => {
+  runConcurrently(links.filter((link) => link.kind !== "serial"), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
     // The inventory omits link-local addresses.
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
@@ -105,7 +109,7 @@ const checkLinks = (
     return `${link.port}/udp for ${linkInterface(link, host.name)}`;
   });
 
-async function needsExecutable(host: Host): Promise<boolean> {
+async function needsExecutable(host: SetupHost): Promise<boolean> {
   const installed = (await host.run("hb version || true")).trim();
   const [, version, commit] = /^hb (\S+) \(commit ([^,]+),/.exec(installed) ?? [];
   if (version === BUILD.version && commit === BUILD.commit) return false;
@@ -126,19 +130,19 @@ async function needsExecutable(host: Host): Promise<boolean> {
     host.fail("fapolicyd would block the copied executable; install the hb package first");
   }
   if (BUILD.commit === "source") {
-    abort("Cannot copy hb from source: run deno task build and use dist/hb");
+    abortSetup("Cannot copy hb from source: run deno task build and use dist/hb");
   }
   return true;
 }
 
 /** Returns the supplied keys, those of an interrupted run, or a new key. */
 export async function sharedKeys(
-  hosts: readonly Host[],
+  hosts: readonly SetupHost[],
   path: string,
   world: World,
   supplied: string | null = null,
 ): Promise<string> {
-  const found = await forAll(hosts, async (host) => {
+  const found = await runConcurrently(hosts, async (host) => {
     const text = await host.read(path);
     if (text === null) return [];
     if (parseKeys(text, path).keys === null) host.fail(`${path} is invalid; correct or remove it`);
@@ -148,6 +152,8 @@ export async function sharedKeys(
     return text;
   });
   const [keys, different] = new Set(found.flat());
-  if (different !== undefined) abort(`${path} differs between the hosts; remove the obsolete file`);
+  if (different !== undefined) {
+    abortSetup(`${path} differs between the hosts; remove the obsolete file`);
+  }
   return supplied ?? keys ?? generateKeys(world.randomBytes);
 }

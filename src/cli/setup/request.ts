@@ -21,7 +21,7 @@ export interface MissingPort {
 export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
 
 /** Parses the options of `hb setup`. A failure is a usage error. */
-export function readRequest(
+export function parseSetupRequest(
   { values, lists }: ParsedArgs,
 ): Result<SetupRequest, string | MissingPort> {
   const repeated = [...lists].find(([, all]) => all.length > 1);

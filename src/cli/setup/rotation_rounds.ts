@@ -20,7 +20,7 @@ export const markedKey = (text: string): ClusterKey | undefined =>
   parseKeys(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
 
 /** The last round that has been written to a file with these keys. */
-export function roundOf(keys: ClusterKeys, newKey: ClusterKey): number {
+export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(printKey).indexOf(printKey(newKey));
   if (index < 0) return 0;
   if (index > 0) return 1;
@@ -28,7 +28,7 @@ export function roundOf(keys: ClusterKeys, newKey: ClusterKey): number {
 }
 
 /** Returns the text of the keys file after `round`, for a node that is not past that round. */
-export function keysAfter(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
+export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
   if (round === LAST_ROUND) return printKeys([newKey]);
   const line = printKey(newKey);
   const old = keys.filter((key) => printKey(key) !== line);
@@ -41,5 +41,5 @@ export function keysAfter(round: number, keys: ClusterKeys, newKey: ClusterKey):
  * the latest round is repeated. If a node is further behind, the rotation resumes at that node's
  * next round.
  */
-export const firstRound = (rounds: readonly number[]): number =>
+export const roundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

@@ -15,12 +15,12 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { findSlowStops } from "../check/slow_stop.ts";
-import { forAll } from "./failure.ts";
-import { type Host, sh, type Unit } from "./host.ts";
-import type { Inventory } from "./inventory.ts";
-import { addressNear, listenersOn } from "./network.ts";
+import { runConcurrently } from "./failure.ts";
+import { type SetupHost, sh, type SystemdUnitState } from "./host.ts";
+import type { HostInventory } from "./inventory.ts";
+import { addressInSubnetOf, listenersOn } from "./network.ts";
 import { probeHttp } from "./probes.ts";
-import type { Step } from "./procedure.ts";
+import type { SetupStep } from "./procedure.ts";
 import { WEB_SERVERS } from "./request.ts";
 
 export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
@@ -35,7 +35,7 @@ export function clientEndpoint(
   return endpoint && vips.includes(endpoint.host) ? endpoint : null;
 }
 
-export async function requireUnit(host: Host, name: string): Promise<Unit> {
+export async function requireUnit(host: SetupHost, name: string): Promise<SystemdUnitState> {
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
@@ -44,10 +44,13 @@ export async function requireUnit(host: Host, name: string): Promise<Unit> {
 }
 
 /** Returns the steps that hand the systemd units over to hb. */
-export async function releaseUnits(host: Host, config: ClusterConfig): Promise<readonly Step[]> {
+export async function planUnitHandover(
+  host: SetupHost,
+  config: ClusterConfig,
+): Promise<readonly SetupStep[]> {
   const vips = virtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
-  const units = await forAll(managed, async (resource) => {
+  const units = await runConcurrently(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
       host.fail(
         `hb would stop ${resource.agent.type} on every standby node and lock you out. To cluster ` +
@@ -78,7 +81,10 @@ KillSignal=SIGTERM
 `;
 
 /** Returns the steps that keep a graceful stop from turning a move into an outage. */
-export async function shortenStops(host: Host, config: ClusterConfig): Promise<readonly Step[]> {
+export async function planFastStops(
+  host: SetupHost,
+  config: ClusterConfig,
+): Promise<readonly SetupStep[]> {
   const run = (argv: readonly string[]) => host.run(argv.map(shellWord).join(" "));
   return (await findSlowStops(config, host.name, run)).map(({ unit, wait }) => {
     const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;
@@ -95,7 +101,7 @@ export async function shortenStops(host: Host, config: ClusterConfig): Promise<r
 
 /** hb must not stop a working service that it could not start again. */
 async function checkRestart(
-  host: Host,
+  host: SetupHost,
   { id, preflight, check }: ResourceConfig,
   endpoint: CheckEndpoint | null,
 ): Promise<void> {
@@ -121,8 +127,8 @@ async function checkRestart(
 }
 
 async function checkPort(
-  host: Host,
-  unit: Unit,
+  host: SetupHost,
+  unit: SystemdUnitState,
   { host: vip, port }: CheckEndpoint,
 ): Promise<void> {
   const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
@@ -137,9 +143,9 @@ async function checkPort(
 
 /** `hb install` opens the heartbeat ports, so these steps open only the services' ports. */
 export async function openServicePorts(
-  inventory: Inventory,
+  inventory: HostInventory,
   config: ClusterConfig,
-): Promise<readonly Step[]> {
+): Promise<readonly SetupStep[]> {
   const { host } = inventory;
   const vips = virtualIps(config);
   const endpoints = config.resources.flatMap((resource) => clientEndpoint(resource, vips) ?? []);
@@ -147,11 +153,11 @@ export async function openServicePorts(
   if (firewall === null) return [];
   if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
   const ports = endpoints.flatMap(({ host: vip, port }) => {
-    const own = addressNear(inventory, vip);
+    const own = addressInSubnetOf(inventory, vip);
     const zones = own ? clientZones(firewall.value, own.interface, `${vip}/${own.prefix}`) : [];
     return zones.map((zone) => ({ zone, port }));
   });
-  const steps = ports.flatMap(({ zone, port }): readonly Step[] => {
+  const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
     const commands = closedScopes(firewall.value, { zone, port }).map((scope) =>
       firewallCmdLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
     );
@@ -164,7 +170,7 @@ export async function openServicePorts(
 }
 
 /** Many zones list the same services, so each definition is read once. */
-function firewallOf({ shell }: Host): ReturnType<typeof readFirewall> {
+function firewallOf({ shell }: SetupHost): ReturnType<typeof readFirewall> {
   const files = new Map<string, Promise<ScriptResult>>();
   return readFirewall({
     runTool: async (argv) => {

@@ -5,23 +5,28 @@ import { protectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { type ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { forAll, SetupMisuse, validConfig } from "./failure.ts";
-import { firstConfig, type Member } from "./first_config.ts";
+import { parseConfigOrAbort, runConcurrently, SetupMisuse } from "./failure.ts";
+import { generateInitialConfig, type SetupNode } from "./first_config.ts";
 import { planFromFile } from "./from_file.ts";
-import type { Host } from "./host.ts";
-import { inspect, type Inventory, refuseExisting, refuseUsed } from "./inventory.ts";
+import type { SetupHost } from "./host.ts";
+import {
+  type HostInventory,
+  inspectSetupHost,
+  refuseExistingCluster,
+  refuseUsedHost,
+} from "./inventory.ts";
 import {
   addressTowards,
-  dynamicWarnings,
+  dynamicAddressWarnings,
   findPingNode,
   requireSubnet,
-  requireUnused,
+  requireUnusedAddresses,
 } from "./network.ts";
-import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
+import { PROCEDURE_OPTIONS, runSetupProcedure, type SetupPlan } from "./procedure.ts";
 import { phasesOf, provision, sharedKeys } from "./provision.ts";
-import { type MissingPort, readRequest, type SetupRequest } from "./request.ts";
+import { type MissingPort, parseSetupRequest, type SetupRequest } from "./request.ts";
 import { requireUnit } from "./services.ts";
-import { awaitNodes, awaitService, snapshotOf } from "./verify.ts";
+import { awaitNodes, awaitService, fetchHostSnapshot } from "./verify.ts";
 
 export const setup: Command = {
   name: "setup",
@@ -91,10 +96,10 @@ export const setup: Command = {
     if (given.operands.length < 2) {
       return reportUsageError("setup", "specify at least two hosts", world);
     }
-    const request = readRequest(given);
+    const request = parseSetupRequest(given);
     if (!request.ok) return rejectRequest(request.problem, given, world);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
-    return runProcedure(
+    return runSetupProcedure(
       "setup",
       destinations,
       async (connect) => {
@@ -114,11 +119,11 @@ function rejectRequest(
 ): ExitCode | Promise<ExitCode> {
   if (typeof problem === "string") return reportUsageError("setup", problem, world);
   const { service } = problem;
-  const checkUnit = async (connect: () => Promise<readonly Host[]>): Promise<never> => {
-    await forAll(await connect(), (host) => requireUnit(host, service));
+  const checkUnit = async (connect: () => Promise<readonly SetupHost[]>): Promise<never> => {
+    await runConcurrently(await connect(), (host) => requireUnit(host, service));
     throw new SetupMisuse(`specify the TCP port of ${service} with --port, or use --check none`);
   };
-  return runProcedure("setup", given.operands, checkUnit, given, world);
+  return runSetupProcedure("setup", given.operands, checkUnit, given, world);
 }
 
 function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | Promise<ExitCode> {
@@ -132,7 +137,7 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
       world,
     );
   }
-  return runProcedure(
+  return runSetupProcedure(
     "setup",
     given.operands,
     (connect) => planFromFile(file, !given.flags.has("no-start"), connect, world),
@@ -143,18 +148,18 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
 
 async function planSetup(
   request: SetupRequest,
-  hosts: readonly Host[],
-  witness: Host | undefined,
+  hosts: readonly SetupHost[],
+  witness: SetupHost | undefined,
   world: World,
-): Promise<Plan> {
-  const all = await forAll(hosts, inspect);
+): Promise<SetupPlan> {
+  const all = await runConcurrently(hosts, inspectSetupHost);
   const existing = await existingConfig(request, all, witness);
   const text = existing ?? await discoverConfig(request, all, witness, world);
-  const config = validConfig(text);
+  const config = parseConfigOrAbort(text);
   const keys = await sharedKeys(hosts, config.keysFile, world);
-  const provisions = await forAll(all, async (inventory) => {
+  const provisions = await runConcurrently(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
-      await requireUnused([request.vip], inventory.host);
+      await requireUnusedAddresses([request.vip], inventory.host);
     }
     return await provision(inventory, { text, config, keys });
   });
@@ -169,7 +174,7 @@ async function planSetup(
     finish: async (timeout) => {
       await awaitNodes(
         hosts.map(({ name }) => name),
-        () => snapshotOf(hosts[0] as Host),
+        () => fetchHostSnapshot(hosts[0] as SetupHost),
         timeout,
         world,
       );
@@ -222,8 +227,8 @@ function requestedResources(
 /** Returns the configuration of an earlier run with these arguments, and refuses any other. */
 async function existingConfig(
   request: SetupRequest,
-  all: readonly Inventory[],
-  witness: Host | undefined,
+  all: readonly HostInventory[],
+  witness: SetupHost | undefined,
 ): Promise<string | null> {
   const source = all.find(({ configText }) => configText !== null);
   const isRequested = (config: ClusterConfig | null): boolean =>
@@ -232,12 +237,12 @@ async function existingConfig(
     all.every(({ host }) =>
       config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
     );
-  await forAll(all, (one) => {
-    if (one.configText === null) refuseUsed(one);
+  await runConcurrently(all, (one) => {
+    if (one.configText === null) refuseUsedHost(one);
     else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
-      refuseExisting(one, `${CONFIG_FILE} does not match these arguments`);
+      refuseExistingCluster(one, `${CONFIG_FILE} does not match these arguments`);
     } else if (one.configText !== source?.configText) {
-      refuseExisting(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
+      refuseExistingCluster(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
     }
   });
   return source?.configText ?? null;
@@ -245,12 +250,12 @@ async function existingConfig(
 
 async function discoverConfig(
   request: SetupRequest,
-  all: readonly Inventory[],
-  witness: Host | undefined,
+  all: readonly HostInventory[],
+  witness: SetupHost | undefined,
   world: World,
 ): Promise<string> {
   const { vip } = request;
-  const members = await forAll(all, async (inventory): Promise<Member> => {
+  const members = await runConcurrently(all, async (inventory): Promise<SetupNode> => {
     const { host, addresses } = inventory;
     if (addresses.some(({ address }) => address === vip)) {
       host.fail(`the virtual IP ${vip} is already in use on this host`);
@@ -258,15 +263,15 @@ async function discoverConfig(
     const end = host === witness
       ? await addressTowards(inventory, vip)
       : requireSubnet(inventory, vip);
-    dynamicWarnings(host.name, [end]).forEach((line) => world.complain(line));
+    dynamicAddressWarnings(host.name, [end]).forEach((line) => world.complain(line));
     return { ...end, name: host.name, witness: host === witness };
   });
-  const pingNode = await findPingNode(all[0] as Inventory, all, vip);
+  const pingNode = await findPingNode(all[0] as HostInventory, all, vip);
   if (!pingNode.ok) {
     world.complain(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
   if (request.service !== null && request.check === null) {
     world.complain(`Warning: ${request.service} has no health check, and you must open its ports`);
   }
-  return firstConfig(request, members, pingNode.ok ? pingNode.value : null);
+  return generateInitialConfig(request, members, pingNode.ok ? pingNode.value : null);
 }

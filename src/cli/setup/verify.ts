@@ -5,7 +5,7 @@ import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { World } from "../world.ts";
-import type { Host } from "./host.ts";
+import type { SetupHost } from "./host.ts";
 import { answersPing } from "./network.ts";
 import { acceptsConnection, probeHttp } from "./probes.ts";
 import { waitUntilClear } from "./procedure.ts";
@@ -13,11 +13,12 @@ import { waitUntilClear } from "./procedure.ts";
 export const isMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
-export const statusOf = async (host: Host): Promise<StatusDocument> =>
+export const fetchHostStatus = async (host: SetupHost): Promise<StatusDocument> =>
   parseStatusDocument(await host.run("hb status --json")) ??
     host.fail("hb status --json printed no status");
 
-export const snapshotOf = async (host: Host): Promise<Snapshot> => (await statusOf(host)).snapshot;
+export const fetchHostSnapshot = async (host: SetupHost): Promise<Snapshot> =>
+  (await fetchHostStatus(host)).snapshot;
 
 /** Waits until the nodes have joined, and warns about those that could not take over. */
 export async function awaitNodes(
@@ -55,15 +56,15 @@ export async function awaitNodes(
 export async function awaitService(
   vip: string,
   resources: readonly ResourceConfig[],
-  hosts: readonly Host[],
+  hosts: readonly SetupHost[],
   timeout: Millis,
   world: World,
 ): Promise<void> {
-  const [observer] = hosts as readonly [Host];
+  const [observer] = hosts as readonly [SetupHost];
   world.print("Waiting for the resources to start");
   await waitUntilClear(
     async () => {
-      const views = (await snapshotOf(observer)).units.flatMap((unit) => unit.resources);
+      const views = (await fetchHostSnapshot(observer)).units.flatMap((unit) => unit.resources);
       const places = resources.map(({ id }) =>
         views.find((view) => view.id === id)?.on.find(({ state }) => state === "started")?.node
       );
@@ -96,7 +97,7 @@ export async function awaitService(
 }
 
 async function probe(
-  client: Host,
+  client: SetupHost,
   vip: string,
   resources: readonly ResourceConfig[],
 ): Promise<Result<string, string>> {

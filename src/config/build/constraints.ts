@@ -16,12 +16,12 @@ import { hasInvalidValue } from "./accepted.ts";
 import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
 import type { NameDirectory } from "./directory.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 /** A constraint, with the path of the TOML table that defines it. */
 export interface ConstraintWithPath<Constraint> {
   readonly it: Constraint;
-  readonly path: Path;
+  readonly path: TomlPath;
 }
 
 export interface Constraints {

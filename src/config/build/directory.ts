@@ -5,7 +5,7 @@
 import { didYouMean } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { type MergedResource, mergeWithTemplate } from "./templates.ts";
 
 export const NAMED_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
@@ -31,7 +31,7 @@ export class NameDirectory {
   readonly #byName = new Map<string, MergedResource>();
   readonly #clones = new Map<string, CloneDraft>();
   readonly #kinds = new Map<string, NamedKind>();
-  readonly #paths = new Map<string, Path>();
+  readonly #paths = new Map<string, TomlPath>();
   readonly #groupOf = new Map<string, GroupDraft>();
   readonly #cloneOf = new Map<string, CloneDraft>();
   readonly #membersOf = new Map<string, readonly string[]>();
@@ -98,7 +98,7 @@ export class NameDirectory {
   }
 
   /** Returns the path of the table that defines the named object. */
-  pathOf(name: string): Path {
+  pathOf(name: string): TomlPath {
     return this.#paths.get(name) ?? [];
   }
 

@@ -1,10 +1,10 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
 import { getOwn, ok, refuse } from "../../base/mod.ts";
 import { nodeInterfaces } from "../schema/vip_params.ts";
-import { isTable, itemsOf, readTables, readValue } from "../toml/document.ts";
+import { isTable, itemsOf, readTables, readTomlValue } from "../toml/document.ts";
 import { inSequence, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 /** A node's end of a network link. */
@@ -81,7 +81,7 @@ const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
 
 export function removeNode(name: string): ConfigEdit {
   const isAlone = (value: TomlValue | undefined): boolean => namesIn(value).join() === name;
-  const prune = (table: TomlTable, path: Path, ...keys: readonly string[]): ConfigEdit =>
+  const prune = (table: TomlTable, path: TomlPath, ...keys: readonly string[]): ConfigEdit =>
     inSequence(
       keys.filter((key) => namesIn(table[key]).includes(name)).map((key) => {
         if (isAlone(table[key])) return unsetValue([...path, key]);
@@ -129,7 +129,7 @@ export function removeNode(name: string): ConfigEdit {
  * Sets `interface` explicitly so that the link keeps its name. A link without that key is named
  * after the first node's interface.
  */
-const keepLinkName = (link: TomlTable, path: Path): ConfigEdit => (text) => {
+const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => {
   const first = isTable(link.interfaces)
     ? getOwn(link.interfaces, nodeNames(text)[0] ?? "")
     : undefined;
@@ -138,9 +138,9 @@ const keepLinkName = (link: TomlTable, path: Path): ConfigEdit => (text) => {
     : setValue([...path, "interface"], first)(text);
 };
 
-const pruneVip = (name: string, resource: Path): ConfigEdit => (text) => {
+const pruneVip = (name: string, resource: TomlPath): ConfigEdit => (text) => {
   const path = [...resource, "params", "interfaces"];
-  const all = nodeInterfaces([readValue(text, path) ?? []].flat().join(" "));
+  const all = nodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
   if (!all.has(name)) return ok(text);
   const rest = [...all].filter(([node]) => node !== name).map((pair) => pair.join("="));
   return (rest.length === 0 ? unsetValue(path) : setValue(path, rest))(text);

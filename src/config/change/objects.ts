@@ -3,7 +3,7 @@ import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
 import { NAMED_KINDS, NameDirectory } from "../build/directory.ts";
 import { readDraft } from "../schema/cluster_schema.ts";
-import { isTable, itemsOf, readValue } from "../toml/document.ts";
+import { isTable, itemsOf, readTomlValue } from "../toml/document.ts";
 import { insertItem } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
@@ -28,7 +28,7 @@ export interface ConfigObject {
  * several edits.
  */
 export function listConfigObjects(text: string): readonly ConfigObject[] {
-  const root = readValue(text, []);
+  const root = readTomlValue(text, []);
   if (!isTable(root)) return [];
   let generated: ReadonlyMap<string, string> | undefined;
   return OBJECT_KINDS.flatMap((kind) =>

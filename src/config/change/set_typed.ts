@@ -13,17 +13,17 @@ import { TIMED_ACTIONS } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
 import type { TableSchema, ValueReader } from "../schema/decode.ts";
-import { parseDocument, readTables, readValue } from "../toml/document.ts";
+import { parseDocument, readTables, readTomlValue } from "../toml/document.ts";
 import { explainUnknownName, inSequence, insertItem, setValue, unsetValue } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
 import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import { listConfigObjects } from "./objects.ts";
 
 interface Target {
-  readonly path: Path;
+  readonly path: TomlPath;
   readonly accepts: (value: TomlValue) => boolean;
   /** Creates the table that contains the key. */
   readonly prepare?: ConfigEdit;
@@ -37,7 +37,7 @@ export const setValueFromInput =
     if (!target.ok) return target;
     const { path, accepts, prepare = ok } = target.value;
     if (typed === null) {
-      return readValue(text, path) === undefined
+      return readTomlValue(text, path) === undefined
         ? refuse("it is not in the file")
         : inSequence([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
     }
@@ -48,12 +48,12 @@ export const setValueFromInput =
     return inSequence([prepare, setValue(path, value)])(text);
   };
 
-const isOperation = (path: Path): boolean =>
+const isOperation = (path: TomlPath): boolean =>
   path.at(-2) === "operation" && typeof path.at(-1) === "number";
 
 /** Removes an operation that has only its name left, because such an operation is invalid. */
-const removeEmptyOperation = (path: Path): ConfigEdit => (text) => {
-  if (!isOperation(path) || Object.keys(readValue(text, path) ?? {}).join() !== "name") {
+const removeEmptyOperation = (path: TomlPath): ConfigEdit => (text) => {
+  if (!isOperation(path) || Object.keys(readTomlValue(text, path) ?? {}).join() !== "name") {
     return ok(text);
   }
   const list = path.slice(0, -1);
@@ -71,7 +71,7 @@ const PATH_FORM = "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.w
 function locate(
   text: string,
   schema: TableSchema,
-  parent: Path,
+  parent: TomlPath,
   [key, ...rest]: readonly string[],
 ): Result<Target, string> {
   if (key === undefined) {
@@ -93,7 +93,7 @@ function locate(
 function locateItem(
   text: string,
   schema: TableSchema,
-  path: Path,
+  path: TomlPath,
   words: readonly string[],
 ): Result<Target, string> {
   const generated = path.join() === "link"

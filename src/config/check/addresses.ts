@@ -4,7 +4,7 @@ import { didYouMean, getOwn } from "../../base/mod.ts";
 import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
 import type { MergedResource } from "../build/templates.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { foreignKeyHint } from "../schema/foreign_names.ts";
 import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.ts";
 
@@ -68,7 +68,7 @@ export const checkDuplicateAddresses: ConfigCheck = (checking) => {
 
 interface AddressWithPath {
   readonly address: string;
-  readonly path: Path;
+  readonly path: TomlPath;
 }
 
 /**
@@ -79,7 +79,7 @@ export function resourceAddressesOf(
   { agent, params }: Pick<MergedResource, "agent" | "params">,
   index: number,
 ): readonly AddressWithPath[] {
-  const found = (text: string | undefined, path: Path, interfaceName?: string) =>
+  const found = (text: string | undefined, path: TomlPath, interfaceName?: string) =>
     addressWords(text ?? "").flatMap((word): readonly AddressWithPath[] => {
       const [given = ""] = word.split("/");
       const alone = isIpv6(given) ? shortIpv6(given) : /^[\d.]+/.exec(given)?.[0];

@@ -6,7 +6,7 @@ import { type Constraints, readConstraints } from "../build/constraints.ts";
 import { NameDirectory } from "../build/directory.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import { locateIn, type Path, type TableTree } from "../toml/tree.ts";
+import { locateIn, type TableTree, type TomlPath } from "../toml/tree.ts";
 
 /**
  * A validation rule that relates several values. It skips undefined values, which have already been
@@ -30,11 +30,11 @@ export class CheckContext {
     this.#problems = problems;
   }
 
-  error(path: Path, message: string): void {
+  error(path: TomlPath, message: string): void {
     this.#problems.error(locateIn(this.#root, path), message);
   }
 
-  warning(path: Path, message: string): void {
+  warning(path: TomlPath, message: string): void {
     this.#problems.warning(locateIn(this.#root, path), message);
   }
 
@@ -45,7 +45,7 @@ export class CheckContext {
   refuseDuplicate(
     lines: Map<string, number>,
     thing: string,
-    path: Path,
+    path: TomlPath,
     message: (firstLine: number) => string,
   ): void {
     const first = lines.get(thing);
@@ -57,7 +57,7 @@ export class CheckContext {
    * Reports an error for each duplicate in a list.
    * @param what the action that the message names, such as `prefer node`.
    */
-  refuseRepeated(path: Path, what: string, list: readonly (string | undefined)[]): void {
+  refuseRepeated(path: TomlPath, what: string, list: readonly (string | undefined)[]): void {
     for (const { index, value } of validEntries(list)) {
       if (list.indexOf(value) === index) continue;
       this.error([...path, index], `Cannot ${what} "${value}": it is listed twice`);
@@ -65,7 +65,7 @@ export class CheckContext {
   }
 
   /** Returns the line number of the value at `path`. */
-  line(path: Path): number {
+  line(path: TomlPath): number {
     return locateIn(this.#root, path).line;
   }
 
@@ -73,7 +73,7 @@ export class CheckContext {
    * Returns the path of the first of `keys` that the file sets, or else of the table, so that a
    * problem points to an existing line.
    */
-  firstSetPath(table: string, ...keys: readonly string[]): Path {
+  firstSetPath(table: string, ...keys: readonly string[]): TomlPath {
     const entries = this.#root.entries.get(table)?.value;
     const key = keys.find((name) => entries?.kind === "table" && entries.entries.has(name));
     return key === undefined ? [table] : [table, key];

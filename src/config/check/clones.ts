@@ -11,7 +11,7 @@ import {
 } from "../../model/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 export const checkClones: ConfigCheck = (checking) => {
   checkInstances(checking);
@@ -81,7 +81,7 @@ function explainCloned({ directory }: CheckContext, of: string, clone: CloneDraf
 /** Checks that the agent of each cloned resource supports cloning, `promotable` and `unique`. */
 function checkAgents(
   checking: CheckContext,
-  path: Path,
+  path: TomlPath,
   of: string,
   { promotable, unique }: CloneDraft,
 ): void {
@@ -113,7 +113,7 @@ function checkAgents(
 
 const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max"] as const;
 
-function checkNumbers(checking: CheckContext, path: Path, clone: CloneDraft): void {
+function checkNumbers(checking: CheckContext, path: TomlPath, clone: CloneDraft): void {
   const refuse = (key: keyof CloneDraft, reason: string) =>
     checking.error([...path, key], `Cannot use ${key} = ${clone[key]}: ${reason}`);
   const exceeds = (key: keyof CloneDraft, limit: keyof CloneDraft) => {

@@ -1,7 +1,7 @@
 /** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
 import { INFINITY, type ResourceSet, type Role, type Score } from "../../model/mod.ts";
 import type { CheckContext } from "./checking.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 export class ColocatedUnits {
   readonly #ties = new Map<string, ColocationPair[]>();
@@ -66,7 +66,7 @@ export interface ColocationPair {
   readonly other: ColocationSide;
   /** True if the units must run together (INFINITY), false if they must run apart (-INFINITY). */
   readonly together: boolean;
-  readonly path: Path;
+  readonly path: TomlPath;
 }
 
 export interface ColocationSide {
@@ -90,7 +90,7 @@ export function colocationPairsOf(
     role: role === "started" ? null : role,
   });
   const pairs: ColocationPair[] = [];
-  const add = (one: ColocationSide, other: ColocationSide, score: Score, path: Path) => {
+  const add = (one: ColocationSide, other: ColocationSide, score: Score, path: TomlPath) => {
     if (Math.abs(score) < INFINITY) return;
     pairs.push({ one, other, together: score > 0, path });
   };

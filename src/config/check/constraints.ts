@@ -6,7 +6,7 @@ import { didYouMean } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
 import { nodesNamedIn } from "../rule/decided.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 export const checkLocations: ConfigCheck = (checking) => {
   const { directory } = checking;
@@ -84,7 +84,7 @@ export const checkOrders: ConfigCheck = (checking) => {
   }
 };
 
-const refuseBeside = (checking: CheckContext, path: Path, key: string): void =>
+const refuseBeside = (checking: CheckContext, path: TomlPath, key: string): void =>
   checking.error(
     [...path, key],
     `Cannot use ${key} together with sets; put options inside each set: sets = [{ ` +
@@ -96,7 +96,7 @@ type SomeTarget = ConstraintTarget<string> | null | undefined;
 /** A constraint has either two resources or sets. */
 function checkSides(
   checking: CheckContext,
-  path: Path,
+  path: TomlPath,
   oneKey: string,
   one: SomeTarget,
   otherKey: string,
@@ -149,7 +149,7 @@ function checkSides(
 
 function checkTarget(
   checking: CheckContext,
-  path: Path,
+  path: TomlPath,
   target: SomeTarget,
   key: string | null | undefined,
 ): void {
@@ -207,7 +207,7 @@ function explainRoleOrAction(
 
 function checkSets(
   checking: CheckContext,
-  path: Path,
+  path: TomlPath,
   sets: readonly (SetDraft | undefined)[] | null | undefined,
 ): void {
   if (sets?.length === 0) {

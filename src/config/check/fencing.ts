@@ -11,7 +11,7 @@ import { fenceTargetsOf } from "../build/fencing.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { type FenceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
 import { foreignKeyHint } from "../schema/foreign_names.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
 
 export const checkFencing: ConfigCheck = (checking) => {
@@ -27,7 +27,7 @@ export const checkFencing: ConfigCheck = (checking) => {
   checkCoverage(checking);
 };
 
-function checkTargets(checking: CheckContext, path: Path, { nodes }: FenceDraft): void {
+function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDraft): void {
   const here = [...path, "nodes"];
   if (!nodes) return;
   const names = nodes.kind === "names" ? nodes.names : Object.keys(nodes.plugs);
@@ -45,7 +45,7 @@ function checkTargets(checking: CheckContext, path: Path, { nodes }: FenceDraft)
   checking.refuseRepeated(here, "fence node", names);
 }
 
-function checkFrom(checking: CheckContext, path: Path, device: FenceDraft): void {
+function checkFrom(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
@@ -76,7 +76,7 @@ const targetNames = (checking: CheckContext, device: FenceDraft): readonly strin
 
 function refuseUnknownNode(
   checking: CheckContext,
-  path: Path,
+  path: TomlPath,
   verb: string,
   name: string | undefined,
 ): void {
@@ -84,7 +84,7 @@ function refuseUnknownNode(
   if (why !== null) checking.error(path, `Cannot ${verb} node "${name}": ${why}`);
 }
 
-function checkDelays(checking: CheckContext, path: Path, device: FenceDraft): void {
+function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
   const { delay } = device;
   if (typeof delay !== "object" || device.nodes === undefined) return;
   const targets = targetNames(checking, device);
@@ -97,7 +97,7 @@ function checkDelays(checking: CheckContext, path: Path, device: FenceDraft): vo
   }
 }
 
-function checkAgent(checking: CheckContext, path: Path, device: FenceDraft): void {
+function checkAgent(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
   const { agent, command, verify, monitor } = device;
   if (agent === undefined) return;
   const isCommand = agent.kind === "command";
@@ -173,7 +173,7 @@ const AGENT_KIND_LABELS: Readonly<Record<FenceAgentRef["kind"], string>> = {
   watchdog: "watchdog fencing",
 };
 
-function checkParams(checking: CheckContext, path: Path, { agent, params }: FenceDraft): void {
+function checkParams(checking: CheckContext, path: TomlPath, { agent, params }: FenceDraft): void {
   if (agent === undefined || params === undefined) return;
   for (const [name, value] of Object.entries(params)) {
     const here = [...path, "params", name];

@@ -4,7 +4,7 @@ import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts
 import { allowsOnFail } from "../build/monitors.ts";
 import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
 import { isPlainMonitor } from "../build/templates.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 type Owner = ResourceDraft | TemplateDraft;
 
@@ -21,7 +21,7 @@ export const checkOperations: ConfigCheck = (checking) => {
 /** Pacemaker sets OCF_CHECK_LEVEL like a parameter; hb uses the operation's `depth` key instead. */
 const LEVEL = "OCF_CHECK_LEVEL";
 
-function checkLevel(checking: CheckContext, path: Path, { name, params }: Owner) {
+function checkLevel(checking: CheckContext, path: TomlPath, { name, params }: Owner) {
   const level = params?.[LEVEL];
   if (level === undefined) return;
   checking.warning(
@@ -32,7 +32,7 @@ function checkLevel(checking: CheckContext, path: Path, { name, params }: Owner)
   );
 }
 
-function checkEach(checking: CheckContext, path: Path, owner: Owner): void {
+function checkEach(checking: CheckContext, path: TomlPath, owner: Owner): void {
   const lines = new Map<string, number>();
   for (const { index, value: operation } of validEntries(owner.operation)) {
     const here = [...path, index];
@@ -159,7 +159,7 @@ function explainInterval(
 function rememberLine(
   checking: CheckContext,
   operation: OperationDraft,
-  path: Path,
+  path: TomlPath,
   lines: Map<string, number>,
 ): void {
   if (operation.name === undefined) return;

@@ -5,7 +5,7 @@
 import type { CheckContext, ConfigCheck } from "./checking.ts";
 import type { OrderedAction } from "../../model/mod.ts";
 import { adjacentPairs } from "./colocated_units.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 /** The maximum number of edges of a cycle that an error message lists. */
 const SHOWN = 6;
@@ -107,7 +107,7 @@ export interface OrderEdge {
    * a group to its member.
    */
   readonly label: string;
-  readonly path: Path | null;
+  readonly path: TomlPath | null;
 }
 
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
@@ -117,7 +117,7 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
   const { constraints, directory } = checking;
   const steps: OrderEdge[] = [];
   const add = (
-    path: Path,
+    path: TomlPath,
     [first, firstAction]: readonly [string, OrderedAction],
     [then, thenAction]: readonly [string, OrderedAction],
     symmetrical: boolean,

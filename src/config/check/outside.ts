@@ -4,7 +4,7 @@ import { arbiterLeaseTimes, pingAddressesOf, pingTimes } from "../build/outside.
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { PingDraft } from "../schema/outside_schema.ts";
 import { heartbeatTimesOf } from "../build/times.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 export const checkWatchdog: ConfigCheck = (checking) => {
   const timeout = checking.draft.watchdog?.timeout;
@@ -92,7 +92,7 @@ function checkAddresses(
   own: ReadonlyMap<string, string>,
   lines: Map<string, number>,
 ): void {
-  const path: Path = ["ping", index];
+  const path: TomlPath = ["ping", index];
   if (address === undefined || addresses === undefined) return;
   if ((address === null) === (addresses === null) || addresses?.length === 0) {
     checking.error(

@@ -11,7 +11,7 @@ import {
   type ColocationSide,
 } from "./colocated_units.ts";
 import type { ConstraintWithPath } from "../build/constraints.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { evaluateRuleStatically } from "../rule/decided.ts";
 
 export const checkPlacement: ConfigCheck = (checking) => {
@@ -110,7 +110,7 @@ function checkApart(
   );
 }
 
-const lineOf = (checking: CheckContext, path: Path): string => ` (line ${checking.line(path)})`;
+const lineOf = (checking: CheckContext, path: TomlPath): string => ` (line ${checking.line(path)})`;
 
 /**
  * Returns true if a negative and a positive colocation apply to the same pair of units in the same

@@ -2,13 +2,14 @@
 import { usesReservations } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
 import type { FenceDraft } from "../schema/fence_schema.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import type { CheckContext } from "./checking.ts";
 
-export function checkUnfencing(checking: CheckContext, path: Path, device: FenceDraft): void {
+export function checkUnfencing(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
   const { agent, unfencing, action, params } = device;
   if (agent === undefined || !(unfencing || usesReservations(agent))) return;
-  const refuse = (keys: Path, message: string): void => checking.error([...path, ...keys], message);
+  const refuse = (keys: TomlPath, message: string): void =>
+    checking.error([...path, ...keys], message);
   if (action === "reboot") {
     refuse(
       ["action"],

@@ -11,7 +11,7 @@ import {
 import { RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
 import { type HostProblem, hostWarning } from "./host_safety.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 /** The part of an agent's meta-data that these checks use. */
 export interface AgentDescription {
@@ -103,7 +103,7 @@ const isForAnyAgent = (param: string): boolean =>
   /^(OCF_CHECK_LEVEL|trace_ra|trace_file|CRM_meta_.*)$/.test(param);
 
 function checkParameters(
-  path: Path,
+  path: TomlPath,
   id: string,
   params: Readonly<Record<string, string>>,
   { parameters }: AgentDescription,
@@ -138,7 +138,7 @@ function checkParameters(
 
 /** Warns of configured timeouts and intervals that are shorter than the agent recommends. */
 function checkTimes(
-  path: Path,
+  path: TomlPath,
   { id, timeouts, monitors }: ResourceConfig,
   { actions }: AgentDescription,
 ): readonly HostProblem[] {
@@ -174,7 +174,7 @@ function checkTimes(
 }
 
 function checkUnitTimeouts(
-  path: Path,
+  path: TomlPath,
   { id, timeouts }: ResourceConfig,
   { actions }: AgentDescription,
 ): readonly HostProblem[] {
@@ -210,7 +210,7 @@ const isDefaultInterval = (interval: Millis): boolean =>
   Math.abs(interval - DEFAULT_MONITOR_INTERVAL) <= DEFAULT_MONITOR_INTERVAL / 10;
 
 function checkPromotion(
-  path: Path | undefined,
+  path: TomlPath | undefined,
   { id, agent }: ResourceConfig,
   { actions }: AgentDescription,
 ): readonly HostProblem[] {
@@ -224,7 +224,7 @@ function checkPromotion(
 }
 
 function checkFencing(
-  path: Path,
+  path: TomlPath,
   device: string,
   { actions }: AgentDescription,
   unfencing: boolean,

@@ -19,7 +19,7 @@ import {
   type PathFacts,
   type ProcessUser,
 } from "./path_trust.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 /** The host facts for checking file permissions, here and in `host_trust.ts`. */
 export interface HostPermissionFacts extends HostFileLookup {
@@ -34,7 +34,7 @@ export interface HostPermissionFacts extends HostFileLookup {
 
 export interface HostProblem {
   readonly severity: "error" | "warning";
-  readonly path: Path;
+  readonly path: TomlPath;
   readonly message: string;
 }
 
@@ -216,7 +216,7 @@ function checkAuthkeys(
   return why === null ? [] : [{ severity: "error", path: ["compat", "authkeys"], message }];
 }
 
-export const hostWarning = (path: Path, message: string): HostProblem => ({
+export const hostWarning = (path: TomlPath, message: string): HostProblem => ({
   severity: "warning",
   path,
   message,

@@ -17,7 +17,7 @@ import {
   programPath,
 } from "./host_safety.ts";
 import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 
 /** @param file the path of the configuration file. */
 export function checkHostPermissions(
@@ -143,7 +143,7 @@ function trustOfCheck(
 }
 
 function warnIfModifiable(
-  path: Path,
+  path: TomlPath,
   what: string,
   file: string | null,
   { wayTo, self }: HostPermissionFacts,

@@ -34,7 +34,7 @@ export function shortIpv6(text: string): string {
 }
 
 /** Returns the reason why the address cannot be assigned to a host, or null if it can. */
-export function explainUnusable({ address, prefix }: Cidr<number>): string | null {
+export function explainUnusableAddress({ address, prefix }: Cidr<number>): string | null {
   const first = address >>> 24;
   if (first === 0) return "addresses in 0.0.0.0/8 are reserved";
   if (first >= 224) return "addresses from 224.0.0.0 upward are multicast or reserved";
@@ -55,7 +55,7 @@ export function explainLoneIpv4(value: string, wanted: string): string | null {
   const address = parseAddress(value);
   if (address === null) return wanted;
   return address.prefix === null
-    ? explainUnusable(address)
+    ? explainUnusableAddress(address)
     : `it must not have a prefix length; remove /${address.prefix}`;
 }
 

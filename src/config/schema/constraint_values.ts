@@ -16,7 +16,7 @@ import {
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
 import { boolean, text } from "./values.ts";
-import { shorten, type Tree } from "../toml/tree.ts";
+import { type TomlTree, truncateForMessage } from "../toml/tree.ts";
 import { objectName, unitReference } from "./cluster_values.ts";
 
 /**
@@ -46,7 +46,7 @@ export function constraintTarget<Word extends string>(
   }, { is: `NAME or NAME:SUFFIX, where SUFFIX is ${word.form?.is}`, example: "web" });
 }
 
-const part = (tree: Tree, value: string): Tree => ({
+const part = (tree: TomlTree, value: string): TomlTree => ({
   kind: "string",
   at: tree.at,
   text: JSON.stringify(value),
@@ -144,7 +144,7 @@ export const ruleExpression = withWriter<Rule>(printRule, (tree, reading) => {
   const { line, column } = tree.at;
   reading.problems.error(
     isVerbatim ? { line, column: column + 1 + offset } : tree.at,
-    `Cannot use ${reading.what} = ${shorten(tree.text)}: ${reason}`,
+    `Cannot use ${reading.what} = ${truncateForMessage(tree.text)}: ${reason}`,
   );
 }, { is: "rule expression", example: "pingd lt 1 or not_defined pingd" });
 

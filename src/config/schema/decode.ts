@@ -9,11 +9,11 @@ import { foreignKeyHint } from "./foreign_names.ts";
 import { modelName } from "./model_names.ts";
 import { notSupported } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
-import { shorten, type TableTree, type Tree } from "../toml/tree.ts";
+import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
 
 /** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
 export interface ValueReader<Value> {
-  (tree: Tree, reading: ReadContext): Value | undefined;
+  (tree: TomlTree, reading: ReadContext): Value | undefined;
   /**
    * Encodes the value for the file. Absent if the value has the same representation in the file and
    * in the model.
@@ -53,7 +53,7 @@ export const withWriter = <Value>(
  */
 export const withForm = <Value>(read: ValueReader<Value>, form: ValueForm): ValueReader<Value> =>
   Object.assign(
-    (tree: Tree, reading: ReadContext) => read(tree, reading),
+    (tree: TomlTree, reading: ReadContext) => read(tree, reading),
     read.write === undefined ? {} : { write: read.write },
     { form: { ...read.form, ...form } },
   );
@@ -143,7 +143,7 @@ export const optional = <Value, Default>(
 
 /** Reports an invalid value with the reason, and returns undefined. */
 export function rejectValue(
-  tree: Tree,
+  tree: TomlTree,
   { what, problems }: ReadContext,
   reason: string,
 ): undefined {
@@ -151,7 +151,7 @@ export function rejectValue(
   // `hb convert` writes `<…>` for values that the old files do not have.
   const isOpen = tree.kind === "string" && /^<.*>$/.test(tree.value);
   const why = isOpen ? "this is a placeholder; replace it with the real value" : reason;
-  problems.error(tree.at, `Cannot use ${what} = ${shorten(tree.text)}: ${why}`);
+  problems.error(tree.at, `Cannot use ${what} = ${truncateForMessage(tree.text)}: ${why}`);
 }
 
 /** @param title how messages name the table, e.g. `[cluster]`. */
@@ -293,18 +293,18 @@ export function list<Value>(read: ValueReader<Value>): ValueReader<readonly (Val
   );
 }
 
-function refuseShape(tree: Tree, title: string, problems: ProblemList): undefined {
+function refuseShape(tree: TomlTree, title: string, problems: ProblemList): undefined {
   if (tree.kind === "unreadable") return;
   const isTwice = tree.kind === "array" && tree.text.startsWith("[[");
   const reason = isTwice
     ? `this table cannot be repeated; write ${title}`
     : `it must be a table with the header ${title}`;
-  problems.error(tree.at, `Cannot use ${shorten(tree.text)}: ${reason}`);
+  problems.error(tree.at, `Cannot use ${truncateForMessage(tree.text)}: ${reason}`);
 }
 
 function refuseKey(
   key: string,
-  value: Tree,
+  value: TomlTree,
   at: TableTree["at"],
   schema: TableSchema,
   title: string,
@@ -317,7 +317,7 @@ function refuseKey(
     : `there is no such ${isTable ? "table" : "key"} in ${title}${
       hintFor(key, Object.keys(schema))
     }`;
-  problems.error(at, `Cannot use ${shorten(thing)}: ${reason}`);
+  problems.error(at, `Cannot use ${truncateForMessage(thing)}: ${reason}`);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { parseTime } from "./values.ts";
 import { didYouMean } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { explainUnusable, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
+import { explainUnusableAddress, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
 import { parseRoutes } from "./vip_routes.ts";
 
 export interface VipParam {
@@ -159,7 +159,7 @@ function explainVip(text: string, hasInterface: boolean): string | null {
   if (address === null) return EXAMPLES;
   return address.prefix === 0
     ? "an IPv4 prefix length must be from 1 to 32"
-    : explainUnusable(address);
+    : explainUnusableAddress(address);
 }
 
 function explainIpv6Vip(

@@ -12,7 +12,13 @@ import { modelName } from "../schema/model_names.ts";
 import { NOTIFY } from "../schema/notify_schema.ts";
 import { ALERT, COMPAT, RUN } from "../schema/outside_schema.ts";
 import { RESOURCE } from "../schema/resource_schema.ts";
-import { type MarkedValue, privateParams, redactor, type Rewrite, secretsIn } from "./rules.ts";
+import {
+  type MarkedValue,
+  type MarkedValueRewriter,
+  privateParams,
+  redactor,
+  secretsIn,
+} from "./rules.ts";
 
 /**
  * Replaces every secret with `****`. The result is for display, and must never be applied.
@@ -39,7 +45,7 @@ export function redactAgent(agent: AgentRef): AgentRef {
 }
 
 /** Chooses the rewrite for one object, such as a resource. `agent` is empty if it has none. */
-type RewriteFor = (values: readonly MarkedValue[], agent: string) => Rewrite;
+type RewriteFor = (values: readonly MarkedValue[], agent: string) => MarkedValueRewriter;
 
 /** Rewrites the marked values of each object in the configuration. */
 export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): ClusterConfig {
@@ -72,7 +78,7 @@ export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): Cl
 function rewriteTable<Table extends object>(
   schema: TableSchema,
   table: Table,
-  rewrite: Rewrite,
+  rewrite: MarkedValueRewriter,
 ): Table {
   const result = { ...table } as Record<string, unknown>;
   for (const [key, { mark, read: { form } }] of Object.entries(schema)) {
@@ -89,7 +95,12 @@ function rewriteTable<Table extends object>(
 
 type Value = string | readonly string[] | AgentRef | Readonly<Record<string, string>>;
 
-function rewriteValue(mark: Sensitivity, name: string, value: Value, rewrite: Rewrite): unknown {
+function rewriteValue(
+  mark: Sensitivity,
+  name: string,
+  value: Value,
+  rewrite: MarkedValueRewriter,
+): unknown {
   if (typeof value === "string") return rewriteString(mark, name, value, rewrite);
   if (Array.isArray(value)) return rewrite({ mark, name, words: value });
   if (mark === "agent" && name === "agent") {
@@ -112,7 +123,7 @@ export function rewriteString(
   mark: Sensitivity,
   name: string,
   text: string,
-  rewrite: Rewrite,
+  rewrite: MarkedValueRewriter,
 ): string {
   if (mark !== "agent") return rewrite({ mark, name, words: [text] }).join(" ");
   const [script, ...words] = text.split("::");

@@ -5,7 +5,7 @@ import { FILE_FORM } from "../schema/cluster_schema.ts";
 import type { TableSchema } from "../schema/decode.ts";
 import { type Span, spansOf } from "../toml/spans.ts";
 import { tomlValue } from "../toml/toml_text.ts";
-import type { Path } from "../toml/tree.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { rewriteString } from "./redact_config.ts";
 import { redactText } from "./redact_text.ts";
 import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts";
@@ -49,7 +49,7 @@ function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
   });
 }
 
-function markedKey(path: Path): Omit<MarkedValue, "words"> | null {
+function markedKey(path: TomlPath): Omit<MarkedValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
   let schema: TableSchema | undefined = FILE_FORM.keys;
   for (const name of names) {

@@ -13,7 +13,7 @@ export interface MarkedValue {
 }
 
 /** A function that returns the replacement for a marked value's `words`. */
-export type Rewrite = (value: MarkedValue) => readonly string[];
+export type MarkedValueRewriter = (value: MarkedValue) => readonly string[];
 
 /**
  * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
@@ -41,7 +41,7 @@ export function secretsIn(
  * `secrets`.
  */
 export const redactor =
-  (secrets: readonly string[], privateNames: readonly string[]): Rewrite =>
+  (secrets: readonly string[], privateNames: readonly string[]): MarkedValueRewriter =>
   ({ mark, name, words }) =>
     words.map((word) => {
       const isPrivate = mark === "params" && (isSecretName(name) || privateNames.includes(name));

@@ -1,14 +1,14 @@
 /** A TOML text as plain values, together with the syntax nodes that define each value. */
 import type { AST } from "toml-eslint-parser";
 import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
-import { outline } from "./outline.ts";
-import { parse } from "./parser.ts";
+import { scanTomlOutline } from "./outline.ts";
+import { tryParseToml } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
-import { growTree, namesOf, type Path, type TableTree, type Tree } from "./tree.ts";
+import { buildTomlTree, keyPartsOf, type TableTree, type TomlPath, type TomlTree } from "./tree.ts";
 
 /** A table with a header, a key with its value, or an array element. */
-export interface Definition {
-  readonly path: Path;
+export interface TomlDefinition {
+  readonly path: TomlPath;
   readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
   /** The length of the path of the section, inline table or array that contains the node. */
   readonly depth: number;
@@ -19,25 +19,29 @@ export interface TomlDocument {
   readonly text: string;
   readonly root: TomlTable;
   /** All definitions, in source order. */
-  readonly definitions: readonly Definition[];
+  readonly definitions: readonly TomlDefinition[];
 }
 
 export function parseDocument(source: string): Result<TomlDocument, string> {
   const text = source.replace(/^\uFEFF/, "");
-  const { excess } = outline(text.replaceAll("\r\n", "\n"));
+  const { excess } = scanTomlOutline(text.replaceAll("\r\n", "\n"));
   if (excess !== null) {
     return refuse(`the file is too large at line ${excess.at.line}: ${excess.reason}`);
   }
-  const parsed = parse(text);
+  const parsed = tryParseToml(text);
   if ("fault" in parsed) {
     const { line, column, reason } = parsed.fault;
     return refuse(`the file is not valid TOML at line ${line}, column ${column}: ${reason}`);
   }
   const definitions = definitionsOf(parsed.program);
-  return ok({ text, root: plainTable(growTree(parsed.program, text, new Set())), definitions });
+  return ok({
+    text,
+    root: plainTable(buildTomlTree(parsed.program, text, new Set())),
+    definitions,
+  });
 }
 
-export const definitionsOf = (program: AST.TOMLProgram): readonly Definition[] =>
+export const definitionsOf = (program: AST.TOMLProgram): readonly TomlDefinition[] =>
   program.body[0].body.flatMap((node) =>
     node.type === "TOMLKeyValue" ? inPair([], node) : [
       { path: node.resolvedKey, node, depth: 0 },
@@ -45,12 +49,12 @@ export const definitionsOf = (program: AST.TOMLProgram): readonly Definition[] =
     ]
   );
 
-function inPair(parent: Path, node: AST.TOMLKeyValue): readonly Definition[] {
-  const path = [...parent, ...namesOf(node.key)];
+function inPair(parent: TomlPath, node: AST.TOMLKeyValue): readonly TomlDefinition[] {
+  const path = [...parent, ...keyPartsOf(node.key)];
   return [{ path, node, depth: parent.length }, ...inValue(path, node.value)];
 }
 
-function inValue(parent: Path, value: AST.TOMLContentNode): readonly Definition[] {
+function inValue(parent: TomlPath, value: AST.TOMLContentNode): readonly TomlDefinition[] {
   if (value.type === "TOMLValue") return [];
   if (value.type === "TOMLInlineTable") return value.body.flatMap((pair) => inPair(parent, pair));
   return value.elements.flatMap((node, index) => [
@@ -62,7 +66,7 @@ function inValue(parent: Path, value: AST.TOMLContentNode): readonly Definition[
 const plainTable = ({ entries }: TableTree): TomlTable =>
   Object.fromEntries([...entries].map(([key, { value }]) => [key, plainValue(value)]));
 
-function plainValue(tree: Tree): TomlValue {
+function plainValue(tree: TomlTree): TomlValue {
   if (tree.kind === "table") return plainTable(tree);
   if (tree.kind === "array") return tree.items.map(plainValue);
   if (tree.kind === "number" && !/^0[xob]/.test(tree.text)) {
@@ -83,18 +87,18 @@ export const isTable = (value: TomlValue | undefined): value is TomlTable =>
  * The result of resolving a path: its longest existing prefix, the value there, and the missing
  * remainder.
  */
-export interface Resolved {
+export interface ResolvedPath {
   /** The existing prefix, with a numeric index for each step into an array. */
-  readonly path: Path;
+  readonly path: TomlPath;
   readonly value: TomlValue;
-  readonly missing: Path;
+  readonly missing: TomlPath;
 }
 
 /**
  * Follows a path as far as it exists. A string step into an array selects the first table with that
  * `name`.
  */
-export function resolve(root: TomlTable, wanted: Path): Resolved {
+export function resolveTomlPath(root: TomlTable, wanted: TomlPath): ResolvedPath {
   const path: (string | number)[] = [];
   let value: TomlValue = root;
   for (const step of wanted) {
@@ -112,19 +116,22 @@ export function resolve(root: TomlTable, wanted: Path): Resolved {
 }
 
 /** The definitions of the value at a resolved path and of everything inside it. */
-export const definitionsUnder = (document: TomlDocument, path: Path): readonly Definition[] =>
+export const definitionsUnder = (
+  document: TomlDocument,
+  path: TomlPath,
+): readonly TomlDefinition[] =>
   document.definitions.filter((each) => path.every((step, index) => each.path[index] === step));
 
 /** Returns the value at `path`, or undefined if it is absent or the text is not valid TOML. */
-export function readValue(text: string, path: Path): TomlValue | undefined {
+export function readTomlValue(text: string, path: TomlPath): TomlValue | undefined {
   const document = parseDocument(text);
   if (!document.ok) return undefined;
-  const { value, missing } = resolve(document.value.root, path);
+  const { value, missing } = resolveTomlPath(document.value.root, path);
   return missing.length === 0 ? value : undefined;
 }
 
 export const itemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
   isArray(value) ? value : [];
 
-export const readTables = (text: string, path: Path): readonly TomlTable[] =>
-  itemsOf(readValue(text, path)).filter(isTable);
+export const readTables = (text: string, path: TomlPath): readonly TomlTable[] =>
+  itemsOf(readTomlValue(text, path)).filter(isTable);

@@ -13,15 +13,15 @@ import {
   isTable,
   itemsOf,
   parseDocument,
-  readValue,
-  resolve,
-  type Resolved,
+  readTomlValue,
+  type ResolvedPath,
+  resolveTomlPath,
   type TomlDocument,
 } from "./document.ts";
 import { splice } from "./layout.ts";
 import { addItem, addKey, nodeAt, removeDefinition } from "./structure.ts";
 import { type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
-import type { Path } from "./tree.ts";
+import type { TomlPath } from "./tree.ts";
 
 type Edited = Result<string, string>;
 type Edit = (text: string) => Edited;
@@ -31,10 +31,13 @@ export const inSequence = (edits: readonly Edit[]): Edit => (text) =>
   edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
 
 const editAt =
-  (path: Path, edit: (document: TomlDocument, found: Resolved) => Edited): Edit => (text) => {
+  (path: TomlPath, edit: (document: TomlDocument, found: ResolvedPath) => Edited): Edit =>
+  (
+    text,
+  ) => {
     const document = parseDocument(text);
     if (!document.ok) return document;
-    const edited = edit(document.value, resolve(document.value.root, path));
+    const edited = edit(document.value, resolveTomlPath(document.value.root, path));
     return edited.ok && text.startsWith("\uFEFF") ? ok(`\uFEFF${edited.value}`) : edited;
   };
 
@@ -45,7 +48,7 @@ const isEqual = (one: TomlValue | undefined, other: TomlValue): boolean =>
  * Sets a value and creates missing parent tables. In an existing table or array, it rewrites only
  * the entries that differ.
  */
-export const setValue = (wanted: Path, value: TomlValue): Edit =>
+export const setValue = (wanted: TomlPath, value: TomlValue): Edit =>
   editAt(wanted, (document, found) => {
     const { path, value: old, missing } = found;
     const { text } = document;
@@ -59,7 +62,12 @@ export const setValue = (wanted: Path, value: TomlValue): Edit =>
       : ok(splice(text, ...node.range, tomlValue(value)));
   });
 
-function create(document: TomlDocument, wanted: Path, found: Resolved, value: TomlValue): Edited {
+function create(
+  document: TomlDocument,
+  wanted: TomlPath,
+  found: ResolvedPath,
+  value: TomlValue,
+): Edited {
   const parent = wanted.slice(0, found.path.length).join(".");
   const [key = "", ...rest] = found.missing.map(String);
   if (isArray(found.value)) {
@@ -82,7 +90,7 @@ export function explainUnknownName(kind: string, name: string, names: readonly s
   return `there is no ${kind} ${name}${meant === null ? known : `; did you mean ${meant}?`}`;
 }
 
-const updateTable = (path: Path, old: TomlTable, table: TomlTable): Edit =>
+const updateTable = (path: TomlPath, old: TomlTable, table: TomlTable): Edit =>
   inSequence([
     ...Object.entries(table).map(([key, value]) => setValue([...path, key], value)),
     ...Object.keys(old).filter((key) => !Object.hasOwn(table, key)).map((key) =>
@@ -94,7 +102,7 @@ const updateTable = (path: Path, old: TomlTable, table: TomlTable): Edit =>
  * Updates an array in place, so that the remaining items keep their comments. An old and a new
  * table are matched if they have the same name, or both have none.
  */
-function updateArray(path: Path, old: readonly TomlValue[], items: readonly TomlValue[]): Edit {
+function updateArray(path: TomlPath, old: readonly TomlValue[], items: readonly TomlValue[]): Edit {
   const edits: Edit[] = [];
   let rest = old;
   for (const [index, item] of items.entries()) {
@@ -114,7 +122,7 @@ function updateArray(path: Path, old: readonly TomlValue[], items: readonly Toml
 }
 
 /** Removes a key, a table or an array element, if it exists. */
-export const unsetValue = (wanted: Path): Edit =>
+export const unsetValue = (wanted: TomlPath): Edit =>
   editAt(wanted, (document, { path, missing }) => {
     const outermost = definitionsUnder(document, path).filter(({ depth }) => depth < path.length);
     const last = outermost.at(-1);
@@ -126,7 +134,7 @@ export const unsetValue = (wanted: Path): Edit =>
   });
 
 /** Inserts a table or an element, by default at the end. Creates the array if necessary. */
-export const insertItem = (wanted: Path, item: TomlValue, index: number = Infinity): Edit =>
+export const insertItem = (wanted: TomlPath, item: TomlValue, index: number = Infinity): Edit =>
   editAt(wanted, (document, found) => {
     if (found.missing.length > 0) return create(document, wanted, found, [item]);
     if (!isArray(found.value)) return refuse(`${wanted.join(".")} is not a list`);
@@ -134,8 +142,9 @@ export const insertItem = (wanted: Path, item: TomlValue, index: number = Infini
     return text === null ? refuse(`${wanted.join(".")} can contain only tables`) : ok(text);
   });
 
-export const removeItems = (path: Path, matches: (item: TomlValue) => boolean): Edit => (text) =>
-  inSequence(
-    itemsOf(readValue(text, path))
-      .flatMap((item, index) => matches(item) ? [unsetValue([...path, index])] : []).reverse(),
-  )(text);
+export const removeItems =
+  (path: TomlPath, matches: (item: TomlValue) => boolean): Edit => (text) =>
+    inSequence(
+      itemsOf(readTomlValue(text, path))
+        .flatMap((item, index) => matches(item) ? [unsetValue([...path, index])] : []).reverse(),
+    )(text);

@@ -6,13 +6,13 @@
  *
  * The scan recognizes only strings, comments and brackets, and leaves syntax errors to the parser.
  */
-import type { Position } from "./problem.ts";
+import type { FilePosition } from "./problem.ts";
 
 /**
  * The maximum nesting depth of brackets, and the maximum number of parts in a dotted key.
  * cluster.toml needs three of each.
  */
-const DEEPEST = 32;
+const MAX_DEPTH = 32;
 /** The maximum length of one string or number, in characters. */
 const MAX_TEXT = 65_536;
 /**
@@ -21,11 +21,11 @@ const MAX_TEXT = 65_536;
  */
 const MAX_VALUES = 150_000;
 
-export interface Outline {
+export interface TomlOutline {
   /** The number of headers, keys and list items. */
   readonly values: number;
   /** The first exceeded limit, or null if the text is safe to parse. */
-  readonly excess: { readonly at: Position; readonly reason: string } | null;
+  readonly excess: { readonly at: FilePosition; readonly reason: string } | null;
   /** The duplicate keys in file order. Only those whose value ends on the same line are listed. */
   readonly again: readonly RepeatedKey[];
 }
@@ -36,7 +36,7 @@ export interface RepeatedKey {
 }
 
 /** Scans the text, whose line endings must be LF. */
-export const outline = (text: string): Outline => new Outliner(text).read();
+export const scanTomlOutline = (text: string): TomlOutline => new Outliner(text).read();
 
 const KEY = /[ \t]*([A-Za-z0-9_-]+)[ \t]*=/y;
 const HEADER = /[ \t]*\[/y;
@@ -49,14 +49,14 @@ class Outliner {
   #lineStart = 0;
   #values = 0;
   #texts = 0;
-  #excess: Outline["excess"] = null;
+  #excess: TomlOutline["excess"] = null;
   /** The line of each key in the current table. */
   #seen = new Map<string, number>();
   readonly #again: RepeatedKey[] = [];
 
   constructor(private readonly text: string) {}
 
-  read(): Outline {
+  read(): TomlOutline {
     while (this.#at < this.text.length && this.#excess === null) this.#statement();
     return { values: this.#values, excess: this.#excess, again: this.#again };
   }
@@ -102,7 +102,9 @@ class Outliner {
         case "{":
           depth += 1;
           dots = 0;
-          if (depth > DEEPEST) this.#exceed(`brackets are nested more than ${DEEPEST} levels deep`);
+          if (depth > MAX_DEPTH) {
+            this.#exceed(`brackets are nested more than ${MAX_DEPTH} levels deep`);
+          }
           break;
         case "]":
         case "}":
@@ -110,7 +112,7 @@ class Outliner {
           break;
         case ".":
           dots += 1;
-          if (dots >= DEEPEST) this.#exceed(`a key has more than ${DEEPEST} parts`);
+          if (dots >= MAX_DEPTH) this.#exceed(`a key has more than ${MAX_DEPTH} parts`);
           break;
         case "=":
         case ",":

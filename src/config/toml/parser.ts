@@ -12,7 +12,7 @@ type Attempt =
   | { readonly program: AST.TOMLProgram }
   | { readonly fault: SyntaxFault };
 
-export function parse(source: string): Attempt {
+export function tryParseToml(source: string): Attempt {
   try {
     return { program: parseTOML(source, { tomlVersion: "1.0" }) };
   } catch (error) {
@@ -46,15 +46,15 @@ function faultOf({ lineNumber, column, message }: ParseError, source: string): S
 }
 
 /** Returns true if the error is a duplicate key or table. */
-export const isDuplicate = (fault: SyntaxFault): boolean =>
+export const isDuplicateKeyFault = (fault: SyntaxFault): boolean =>
   fault.reason.startsWith("Defining a key multiple times");
 
 /**
  * Returns true if the line causes the same error when parsed alone, so that parsing can continue
  * without it.
  */
-export function isLocal(fault: SyntaxFault, line: string): boolean {
-  const alone = parse(line);
+export function isConfinedToLine(fault: SyntaxFault, line: string): boolean {
+  const alone = tryParseToml(line);
   return "fault" in alone && alone.fault.reason === fault.reason &&
     alone.fault.column === fault.column;
 }

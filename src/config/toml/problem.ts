@@ -17,7 +17,7 @@ export interface Problem {
   readonly count?: number;
 }
 
-export interface Position {
+export interface FilePosition {
   readonly line: number;
   readonly column: number;
 }
@@ -32,15 +32,15 @@ export function formatProblem(problem: Problem): string {
 }
 
 /** The maximum number of problems of one kind that are reported. Further ones are only counted. */
-const TOLD_OF_A_KIND = 100;
+const MAX_REPORTED_PER_KIND = 100;
 /** The maximum number of distinct kinds that are tracked. */
-const KINDS = 100;
+const MAX_KINDS = 100;
 
 /** A counter for problems whose messages differ only in names, numbers and quoted text. */
 interface Kind {
   count: number;
   /** The position of the first suppressed problem, or null. */
-  more: Position | null;
+  more: FilePosition | null;
 }
 
 /** Collects the problems of one file, and limits the number of similar ones. */
@@ -54,11 +54,11 @@ export class ProblemList {
     this.#file = file;
   }
 
-  error(at: Position, message: string): void {
+  error(at: FilePosition, message: string): void {
     this.#add("error", at, message);
   }
 
-  warning(at: Position, message: string): void {
+  warning(at: FilePosition, message: string): void {
     this.#add("warning", at, message);
   }
 
@@ -74,7 +74,7 @@ export class ProblemList {
     const more = [...this.#kinds].flatMap(([kind, { count: all, more }]): readonly Problem[] => {
       if (more === null) return [];
       const severity = kind.startsWith("error") ? "error" : "warning";
-      const count = all - TOLD_OF_A_KIND;
+      const count = all - MAX_REPORTED_PER_KIND;
       const message = `and ${formatCount(count)} more of this kind`;
       return [{ severity, file: this.#file, ...more, message, count }];
     });
@@ -83,11 +83,11 @@ export class ProblemList {
     );
   }
 
-  #add(severity: Problem["severity"], { line, column }: Position, message: string): void {
+  #add(severity: Problem["severity"], { line, column }: FilePosition, message: string): void {
     if (severity === "error") this.#hasErrors = true;
     const kind = this.#kindOf(severity, message);
     kind.count += 1;
-    if (kind.count > TOLD_OF_A_KIND) {
+    if (kind.count > MAX_REPORTED_PER_KIND) {
       kind.more ??= { line, column };
       return;
     }
@@ -101,7 +101,7 @@ export class ProblemList {
    */
   #kindOf(severity: Problem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;
-    const name = this.#kinds.has(reason) || this.#kinds.size < KINDS ? reason : severity;
+    const name = this.#kinds.has(reason) || this.#kinds.size < MAX_KINDS ? reason : severity;
     const kind = this.#kinds.get(name) ?? { count: 0, more: null };
     this.#kinds.set(name, kind);
     return kind;

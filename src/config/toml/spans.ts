@@ -1,11 +1,11 @@
 /** Locates the values and comments of a TOML text, so that a caller can mask them in place. */
 import { definitionsOf } from "./document.ts";
-import { parse } from "./parser.ts";
-import type { Path } from "./tree.ts";
+import { tryParseToml } from "./parser.ts";
+import type { TomlPath } from "./tree.ts";
 
 export interface Span {
   /** The keys and array indices that lead to the value. Null for a comment. */
-  readonly path: Path | null;
+  readonly path: TomlPath | null;
   /** The decoded value, or the comment including its `#`. */
   readonly value: string;
   readonly range: readonly [start: number, end: number];
@@ -14,7 +14,7 @@ export interface Span {
 /** Returns the spans in source order, or null if the text is not valid TOML. */
 export function spansOf(text: string): readonly Span[] | null {
   // A space in place of the byte order mark preserves the offsets.
-  const parsed = parse(text.replace(/^\uFEFF/, " "));
+  const parsed = tryParseToml(text.replace(/^\uFEFF/, " "));
   if ("fault" in parsed) return null;
   const values = definitionsOf(parsed.program).flatMap(({ path, node }) => {
     const content = node.type === "TOMLKeyValue" ? node.value : node;

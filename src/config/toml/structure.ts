@@ -6,10 +6,10 @@
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
 import {
-  type Definition,
   definitionsUnder,
   isArray,
   isTable,
+  type TomlDefinition,
   type TomlDocument,
 } from "./document.ts";
 import {
@@ -23,27 +23,28 @@ import {
   sectionRange,
 } from "./layout.ts";
 import { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
-import type { Path } from "./tree.ts";
+import type { TomlPath } from "./tree.ts";
 
 /** Returns the syntax node of the value at `path`, or undefined if no single node defines it. */
 export function nodeAt(
   document: TomlDocument,
-  path: Path,
+  path: TomlPath,
 ): AST.TOMLTable | AST.TOMLContentNode | undefined {
   const node = definitionsUnder(document, path).find((each) => each.path.length === path.length)
     ?.node;
   return node?.type === "TOMLKeyValue" ? node.value : node;
 }
 
-const dotted = (path: Path): string =>
+const dotted = (path: TomlPath): string =>
   path.filter((step) => typeof step === "string").map(tomlKey).join(".");
 
-const pairText = (path: Path, value: TomlValue): string => `${dotted(path)} = ${tomlValue(value)}`;
+const pairText = (path: TomlPath, value: TomlValue): string =>
+  `${dotted(path)} = ${tomlValue(value)}`;
 
 const isTableArray = (value: TomlValue): value is readonly TomlTable[] =>
   isArray(value) && value.length > 0 && value.every(isTable);
 
-function sectionText(path: Path, value: TomlTable | readonly TomlTable[]): string {
+function sectionText(path: TomlPath, value: TomlTable | readonly TomlTable[]): string {
   if (!isTable(value)) return value.map((item) => sectionText([...path, 0], item)).join("\n\n");
   const entries = Object.entries(value);
   return [
@@ -59,7 +60,7 @@ function sectionText(path: Path, value: TomlTable | readonly TomlTable[]): strin
 function beside(
   document: TomlDocument,
   side: "before" | "after",
-  path: Path,
+  path: TomlPath,
   lines: string,
 ): string {
   const section = definitionsUnder(document, path).map(({ node }) => node)
@@ -70,7 +71,12 @@ function beside(
 }
 
 /** Adds a key that the table at `path` does not have. */
-export function addKey(document: TomlDocument, path: Path, key: string, value: TomlValue): string {
+export function addKey(
+  document: TomlDocument,
+  path: TomlPath,
+  key: string,
+  value: TomlValue,
+): string {
   const { text } = document;
   const pair = pairText([key], value);
   if (path.length === 0) {
@@ -102,7 +108,7 @@ export function addKey(document: TomlDocument, path: Path, key: string, value: T
  */
 export function addItem(
   document: TomlDocument,
-  path: Path,
+  path: TomlPath,
   item: TomlValue,
   index: number,
 ): string | null {
@@ -115,7 +121,7 @@ export function addItem(
     : beside(document, "before", [...path, index], lines);
 }
 
-export function removeDefinition(text: string, { node }: Definition): string {
+export function removeDefinition(text: string, { node }: TomlDefinition): string {
   if (node.type === "TOMLTable") return removeSection(text, node);
   const { parent } = node;
   return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"

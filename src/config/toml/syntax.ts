@@ -4,9 +4,9 @@
  */
 import type { ProblemList } from "./problem.ts";
 import { explainRepeatedKey, explainSyntax } from "./syntax_explanation.ts";
-import { isDuplicate, isLocal, parse, type SyntaxFault } from "./parser.ts";
-import { outline } from "./outline.ts";
-import { growTree, type TableTree } from "./tree.ts";
+import { isConfinedToLine, isDuplicateKeyFault, type SyntaxFault, tryParseToml } from "./parser.ts";
+import { scanTomlOutline } from "./outline.ts";
+import { buildTomlTree, type TableTree } from "./tree.ts";
 
 /**
  * The maximum file length in characters, which is enough for 10,000 resources with one constraint
@@ -40,7 +40,7 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
   }
   // Strip the byte order mark and carriage returns that some editors add.
   const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
-  const { values, excess, again } = outline(lines.join("\n"));
+  const { values, excess, again } = scanTomlOutline(lines.join("\n"));
   for (const { line, first } of again) {
     const text = lines[line - 1] ?? "";
     problems.error({ line, column: text.search(/\S/) + 1 }, explainRepeatedKey(text, first));
@@ -51,12 +51,15 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
     return null;
   }
   const unreadable = new Set<number>();
-  const most = Math.min(MAX_PROBLEMS, Math.ceil(VALUES_PARSED / (values - again.length + 1)));
-  for (let count = 1; count <= most; count++) {
+  const maxAttempts = Math.min(
+    MAX_PROBLEMS,
+    Math.ceil(VALUES_PARSED / (values - again.length + 1)),
+  );
+  for (let count = 1; count <= maxAttempts; count++) {
     const source = lines.join("\n");
-    const attempt = parse(source);
+    const attempt = tryParseToml(source);
     if ("program" in attempt) {
-      const root = growTree(attempt.program, source, unreadable);
+      const root = buildTomlTree(attempt.program, source, unreadable);
       root.entries.delete(SET_ASIDE);
       return root;
     }
@@ -74,11 +77,11 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
 function setAside(fault: SyntaxFault, lines: string[], unreadable: Set<number>): boolean {
   const line = lines[fault.line - 1] ?? "";
   const isHeader = /^\s*\[/.test(line);
-  if (isDuplicate(fault) && "program" in parse(line)) {
+  if (isDuplicateKeyFault(fault) && "program" in tryParseToml(line)) {
     lines[fault.line - 1] = isHeader ? `[["${SET_ASIDE}"]]` : "";
     return true;
   }
-  if (isHeader || !isLocal(fault, line)) return false;
+  if (isHeader || !isConfinedToLine(fault, line)) return false;
   // Give the key a dummy value, so that it is not also reported as missing.
   const key = /^\s*[A-Za-z0-9_-]+(?=\s*=)/.exec(line)?.[0];
   lines[fault.line - 1] = key === undefined ? "" : `${key} = 0`;

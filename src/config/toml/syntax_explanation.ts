@@ -1,22 +1,24 @@
 /** Turns TOML syntax errors into messages that suggest a fix. */
 import { isSecretName } from "../../model/mod.ts";
 import {
-  growTree,
+  buildTomlTree,
+  keyPartsOf,
   locateIn,
-  namesOf,
-  type Path,
-  shorten,
   type TableTree,
-  type Tree,
+  type TomlPath,
+  type TomlTree,
+  truncateForMessage,
 } from "./tree.ts";
-import { isDuplicate, isLocal, parse, type SyntaxFault } from "./parser.ts";
+import { isConfinedToLine, isDuplicateKeyFault, type SyntaxFault, tryParseToml } from "./parser.ts";
 
 /** Returns the error message for `fault`, which the parser found in `lines`. */
 export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): string {
   const line = (lines[fault.line - 1] ?? "").trimEnd();
-  if (isDuplicate(fault)) return explainDuplicate(fault, lines);
+  if (isDuplicateKeyFault(fault)) return explainDuplicate(fault, lines);
   const thing = line === "" ? "to the end" : quoted(line);
-  const mistake = isLocal(fault, line) && !mayHaveSecret(line) ? explainMistake(line.trim()) : null;
+  const mistake = isConfinedToLine(fault, line) && !mayHaveSecret(line)
+    ? explainMistake(line.trim())
+    : null;
   if (mistake !== null) return `Cannot read ${thing}: ${mistake}`;
   const reason = fault.reason.charAt(0).toLowerCase() + fault.reason.slice(1);
   const open = openedBefore(fault, lines);
@@ -35,9 +37,9 @@ const mayHaveSecret = (line: string): boolean =>
   );
 
 function quoted(line: string): string {
-  if (!mayHaveSecret(line)) return shorten(line.trim());
+  if (!mayHaveSecret(line)) return truncateForMessage(line.trim());
   const key = /^\s*([\w.-]+)[\s=:]/.exec(line)?.[1];
-  return key === undefined ? "this line" : `${shorten(key)} = ****`;
+  return key === undefined ? "this line" : `${truncateForMessage(key)} = ****`;
 }
 
 function explainMistake(line: string): string | null {
@@ -67,7 +69,7 @@ const LOOKALIKES: readonly {
 function explainPasted(line: string): string | null {
   const found = LOOKALIKES.filter(({ like }) => line.search(like) >= 0).map(({ what }) => what);
   const plain = LOOKALIKES.reduce((text, { like, plain }) => text.replace(like, plain), line);
-  if (found.length === 0 || "fault" in parse(plain)) return null;
+  if (found.length === 0 || "fault" in tryParseToml(plain)) return null;
   const kinds = [...new Set(found)].join(" and ");
   return `it contains ${kinds}, probably pasted from a document or web page; write ${plain}`;
 }
@@ -133,7 +135,7 @@ function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string 
   const first = firstOf(line, before);
   if (!/^\s*\[/.test(line)) return explainRepeatedKey(line, first);
   const where = whereOf(first);
-  const thing = `Cannot define ${shorten(line.trim())}`;
+  const thing = `Cannot define ${truncateForMessage(line.trim())}`;
   const isList = (text: string) => text.trim().startsWith("[[");
   return isList(line) !== isList(lines[(first ?? 0) - 1] ?? "")
     ? `${thing}: it is ${where} with different brackets; use the same form in both places`
@@ -152,17 +154,17 @@ const whereOf = (first: number | null): string =>
  * null.
  */
 function firstOf(line: string, before: string): number | null {
-  const earlier = parse(before);
-  const again = parse(line);
+  const earlier = tryParseToml(before);
+  const again = tryParseToml(line);
   if (!("program" in earlier) || !("program" in again)) return null;
-  const root = growTree(earlier.program, before, new Set());
+  const root = buildTomlTree(earlier.program, before, new Set());
   const statement = again.program.body[0].body[0];
   if (statement === undefined) return null;
   const last = earlier.program.body[0].body.at(-1);
   const around = last?.type === "TOMLTable" ? last.resolvedKey : [];
   const path = statement.type === "TOMLTable"
-    ? inLastItems(root, namesOf(statement.key))
-    : [...around, ...namesOf(statement.key)];
+    ? inLastItems(root, keyPartsOf(statement.key))
+    : [...around, ...keyPartsOf(statement.key)];
   return locateIn(root, path).line;
 }
 
@@ -170,14 +172,14 @@ function firstOf(line: string, before: string): number | null {
  * Resolves the names of a header to a path. In TOML, a header refers to the last element of each
  * enclosing array of tables.
  */
-function inLastItems(root: TableTree, names: readonly string[]): Path {
+function inLastItems(root: TableTree, names: readonly string[]): TomlPath {
   const path: (string | number)[] = [];
   let here: TableTree | null = root;
   for (const name of names) {
     path.push(name);
-    const next: Tree | undefined = here?.entries.get(name)?.value;
+    const next: TomlTree | undefined = here?.entries.get(name)?.value;
     if (next?.kind === "array" && name !== names.at(-1)) path.push(next.items.length - 1);
-    const inside: Tree | undefined = next?.kind === "array" ? next.items.at(-1) : next;
+    const inside: TomlTree | undefined = next?.kind === "array" ? next.items.at(-1) : next;
     here = inside?.kind === "table" ? inside : null;
   }
   return path;
@@ -187,15 +189,15 @@ function inLastItems(root: TableTree, names: readonly string[]): Path {
  * The maximum number of lines to search backwards for an unterminated value. Each line may need a
  * parse.
  */
-const LOOKED_BACK = 2000;
+const MAX_LOOKBACK_LINES = 2000;
 
 /** Returns the line of a `[`, `{` or `"""` that was still unterminated at the error, or null. */
 function openedBefore(fault: SyntaxFault, lines: readonly string[]): number | null {
-  for (let line = fault.line - 1; line >= Math.max(1, fault.line - LOOKED_BACK); line--) {
+  for (let line = fault.line - 1; line >= Math.max(1, fault.line - MAX_LOOKBACK_LINES); line--) {
     const text = (lines[line - 1] ?? "").trim();
     if (text === "" || text.startsWith("#")) continue;
     if (!/^("[^"]*"|[\w.-]+)\s*=/.test(text)) continue;
-    if ("fault" in parse(text)) return line;
+    if ("fault" in tryParseToml(text)) return line;
     // Keep searching only if the error is at the end of the file, because an unterminated string
     // swallows lines that look valid.
     if (fault.line < lines.length) return null;

@@ -1,23 +1,23 @@
 /** A parsed TOML file as a tree in which every node has its source position. */
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
-import type { Position } from "./problem.ts";
+import type { FilePosition } from "./problem.ts";
 
-export type Tree = TableTree | ArrayTree | ScalarTree;
+export type TomlTree = TableTree | ArrayTree | ScalarTree;
 
 export interface TableTree {
   readonly kind: "table";
-  readonly at: Position;
+  readonly at: FilePosition;
   /** The source text, for error messages. */
   readonly text: string;
-  readonly entries: Map<string, Entry>;
+  readonly entries: Map<string, TomlEntry>;
 }
 
 export interface ArrayTree {
   readonly kind: "array";
-  readonly at: Position;
+  readonly at: FilePosition;
   readonly text: string;
-  readonly items: Tree[];
+  readonly items: TomlTree[];
 }
 
 /**
@@ -25,7 +25,7 @@ export interface ArrayTree {
  * later stages skip it.
  */
 export type ScalarTree =
-  & { readonly at: Position; readonly text: string }
+  & { readonly at: FilePosition; readonly text: string }
   & (
     | { readonly kind: "string"; readonly value: string }
     | { readonly kind: "number"; readonly value: number }
@@ -33,28 +33,28 @@ export type ScalarTree =
     | { readonly kind: "date" | "unreadable" }
   );
 
-export interface Entry {
-  readonly keyAt: Position;
-  readonly value: Tree;
+export interface TomlEntry {
+  readonly keyAt: FilePosition;
+  readonly value: TomlTree;
 }
 
-export type Path = readonly (string | number)[];
+export type TomlPath = readonly (string | number)[];
 
 /**
  * Builds the tree from the parser's AST.
  * @param unreadable the lines on which a dummy value replaces one with a syntax error.
  */
-export function growTree(
+export function buildTomlTree(
   program: AST.TOMLProgram,
   text: string,
   unreadable: ReadonlySet<number>,
 ): TableTree {
-  const grower = new Grower(text, unreadable);
+  const grower = new TreeBuilder(text, unreadable);
   for (const statement of program.body[0].body) {
-    if (statement.type === "TOMLKeyValue") grower.plant(grower.root, statement);
+    if (statement.type === "TOMLKeyValue") grower.addPair(grower.root, statement);
     else {
       const table = grower.open(statement.resolvedKey, positionOf(statement));
-      for (const pair of statement.body) grower.plant(table, pair);
+      for (const pair of statement.body) grower.addPair(table, pair);
     }
   }
   return grower.root;
@@ -64,8 +64,8 @@ export function growTree(
  * Returns the position of the value at `path` or, if it is absent, of its nearest existing
  * ancestor.
  */
-export function locateIn(root: TableTree, path: Path): Position {
-  let here: Tree = root;
+export function locateIn(root: TableTree, path: TomlPath): FilePosition {
+  let here: TomlTree = root;
   for (const step of path) {
     const next = childOf(here, step);
     if (next === null) return here.at;
@@ -74,27 +74,27 @@ export function locateIn(root: TableTree, path: Path): Position {
   return here.at;
 }
 
-function childOf(tree: Tree, step: string | number): Tree | null {
+function childOf(tree: TomlTree, step: string | number): TomlTree | null {
   if (tree.kind === "table") return tree.entries.get(String(step))?.value ?? null;
   if (tree.kind === "array") return tree.items[Number(step)] ?? null;
   return null;
 }
 
-const positionOf = (node: AST.TOMLNode): Position => ({
+const positionOf = (node: AST.TOMLNode): FilePosition => ({
   line: node.loc.start.line,
   column: node.loc.start.column + 1,
 });
 
-export const namesOf = (key: AST.TOMLKey): string[] =>
+export const keyPartsOf = (key: AST.TOMLKey): string[] =>
   key.keys.map((part) => part.type === "TOMLBare" ? part.name : part.value);
 
 /** Truncates a text for an error message to its first line and at most 60 characters. */
-export function shorten(text: string): string {
+export function truncateForMessage(text: string): string {
   const line = text.split("\n")[0] ?? "";
   return line.length > 60 || line !== text ? `${line.slice(0, 57)}…` : line;
 }
 
-class Grower {
+class TreeBuilder {
   readonly root: TableTree = table({ line: 1, column: 1 }, "");
   readonly #source: string;
   readonly #unreadable: ReadonlySet<number>;
@@ -108,10 +108,10 @@ class Grower {
    * Finds or creates the table that a header opens. A number in the path is an index into an array
    * of tables.
    */
-  open(path: Path, at: Position): TableTree {
-    let here: Tree = this.root;
+  open(path: TomlPath, at: FilePosition): TableTree {
+    let here: TomlTree = this.root;
     path.forEach((step, depth) => {
-      const known: Tree | null = childOf(here, step);
+      const known: TomlTree | null = childOf(here, step);
       if (known !== null) {
         here = known;
         return;
@@ -119,7 +119,7 @@ class Grower {
       const name = path.slice(0, depth + 1).filter((part) => typeof part === "string").join(".");
       const isList = typeof path[depth + 1] === "number";
       const isItem = typeof step === "number";
-      const child: Tree = isList
+      const child: TomlTree = isList
         ? { kind: "array", at, text: `[[${name}]]`, items: [] }
         : table(at, isItem ? `[[${name}]]` : `[${name}]`);
       if (here.kind === "table") here.entries.set(String(step), { keyAt: at, value: child });
@@ -130,8 +130,8 @@ class Grower {
     return here;
   }
 
-  plant(into: TableTree, pair: AST.TOMLKeyValue): void {
-    const names = namesOf(pair.key);
+  addPair(into: TableTree, pair: AST.TOMLKeyValue): void {
+    const names = keyPartsOf(pair.key);
     const keyAt = positionOf(pair.key);
     let here = into;
     for (const name of names.slice(0, -1)) {
@@ -143,14 +143,14 @@ class Grower {
     here.entries.set(names.at(-1) ?? "", { keyAt, value: this.#value(pair.value) });
   }
 
-  #value(node: AST.TOMLContentNode): Tree {
+  #value(node: AST.TOMLContentNode): TomlTree {
     const at = positionOf(node);
     const text = this.#source.slice(...node.range);
     if (this.#unreadable.has(at.line)) return { kind: "unreadable", at, text };
     switch (node.type) {
       case "TOMLInlineTable": {
         const inline = table(at, text);
-        for (const pair of node.body) this.plant(inline, pair);
+        for (const pair of node.body) this.addPair(inline, pair);
         return inline;
       }
       case "TOMLArray":
@@ -166,7 +166,7 @@ class Grower {
   }
 }
 
-function scalar(node: AST.TOMLValue, at: Position, text: string): ScalarTree {
+function scalar(node: AST.TOMLValue, at: FilePosition, text: string): ScalarTree {
   switch (node.kind) {
     case "string":
       return { kind: "string", value: node.value, at, text };
@@ -183,7 +183,7 @@ function scalar(node: AST.TOMLValue, at: Position, text: string): ScalarTree {
   }
 }
 
-const table = (at: Position, text: string): TableTree => ({
+const table = (at: FilePosition, text: string): TableTree => ({
   kind: "table",
   at,
   text,

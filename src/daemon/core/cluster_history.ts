@@ -4,8 +4,8 @@ import { type ClusterConfig, type NodeName, nodesLacking } from "../../model/mod
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import {
   buildTimeline,
-  type EventSource,
-  type OwnHistory,
+  type EventHistorySource,
+  type LocalEventHistory,
   type PeerHistory,
   type Timeline,
 } from "../../views/status/mod.ts";
@@ -22,14 +22,14 @@ export interface ClusterHistoryHost extends PeerEventsHost {
   readonly snapshot: () => Snapshot;
 }
 
-export class ClusterHistory implements EventSource {
+export class ClusterHistory implements EventHistorySource {
   readonly transfers: PeerEvents;
 
   constructor(private readonly stateDirectory: string, private readonly host: ClusterHistoryHost) {
     this.transfers = new PeerEvents(host);
   }
 
-  async own(bytes?: number): Promise<OwnHistory> {
+  async own(bytes?: number): Promise<LocalEventHistory> {
     const { node, nodes } = this.host.snapshot();
     const peers = nodes.map(({ name }) => name).filter((name) => name !== node);
     return { node, peers, stateDirectory: this.stateDirectory, ...await this.host.tail(bytes) };

@@ -21,7 +21,7 @@ import {
 } from "../../engine/node/mod.ts";
 import {
   addEventRoutes,
-  addHistoryRoutes,
+  addRevisionRoutes,
   controlApp,
   CURRENT_STATUS_PATH,
   liveUpdate,
@@ -306,7 +306,7 @@ export class Daemon {
         uid: Deno.uid(),
       },
     );
-    addHistoryRoutes(app, this.#history, Deno.uid());
+    addRevisionRoutes(app, this.#history, Deno.uid());
     addEventRoutes(app, this.#clusterHistory);
     const handler = withToolEndpoint(
       (request, asker) => {

@@ -40,7 +40,7 @@ import type {
   SavedState,
   Snapshot,
 } from "../../engine/node/mod.ts";
-import type { Reply } from "../../views/status/mod.ts";
+import type { ControlReply } from "../../views/status/mod.ts";
 import type { EventTransfer } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
@@ -133,7 +133,7 @@ export class Driver {
   /** The effects of one step share a snapshot. */
   #snapshot: Snapshot | null = null;
   readonly #queue: Input[] = [];
-  readonly #waiting = new Map<number, (reply: Reply) => void>();
+  readonly #waiting = new Map<number, (reply: ControlReply) => void>();
   #requests = 0;
   /**
    * True while inputs are being processed. It is also true before `start`, so that early inputs are
@@ -186,7 +186,7 @@ export class Driver {
    * Passes on an operator's request.
    * @param by the operator, if known.
    */
-  request(request: Request, by: string | null): Promise<Reply> {
+  request(request: Request, by: string | null): Promise<ControlReply> {
     if (this.#isOver) return Promise.resolve("the daemon is shutting down");
     const id = ++this.#requests;
     return new Promise((resolve) => {

@@ -9,7 +9,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { Event, Snapshot } from "../../engine/node/mod.ts";
-import type { Description, HistoryTail, StatusDocument } from "../../views/status/mod.ts";
+import type { EventDescription, HistoryTail, StatusDocument } from "../../views/status/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { ActivityLog } from "../log/activity_log.ts";
 import { EventLog } from "../log/event_log.ts";
@@ -46,7 +46,7 @@ export class NodeHistory {
   }
 
   /** Records an event, and returns its log level and text. */
-  add(event: Event): Description {
+  add(event: Event): EventDescription {
     this.#last.note();
     return this.#events.add(event, wallNow(), this.#unitsIn(event));
   }

@@ -1,7 +1,7 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
 import { changedChecks } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import { listFew, type RejectedFile } from "../../views/status/mod.ts";
+import { joinAbbreviated, type RejectedFile } from "../../views/status/mod.ts";
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { notify } from "../log/systemd.ts";
@@ -71,7 +71,7 @@ export class Reloader {
     if (changed.length === 0) return;
     this.target.logger().warning(
       `Health check not tried: the reload changed the check of ${
-        listFew(changed.map(({ resource }) => resource))
+        joinAbbreviated(changed.map(({ resource }) => resource))
       }, ` +
         "and a wrong check can restart or move a healthy service. See the result in hb status. To " +
         "try a file before you copy it, run: hb apply FILE --dry-run",

@@ -5,7 +5,7 @@
 import { parseConfig } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
 import { LocalStop } from "../../engine/node/mod.ts";
-import { describe } from "../../views/status/mod.ts";
+import { describeEvent } from "../../views/status/mod.ts";
 import { AgentCatalog } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { hostname } from "../../host/facts/host.ts";
@@ -111,7 +111,7 @@ async function runStops(
       if (effect.kind === "runAgent") runner.run(effect.operation);
       else if (effect.kind === "cancelAgent") runner.cancel(effect.operation);
       else {
-        const { level, text } = describe(effect.event);
+        const { level, text } = describeEvent(effect.event);
         logger[level](text);
       }
     }

@@ -7,7 +7,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { explainExposedSecretFile } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { StatusConfig } from "../../model/mod.ts";
-import { isProbe } from "../../views/status/mod.ts";
+import { isHealthEndpoint } from "../../views/status/mod.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import type { HttpCaller, HttpHandler } from "./server.ts";
@@ -71,7 +71,7 @@ export async function handleWithToken(
 ): Promise<Response> {
   if (token === null || hasToken(request, token)) return await handler(request, asker);
   const headers = { "cache-control": "no-store", "content-type": "text/plain; charset=utf-8" };
-  if (isProbe(new URL(request.url).pathname)) {
+  if (isHealthEndpoint(new URL(request.url).pathname)) {
     const { status } = await handler(request, asker);
     return new Response(status === 204 ? null : status === 200 ? "ok\n" : "no\n", {
       status,

@@ -8,7 +8,7 @@
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event } from "../../engine/node/mod.ts";
 import {
-  describe,
+  describeEvent,
   type HistoryTail,
   type RecordedEvent,
   withRecentLines,
@@ -57,10 +57,10 @@ export class EventLog {
    * Records an event, and returns its log level and text.
    * @param units the groups and clones that contain the event's resource, if it has one.
    */
-  add(event: Event, wall: WallTime, units?: readonly string[]): ReturnType<typeof describe> {
+  add(event: Event, wall: WallTime, units?: readonly string[]): ReturnType<typeof describeEvent> {
     this.#events.push({ wall, event });
     if (this.#events.length > MAX_EVENTS_IN_MEMORY) this.#events.shift();
-    const description = describe(event);
+    const description = describeEvent(event);
     const { self: node } = this;
     if (description.level !== "debug") {
       this.#write(JSON.stringify({ at: wall, node, ...description, event, units }));

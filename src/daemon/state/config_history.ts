@@ -9,7 +9,7 @@
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type Infer, REVISION, type Revision } from "../../model/mod.ts";
-import type { HistoryEntry, HistoryListing, HistorySource } from "../../views/status/mod.ts";
+import type { RevisionListEntry, RevisionListing, RevisionSource } from "../../views/status/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { listDirectoryNames, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 
@@ -23,7 +23,7 @@ interface Limits {
   readonly bytes: number;
 }
 
-export class ConfigHistory implements HistorySource {
+export class ConfigHistory implements RevisionSource {
   readonly #directory: string;
   #writes: Promise<void> = Promise.resolve();
   #latest: { readonly id: number; readonly stored: Stored } | null = null;
@@ -57,11 +57,11 @@ export class ConfigHistory implements HistorySource {
     return this.#writes;
   }
 
-  async list(): Promise<HistoryListing> {
+  async list(): Promise<RevisionListing> {
     await this.#writes;
     const saved = await this.#savedIds();
     const problems: string[] = saved.ok ? [] : [saved.problem];
-    const entries: HistoryEntry[] = [];
+    const entries: RevisionListEntry[] = [];
     const ids = new Set<number>(saved.ok ? saved.value : []);
     if (this.#latest !== null) ids.add(this.#latest.id);
     for (const id of ids) {

@@ -121,7 +121,7 @@ export class HostAddresses {
     return own;
   }
 
-  /** Like `findPlace`, but also finds an interface that has lost the virtual IP's subnet. */
+  /** Like `findVipInterface`, but also finds an interface that has lost the virtual IP's subnet. */
   placeOf(vip: VipParams, interfaces: NetworkInterfaces): NetworkInterface | undefined {
     const found = findVipInterface(vip, interfaces);
     if (found !== undefined || vip.interface !== null) return found;

@@ -20,7 +20,7 @@ export interface CloneTraits {
   readonly promoted: { readonly max: number; readonly nodeMax: number } | null;
 }
 
-/** `stripNumber` for a resource id. */
+/** `stripInstanceSuffix` for a resource id. */
 export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffix(id) as ResourceId;
 
 /**

@@ -9,7 +9,7 @@
  * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it dead.
  * `Absences` is the DC's side of the same rule. See `docs/internals/safety.md`.
  *
- * In a two-node cluster no majority survives the loss of a node. `Isolation` and `TakeoverHold`
+ * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and `TakeoverHold`
  * handle a node of such a cluster that receives no packets.
  *
  * Invariants

@@ -6,7 +6,7 @@
  * ending is therefore only testimony ("I have not seen the node since") until it is *valid*:
  *
  * 1. This node or a member has known it without a gap in its lease, or
- * 2. the nodes that testify to it could not all have missed the node's return (`canVouch`).
+ * 2. the nodes that testify to it could not all have missed the node's return (`isTestimonySufficient`).
  *
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
  * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md has the argument.

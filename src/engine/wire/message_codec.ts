@@ -212,7 +212,7 @@ export class MessageCodec {
 
   /**
    * The sequence numbers to request from a node whose report is missing or incomplete; see
-   * `Assembler.lost`.
+   * `FragmentAssembler.lost`.
    */
   lostFrom(node: NodeName): readonly number[] | null {
     const sender = this.#senders.get(node);

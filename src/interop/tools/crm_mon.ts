@@ -1,7 +1,7 @@
 /** crm_mon: prints the cluster status, once or until interrupted. */
 import type { Element } from "../../base/xml/mod.ts";
 import { getOwn, printableData } from "../../base/mod.ts";
-import { count, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
+import { countWithNoun, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
 import { type MonSection, selectMonSections } from "./mon/sections.ts";
 import { monText } from "./mon/text.ts";
 import { type MonView, monView, PACEMAKER_VERSION } from "./mon/view.ts";
@@ -129,10 +129,10 @@ async function simple(call: ToolCall): Promise<number> {
   const standby = nodes.filter((node) => node.standby).length;
   const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
   const parts = [
-    `${count(nodes.length - standby - maintenance, "node")} online`,
-    ...standby === 0 ? [] : [count(standby, "standby node")],
-    ...maintenance === 0 ? [] : [count(maintenance, "maintenance node")],
-    `${count(counts.instances, "resource instance")} configured`,
+    `${countWithNoun(nodes.length - standby - maintenance, "node")} online`,
+    ...standby === 0 ? [] : [countWithNoun(standby, "standby node")],
+    ...maintenance === 0 ? [] : [countWithNoun(maintenance, "maintenance node")],
+    `${countWithNoun(counts.instances, "resource instance")} configured`,
   ];
   call.print(`CLUSTER OK: ${parts.join(", ")}`);
   return 0;

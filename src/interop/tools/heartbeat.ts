@@ -2,7 +2,7 @@
 import { getOwn } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
-import { holderOf } from "../../views/status/mod.ts";
+import { firstActiveNodeOf } from "../../views/status/mod.ts";
 import {
   failTool,
   type ToolCall,
@@ -31,7 +31,7 @@ export function unitPlacementsOf(
 ): readonly UnitPlacement[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
   return snapshot.units.flatMap((unit): readonly UnitPlacement[] => {
-    const holder = unit.clone === null ? holderOf(unit, snapshot) : null;
+    const holder = unit.clone === null ? firstActiveNodeOf(unit, snapshot) : null;
     if (holder === null) return [];
     const at = preferred.get(unit.name) ?? holder;
     return [{ unit, holder, locality: at === holder ? "local" : "foreign" }];

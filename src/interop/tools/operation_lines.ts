@@ -1,6 +1,11 @@
 /** Formats resource operations, one per line, as `crm_resource -O` prints them. */
 import { formatAgentRef, type HistoryEntry, stripInstanceSuffix } from "../../model/mod.ts";
-import { everywhere, formatWall, namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import {
+  allReportedResources,
+  formatWallTime,
+  type StatusDocument,
+  upNodeNames,
+} from "../../views/status/mod.ts";
 
 export interface OperationFilter {
   readonly resource: string | null;
@@ -13,8 +18,8 @@ export function operationLines(
   { snapshot }: StatusDocument,
   { resource, node, all }: OperationFilter,
 ): readonly string[] {
-  const up = namesUp(snapshot);
-  return everywhere(snapshot).flatMap(({ resource: one, here }) => {
+  const up = upNodeNames(snapshot);
+  return allReportedResources(snapshot).flatMap(({ resource: one, here }) => {
     const { id } = one;
     const isNamed = resource === null || stripInstanceSuffix(id) === resource ||
       id as string === resource;
@@ -34,7 +39,7 @@ function formatOperation(id: string, node: string, entry: HistoryEntry): string 
   const { status, wall, took, meaning } = entry;
   const done = status === null ? meaning : "complete";
   return `${operationKey(id, entry)} (node=${node}, call=0, rc=${status ?? 1}, ` +
-    `last-rc-change='${formatWall(wall)}', exec=${Math.round(took)}ms): ${done}`;
+    `last-rc-change='${formatWallTime(wall)}', exec=${Math.round(took)}ms): ${done}`;
 }
 
 /** Returns Pacemaker's operation key, such as `web_monitor_10000`. */

@@ -11,7 +11,7 @@ import {
 import type { PcsAgents } from "../convert/mod.ts";
 import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
-import { type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
+import { describeMissingQuorum, type StatusDocument } from "../../views/status/mod.ts";
 import type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
 
 export interface ToolWorld {
@@ -175,7 +175,7 @@ export async function sendChangeRequest(
   const problem = await call.ask(path, body);
   if (problem !== null) return failTool(call, ToolExit.error, problem);
   const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
-  const unknown = status?.ok ? withoutQuorum(status.value.snapshot) : null;
+  const unknown = status?.ok ? describeMissingQuorum(status.value.snapshot) : null;
   if (unknown !== null) call.complain(`${call.name}: warning: ${unknown}`);
   return ToolExit.ok;
 }

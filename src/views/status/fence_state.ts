@@ -22,9 +22,9 @@ export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
 /** Describes the latest failure to fence the node. Null if there is none. */
-export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
-  const told = fencing.pending.find((one) => one.node === node)?.problem ?? null;
-  if (told !== null) return told;
+export function lastFenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
+  const pendingProblem = fencing.pending.find((one) => one.node === node)?.problem ?? null;
+  if (pendingProblem !== null) return pendingProblem;
   const last = fencing.history.find(({ target, state }) => target === node && state !== "underWay");
   return last?.state === "failed" ? `${last.device} on ${last.by}: ${last.why}` : null;
 }
@@ -33,23 +33,23 @@ export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | nu
  * Returns the failed attempts that no successful one followed, if the target's generation may still
  * be running.
  */
-export function openFailures(snapshot: Snapshot): readonly FenceAttempt[] {
+export function unresolvedFenceFailures(snapshot: Snapshot): readonly FenceAttempt[] {
   const { history } = snapshot.fencing;
   return history.filter((attempt, index) => {
     if (attempt.state !== "failed") return false;
-    const isMadeGood = history.slice(0, index).some(({ target, state, action }) =>
+    const isResolved = history.slice(0, index).some(({ target, state, action }) =>
       target === attempt.target && state === "done" && action !== "status"
     );
     const target = snapshot.nodes.find(({ name }) => name === attempt.target);
-    return !isMadeGood && target !== undefined && goesOn(target, attempt, snapshot);
+    return !isResolved && target !== undefined && mayStillRun(target, attempt, snapshot);
   });
 }
 
-function goesOn(target: NodeView, { generation }: FenceAttempt, snapshot: Snapshot): boolean {
+function mayStillRun(target: NodeView, { generation }: FenceAttempt, snapshot: Snapshot): boolean {
   if (uncleanBecause(target, snapshot) !== null) return true;
   return isUp(target) && (target.generation ?? 0) <= generation;
 }
 
 /** Returns the nodes on which the device's monitor fails, each with the reason. */
-export const failuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
+export const deviceFailuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
   on.filter(({ state }) => state === "failed");

@@ -3,7 +3,7 @@ import { formatMillis, type Millis, type WallTime } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 
 /** Formats a time as crm_mon does: `Sun Nov 22 08:52:13 2026`. The default zone is the host's. */
-export function formatWall(wall: WallTime, zone?: string): string {
+export function formatWallTime(wall: WallTime, zone?: string): string {
   const parts = new Intl.DateTimeFormat("en-US", {
     weekday: "short",
     month: "short",
@@ -35,29 +35,31 @@ export const formatTask = (action: string, interval: Millis): string =>
   interval > 0 ? `${formatMillis(interval)}-interval ${action}` : action;
 
 /** Joins items as `a`, `a and b` or `a, b and c`. */
-export function listOf(words: readonly string[]): string {
+export function joinWithAnd(words: readonly string[]): string {
   const last = words.at(-1) ?? "none";
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }
 
 /** Joins up to three items as `a, b and c`, and abbreviates more as `a, b and 7 more`. */
-export const listFew = (words: readonly string[]): string =>
-  listOf(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
+export const joinAbbreviated = (words: readonly string[]): string =>
+  joinWithAnd(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
 
 /** Formats a number with its noun: `1 node`, `2 nodes`. */
-export const count = (number: number, one: string): string =>
+export const countWithNoun = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;
 
 /** Formats the votes, such as `2 of 3 votes, wait_for_all waits for n3`. */
-export function votesWord({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
-  const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${listOf(waitsFor)}`;
-  return `${votes} of ${count(of, "vote")}${waits}${override === undefined ? "" : ", overridden"}`;
+export function formatVotes({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
+  const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${joinWithAnd(waitsFor)}`;
+  return `${votes} of ${countWithNoun(of, "vote")}${waits}${
+    override === undefined ? "" : ", overridden"
+  }`;
 }
 
 /** Formats a time as `08:52:13` if it is today, otherwise as `Nov 22 08:52`. */
 export function formatTime(wall: WallTime, now: WallTime, zone?: string): string {
-  const [, month, day, time = "", year] = formatWall(wall, zone).split(" ");
-  const [, thisMonth, today, , thisYear] = formatWall(now, zone).split(" ");
+  const [, month, day, time = "", year] = formatWallTime(wall, zone).split(" ");
+  const [, thisMonth, today, , thisYear] = formatWallTime(now, zone).split(" ");
   const isToday = day === today && month === thisMonth && year === thisYear;
   return isToday ? time : `${month} ${day} ${time.slice(0, 5)}`;
 }

@@ -5,10 +5,10 @@ import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverClauses } from "./warnings/failover.ts";
 import { isUnreachable, uncleanBecause } from "./fence_state.ts";
-import { listOf, votesWord } from "./format.ts";
-import { nagios } from "./text/nagios.ts";
+import { formatVotes, joinWithAnd } from "./format.ts";
+import { nagiosResultOf } from "./text/nagios.ts";
 import { pastSplitBrainClauses } from "./warnings/split_brains.ts";
-import { activePlaces, heldTwice, isDisabled, isUp } from "./queries.ts";
+import { activePlaces, isDisabled, isUp, splitBrainUnits } from "./queries.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -17,41 +17,41 @@ export interface Headline {
 }
 
 /** A unit and its active nodes, which are null if the state is unknown. */
-interface Held {
+interface UnitLocation {
   readonly unit: UnitView;
   readonly on: readonly string[] | null;
 }
 
 /** The maximum number of units that are named. Larger numbers are summarized by a count. */
-const NAMED = 3;
+const MAX_NAMED = 3;
 
 export function headlineOf(document: StatusDocument): Headline {
   const { snapshot } = document;
-  const state = (["ok", "warning", "critical", "critical"] as const)[nagios(document).code];
+  const state = (["ok", "warning", "critical", "critical"] as const)[nagiosResultOf(document).code];
   const places = snapshot.units.map((unit) => ({
     unit,
     on: activeOrPromotedNodes(unit, snapshot),
   }));
   const clauses = [
-    ...onPartition(snapshot),
-    ...onUnits(places, snapshot),
+    ...partitionClauses(snapshot),
+    ...unitClauses(places, snapshot),
     ...failoverClauses(document),
     ...pastSplitBrainClauses(snapshot),
   ];
   return {
-    state: state === "ok" && isLeftAlone(snapshot) ? "maintenance" : state,
+    state: state === "ok" && hasMaintenance(snapshot) ? "maintenance" : state,
     clauses: clauses.length > 0 ? clauses : ["no resources are configured"],
   };
 }
 
-const isLeftAlone = ({ maintenance, nodes }: Snapshot): boolean =>
+const hasMaintenance = ({ maintenance, nodes }: Snapshot): boolean =>
   maintenance || nodes.some((node) => node.maintenance);
 
-function onPartition({ node, phase, quorum, maintenance }: Snapshot): readonly string[] {
+function partitionClauses({ node, phase, quorum, maintenance }: Snapshot): readonly string[] {
   if (phase === "starting") return [`${node} has just started and is waiting for its peers`];
   if (phase === "releasing") return [`${node} is stopping all resources`];
   if (phase === "leaving") return [`hb on ${node} is stopping`];
-  if (!quorum.held) return [`${node} has NO quorum, only ${votesWord(quorum)}`];
+  if (!quorum.held) return [`${node} has NO quorum, only ${formatVotes(quorum)}`];
   return maintenance ? ["maintenance mode: resource management is disabled"] : [];
 }
 
@@ -59,8 +59,8 @@ function onPartition({ node, phase, quorum, maintenance }: Snapshot): readonly s
  * Returns the clauses for problems, unavailable nodes, running units and stopped units, in that
  * order.
  */
-function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[] {
-  const twice = new Set(heldTwice(snapshot).map(({ unit }) => unit));
+function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): readonly string[] {
+  const twice = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
   const wrong: string[] = [];
   const calm: string[] = [];
   const running = new Map<string, UnitView[]>();
@@ -68,21 +68,23 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
     const { name } = unit;
     const failing = activePlaces(unit, snapshot).filter(failsCheck).map(({ node }) => node);
     if (failing.length > 0) {
-      wrong.push(`${name} fails its health check on ${listOf([...new Set(failing)])}`);
+      wrong.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
     }
-    if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${listOf(on ?? [])}`);
+    if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${joinWithAnd(on ?? [])}`);
     else if (on === null) wrong.push(`the state of ${name} is unknown`);
-    else if (on.length > 0) running.set(listOf(on), [...running.get(listOf(on)) ?? [], unit]);
-    else if (isDisabled(unit) || unit.resources.every(isDisabled)) calm.push(`${name} is stopped`);
-    else if (unit.lacks !== null) {
+    else if (on.length > 0) {
+      running.set(joinWithAnd(on), [...running.get(joinWithAnd(on)) ?? [], unit]);
+    } else if (isDisabled(unit) || unit.resources.every(isDisabled)) {
+      calm.push(`${name} is stopped`);
+    } else if (unit.lacks !== null) {
       calm.push(`${name} is stopped because it depends on ${unit.lacks}`);
-    } else wrong.push(whyNowhere(unit, snapshot));
+    } else wrong.push(whyNotRunning(unit, snapshot));
   }
   const runs = [...running].map(([nodes, units]) =>
     `${
-      units.length > NAMED
+      units.length > MAX_NAMED
         ? `${units.length} groups and resources run`
-        : `${listOf(units.map(({ name }) => name))} ${units.length === 1 ? "runs" : "run"}`
+        : `${joinWithAnd(units.map(({ name }) => name))} ${units.length === 1 ? "runs" : "run"}`
     } on ${nodes}`
   );
   const missing = snapshot.nodes.flatMap((node) => whyMissing(node, snapshot));
@@ -101,11 +103,11 @@ function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
 }
 
 const few = (clauses: readonly string[], rest: string): readonly string[] =>
-  clauses.length <= NAMED
+  clauses.length <= MAX_NAMED
     ? clauses
-    : [...clauses.slice(0, NAMED - 1), `${clauses.length - NAMED + 1} ${rest}`];
+    : [...clauses.slice(0, MAX_NAMED - 1), `${clauses.length - MAX_NAMED + 1} ${rest}`];
 
-function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
+function whyNotRunning(unit: UnitView, snapshot: Snapshot): string {
   const { name, blocked, resources } = unit;
   // Drop the remedy after the semicolon, which the warning already shows.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;

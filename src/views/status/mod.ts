@@ -29,17 +29,17 @@
  */
 export { unacknowledgedMaintenance, warnOfUnknownState } from "./warnings/lease_exemptions.ts";
 export { ACTIVITY, type ActivityHistory, recordActivity } from "./events/activity.ts";
-export { isOwnHost, type Source, type StatusApp, statusApp } from "./http/app.ts";
+export { isOwnHost, type StatusApp, statusApp, type StatusSource } from "./http/app.ts";
 export {
   CHANGE_PATH,
+  CLUSTER_STATE_PATH,
   CONFIG_PATH,
   controlApp,
+  type ControlReply,
   CURRENT_STATUS_PATH,
-  PICTURE_PATH,
-  type Reply,
-  type Submit,
+  type SubmitRequest,
 } from "./http/control.ts";
-export { describe, type Description, type Level } from "./events/describe.ts";
+export { describeEvent, type EventDescription, type EventLevel } from "./events/describe.ts";
 export { type Alert, alertOf } from "./events/alert.ts";
 export { formatAlertMail, webhookBody } from "./events/alert_message.ts";
 export type {
@@ -50,47 +50,54 @@ export type {
   StatusDocument,
   Warning,
 } from "./document.ts";
-export { nagios, type NagiosResult, nagiosWithout } from "./text/nagios.ts";
+export { type NagiosResult, nagiosResultOf, nagiosUnavailable } from "./text/nagios.ts";
 export { type LiveUpdate, liveUpdate, renderHtml } from "./page/page.tsx";
-export { isProbe } from "./http/health_endpoints.ts";
-export { resourcesOn, rowsOf } from "./text/rows.ts";
-export { renderText } from "./text/screen.ts";
-export { fencingOf, renderFencing } from "./text/screen_fencing.ts";
+export { isHealthEndpoint } from "./http/health_endpoints.ts";
+export { clusterRowsOf, resourceRowsOnNode } from "./text/rows.ts";
+export { renderStatusText } from "./text/screen.ts";
+export { filterFencingByNode, renderFencing } from "./text/screen_fencing.ts";
 export type { ScreenFlags, ScreenOptions } from "./text/section.ts";
-export { openFailures } from "./fence_state.ts";
+export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
   activePlaces,
+  allReportedResources,
   countInstances,
-  everywhere,
-  holderOf,
+  firstActiveNodeOf,
   isMember,
-  namesUp,
   partlyActiveOn,
-  type Place,
-  placesByNode,
   possiblyActiveOn,
   promotedOn,
+  type ReportedResource,
+  reportedResourcesByNode,
   reportsOf,
   resourceNames,
-  upkeepOf,
+  unmanagedLabelOf,
+  upNodeNames,
 } from "./queries.ts";
-export { type Gap, storiesOf, type Story } from "./events/timeline.ts";
-export { warningsOf, whyNotStopped } from "./warnings/warnings.ts";
-export { count, formatAge, formatTask, formatWall, listFew, listOf } from "./format.ts";
-export { describeStray } from "./warnings/strays.ts";
-export { isMixed } from "./warnings/versions.ts";
+export { type IncidentNarrative, narrateIncidents, type UnitDowntime } from "./events/timeline.ts";
+export { failedStopWarningText, warningsOf } from "./warnings/warnings.ts";
 export {
-  addHistoryRoutes,
-  type HistoryEntry,
-  type HistoryListing,
-  type HistorySource,
+  countWithNoun,
+  formatAge,
+  formatTask,
+  formatWallTime,
+  joinAbbreviated,
+  joinWithAnd,
+} from "./format.ts";
+export { describeStray } from "./warnings/strays.ts";
+export { hasMixedVersions } from "./warnings/versions.ts";
+export {
+  addRevisionRoutes,
+  type RevisionListEntry,
+  type RevisionListing,
   REVISIONS_PATH,
+  type RevisionSource,
 } from "./http/history_routes.ts";
 export {
   addEventRoutes,
+  type EventHistorySource,
   EVENTS_PATH,
-  type EventSource,
-  type OwnHistory,
+  type LocalEventHistory,
 } from "./http/event_routes.ts";
 export { type Incident, latestIncident } from "./events/incident.ts";
 export {
@@ -103,14 +110,14 @@ export {
   type TimelineSource,
   withRecentLines,
 } from "./events/merge_histories.ts";
-export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./warnings/bans.ts";
+export { bansByNode, bansOf, banText, describeAllNodesBanned, nodeToBan } from "./warnings/bans.ts";
 export {
   cannotBeRunning,
+  describeMissingQuorum,
   possibleSplitBrain,
   unconfirmedNodes,
-  withoutQuorum,
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
 export { forceField, verifiesReadiness } from "./warnings/readiness.ts";
-export { overrideCommand } from "./warnings/quorum_override.ts";
+export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";

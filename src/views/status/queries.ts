@@ -16,7 +16,7 @@ import type {
 } from "../../engine/node/mod.ts";
 
 /** The node that took the snapshot. */
-export const selfOf = (snapshot: Snapshot): NodeView | undefined =>
+export const localNodeOf = (snapshot: Snapshot): NodeView | undefined =>
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
 /**
@@ -43,7 +43,7 @@ const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
   state !== "stopped" || (busy !== null && busy !== "probe");
 
 /** Names of the nodes that are up. The last report of any other node is out of date. */
-export const namesUp = (snapshot: Snapshot): ReadonlySet<NodeName> =>
+export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isUp).map(({ name }) => name));
 
 /** The reports that satisfy `predicate`, from the nodes that are up. */
@@ -52,7 +52,7 @@ function currentReports(
   snapshot: Snapshot,
   predicate: (here: ResourceOnNode) => boolean,
 ): readonly ResourceOnNode[] {
-  const up = namesUp(snapshot);
+  const up = upNodeNames(snapshot);
   return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && predicate(here)));
 }
 
@@ -96,7 +96,7 @@ export function instancesOf({ clone, resources }: UnitView): readonly (readonly 
 }
 
 /** Whether the unit, or one of its instances, is fully active on the node. */
-export const isHeldBy = (unit: UnitView, node: NodeName): boolean =>
+export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
   instancesOf(unit).some((resources) =>
     isFullyActive(reportsOf(resources, node), unit.clone?.promotable === true)
   );
@@ -110,27 +110,29 @@ export const reportsOf = (
 
 /** The nodes that are up and on which the unit is fully active. */
 export const activeNodesOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
-  snapshot.nodes.filter((node) => isUp(node) && isHeldBy(unit, node.name)).map(({ name }) => name);
+  snapshot.nodes.filter((node) => isUp(node) && isFullyActiveOn(unit, node.name)).map(({ name }) =>
+    name
+  );
 
 /** The first node on which the unit is fully active, or null. */
-export const holderOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>
+export const firstActiveNodeOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>
   activeNodesOf(unit, snapshot)[0] ?? null;
 
 /** Returns the units that are running or promoted on more nodes than allowed (split brain). */
-export function heldTwice(
+export function splitBrainUnits(
   snapshot: Snapshot,
 ): readonly { readonly unit: UnitView; readonly holders: readonly NodeName[] }[] {
-  const up = namesUp(snapshot);
+  const up = upNodeNames(snapshot);
   return snapshot.units.flatMap((unit) => {
     const { clone } = unit;
     if (clone !== null && !clone.unique && !clone.promotable) return [];
-    const most = clone?.promotable ? clone.promotedMax : 1;
+    const maxNodes = clone?.promotable ? clone.promotedMax : 1;
     const counts = clone?.promotable ? ({ promoted }: ResourceOnNode) => promoted : isKnownToRun;
     const holders = new Set(
       unit.resources.filter(({ overlaps }) => !overlaps).map(({ on }) =>
         on.filter((here) => up.has(here.node) && counts(here))
       )
-        .filter((on) => on.length > most).flat().map(({ node }) => node),
+        .filter((on) => on.length > maxNodes).flat().map(({ node }) => node),
     );
     return holders.size === 0 ? [] : [{ unit, holders: [...holders] }];
   });
@@ -163,30 +165,30 @@ export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCoun
  * Returns crm_mon's label for an unmanaged resource, or null if it is managed. `on` lists its
  * nodes.
  */
-export function upkeepOf(
+export function unmanagedLabelOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,
   on: readonly NodeName[],
   { nodes }: Snapshot,
 ): UnmanagedLabel {
-  const resting = nodes.some((node) => node.maintenance && on.includes(node.name));
-  return maintenance || resting ? "maintenance" : managed ? null : "unmanaged";
+  const isOnMaintenanceNode = nodes.some((node) => node.maintenance && on.includes(node.name));
+  return maintenance || isOnMaintenanceNode ? "maintenance" : managed ? null : "unmanaged";
 }
 
 /**
  * Whether the fail count has reached migration_threshold, which bans the node until it is cleared.
  */
-export const isBanned = (resource: ResourceView, here: ResourceOnNode): boolean =>
+export const isAtMigrationThreshold = (resource: ResourceView, here: ResourceOnNode): boolean =>
   here.failcount >= resource.migrationThreshold;
 
 /** One resource on one node that has reported it. */
-export interface Place {
+export interface ReportedResource {
   readonly unit: UnitView;
   readonly resource: ResourceView;
   readonly here: ResourceOnNode;
 }
 
 /** Each resource on each node that reported it. */
-export const everywhere = ({ units }: Snapshot): readonly Place[] =>
+export const allReportedResources = ({ units }: Snapshot): readonly ReportedResource[] =>
   units.flatMap((unit) =>
     unit.resources.flatMap((resource) => resource.on.map((here) => ({ unit, resource, here })))
   );
@@ -194,11 +196,11 @@ export const everywhere = ({ units }: Snapshot): readonly Place[] =>
 /**
  * Groups the matching reports by node, in configuration order. Nodes without a match are omitted.
  */
-export function placesByNode(
+export function reportedResourcesByNode(
   snapshot: Snapshot,
-  wanted: (place: Place) => boolean,
-): readonly { readonly node: NodeName; readonly places: readonly Place[] }[] {
-  const all = Map.groupBy(everywhere(snapshot).filter(wanted), ({ here }) => here.node);
+  wanted: (place: ReportedResource) => boolean,
+): readonly { readonly node: NodeName; readonly places: readonly ReportedResource[] }[] {
+  const all = Map.groupBy(allReportedResources(snapshot).filter(wanted), ({ here }) => here.node);
   return snapshot.nodes.flatMap(({ name: node }) => {
     const places = all.get(node);
     return places === undefined ? [] : [{ node, places }];

@@ -1,14 +1,14 @@
 /** Explains which results of a command this node cannot know. */
 import type { NodeName } from "../../model/mod.ts";
 import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts";
-import { listOf } from "./format.ts";
+import { joinWithAnd } from "./format.ts";
 import { isUp } from "./queries.ts";
 
 /**
  * Explains that the other nodes' state is unknown without quorum. Null if this partition manages
  * resources.
  */
-export const withoutQuorum = ({ node, quorum, properties }: Snapshot): string | null =>
+export const describeMissingQuorum = ({ node, quorum, properties }: Snapshot): string | null =>
   quorum.held || properties["no-quorum-policy"] === "ignore"
     ? null
     : `${node} has no quorum, so the state of the other nodes is unknown`;
@@ -40,6 +40,6 @@ export function possibleSplitBrain({ nodes, quorum, fencing, arbiter }: Snapshot
   return isProtected || lost.length === 0
     ? null
     : `the state of ${
-      listOf(lost.map(({ name }) => name))
+      joinWithAnd(lost.map(({ name }) => name))
     } is unknown (unreachable and not fenced)`;
 }

@@ -1,7 +1,7 @@
 /** Compares the CIB that hb writes with Pacemaker's tools and with hb's own converter. */
 import { assert, assertEquals } from "@std/assert";
 import type { Element } from "../../../src/base/xml/mod.ts";
-import { pictureFrom } from "../../../src/cli/inspect/cluster_source.ts";
+import { clusterStateFromStatus } from "../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
@@ -87,7 +87,7 @@ export async function plannedByPacemaker(config: ClusterConfig): Promise<readonl
 }
 
 const inputOf = (config: ClusterConfig) =>
-  initialScheduleInput(pictureFrom(config, null, Date.parse(NOW) / 1000));
+  initialScheduleInput(clusterStateFromStatus(config, null, Date.parse(NOW) / 1000));
 
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);

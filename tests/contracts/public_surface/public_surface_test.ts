@@ -10,13 +10,13 @@ import { configReference } from "../../../src/config/mod.ts";
 import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import {
   addEventRoutes,
-  addHistoryRoutes,
+  addRevisionRoutes,
   controlApp,
-  type EventSource,
+  type EventHistorySource,
   statusApp,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
-import { CLONES } from "../../unit/views/status/clones.ts";
+import { CLONE_VIEWS } from "../../unit/views/status/clones.ts";
 import { ALL_METRICS } from "../../unit/views/status/all_metrics.ts";
 import { jsonFields } from "./json_fields.ts";
 
@@ -24,7 +24,7 @@ const LIST = new URL("public_surface.txt", import.meta.url);
 
 const document = (): StatusDocument => ({
   ...ALL_METRICS,
-  snapshot: { ...ALL_METRICS.snapshot, units: [...ALL_METRICS.snapshot.units, ...CLONES] },
+  snapshot: { ...ALL_METRICS.snapshot, units: [...ALL_METRICS.snapshot.units, ...CLONE_VIEWS] },
 });
 
 const commands = async () =>
@@ -44,8 +44,8 @@ const keys = () =>
 function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
   const app = controlApp(document, () => Promise.resolve(null), inside);
-  addHistoryRoutes(app, new ConfigHistory("", "", () => {}), 0);
-  addEventRoutes(app, {} as EventSource);
+  addRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
+  addEventRoutes(app, {} as EventHistorySource);
   return app.routes
     .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);
 }

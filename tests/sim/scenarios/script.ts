@@ -35,7 +35,7 @@ import {
   unitsOf,
 } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
-import { describe, storiesOf } from "../../../src/views/status/mod.ts";
+import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 import { assertExplainMatchesPlan } from "./explained.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { IDEAL_HARDWARE, SimulatedCluster, TEST_LINK } from "../cluster.ts";
@@ -312,11 +312,11 @@ class Script {
   /** Prints the latest timeline of `hb why`, built from the node's own log. */
   #printTimeline(self: NodeName): void {
     const events = this.#cluster.log.flatMap(({ at: wall, who, what }) =>
-      who === self && typeof what !== "string" && describe(what).level !== "debug"
+      who === self && typeof what !== "string" && describeEvent(what).level !== "debug"
         ? [{ wall, event: what }]
         : []
     );
-    const timeline = storiesOf(events, self).at(-1);
+    const timeline = narrateIncidents(events, self).at(-1);
     const steps = timeline?.steps.map(({ at, text }) => `${stamp(at)}  ${text}`) ?? ["nothing"];
     this.output.push(`> why ${self}`, ...steps, "");
   }
@@ -350,7 +350,7 @@ class Script {
     for (const { at, who, what } of news) {
       if (who === "power") this.#events.push(`${stamp(at)}  !!  ${what}`);
       if (typeof what === "string") continue;
-      const { level, text } = describe(what);
+      const { level, text } = describeEvent(what);
       if (level !== "debug") this.#events.push(`${stamp(at)}  ${who}  ${text}`);
     }
   }

@@ -1,9 +1,9 @@
 /** A lab of systemd containers, with a client on their network. */
 import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
-import { Holding } from "./holding.ts";
+import { AddressMonitor } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbCommand } from "../../../src/cli/demo/lab/part.ts";
-import { type Outlet, PowerSwitch } from "./power_switch.ts";
+import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";
 import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
 import { addClient, LabSite } from "../../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
@@ -54,15 +54,15 @@ export class BootedLab {
   }
 
   /** Installs a fence device that works until the lab is closed. */
-  async powerSwitch(outlets: readonly Outlet[]): Promise<PowerSwitch> {
+  async powerSwitch(outlets: readonly SwitchedNode[]): Promise<PowerSwitch> {
     const installed = await PowerSwitch.install(outlets, this.site.shared, SHARED_MOUNT);
     this.#parts.push(installed);
     return installed;
   }
 
   /** Records the addresses that each host has assigned, until the lab is closed. */
-  watchHolding(): Holding {
-    const holding = new Holding(this.hosts);
+  watchHolding(): AddressMonitor {
+    const holding = new AddressMonitor(this.hosts);
     this.#parts.push(holding);
     return holding;
   }

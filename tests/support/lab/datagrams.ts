@@ -32,7 +32,7 @@ async function playSender(port: string, hostname: string): Promise<void> {
 }
 
 /** Records the datagrams that arrive at `port` in the namespace `space` until `end` is called. */
-export class Listener {
+export class DatagramRecorder {
   readonly #part: HelperProcess<
     { readonly at: number; readonly bytes?: string; readonly listening?: boolean }
   >;

@@ -41,14 +41,14 @@ async function playHolding(): Promise<void> {
 }
 
 /** A period in which several nodes had the same address. */
-export interface Overlap {
+export interface AddressOverlap {
   readonly from: number;
   readonly to: number;
   readonly nodes: readonly string[];
 }
 
 /** Monitors the IP addresses of all nodes of a lab. */
-export class Holding {
+export class AddressMonitor {
   readonly #parts: ReadonlyMap<string, HelperProcess<Addresses>>;
 
   constructor(nodes: readonly { name: string; space: Namespace }[]) {
@@ -77,7 +77,7 @@ export class Holding {
    * Returns the periods in which more than one node had `address`. Polling can miss a very short
    * overlap. The last period may still be in progress.
    */
-  overlaps(address: string): readonly Overlap[] {
+  overlaps(address: string): readonly AddressOverlap[] {
     const now = labNow();
     const changes = [...this.#parts].flatMap(([node, { told }]) =>
       told.map(({ at, lastLook, addresses }, index) => {
@@ -89,7 +89,7 @@ export class Holding {
       })
     ).sort((one, other) => one.at - other.at);
     const holders = new Set<string>();
-    const overlaps: Overlap[] = [];
+    const overlaps: AddressOverlap[] = [];
     changes.forEach(({ at, node, has }, index) => {
       if (has) holders.add(node);
       else holders.delete(node);
@@ -105,8 +105,8 @@ export class Holding {
 }
 
 /** Records the addresses in each node's kernel until the lab is closed. */
-export function watchHolding(lab: Lab): Holding {
-  const holding = lab.attach(new Holding(lab.nodes));
+export function monitorAddresses(lab: Lab): AddressMonitor {
+  const holding = lab.attach(new AddressMonitor(lab.nodes));
   for (const { spared } of lab.nodes) holding.pids.forEach((pid) => spared.add(pid));
   return holding;
 }

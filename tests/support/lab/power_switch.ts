@@ -17,7 +17,7 @@ export interface SwitchCall {
 }
 
 /** The operations that the power switch needs from a node. */
-export interface Outlet {
+export interface SwitchedNode {
   readonly name: string;
   readonly isOff: boolean;
   crash(): Promise<unknown>;
@@ -47,7 +47,7 @@ export class PowerSwitch {
   readonly #visitors = new Set<Deno.UnixConn>();
 
   private constructor(
-    private readonly nodes: readonly Outlet[],
+    private readonly nodes: readonly SwitchedNode[],
     /** The path of the fence command, which takes an action and a node name. */
     readonly command: string,
     private readonly listener: Deno.UnixListener,
@@ -60,7 +60,7 @@ export class PowerSwitch {
    * `mountPoint`.
    */
   static async install(
-    nodes: readonly Outlet[],
+    nodes: readonly SwitchedNode[],
     room: string,
     mountPoint: string = room,
   ): Promise<PowerSwitch> {

@@ -7,8 +7,8 @@ import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts"
 import { labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
 import { ROOT } from "../../../tools/suite.ts";
-import { ADDRESS, allSee, scenario, UNIT } from "../e2e/scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { awaitAllReportActive, GROUP_NAME, scenario, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const SYSROOT = "/usr/aarch64-linux-gnu";
 const CACHE = `${ROOT}/.cache/deno-${Deno.version.deno}-arm64`;
@@ -37,14 +37,19 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
     deadtime: "15s",
     initdead: "200s",
     defaults: 'monitor = "1h"',
-    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+    groups: [{
+      name: GROUP_NAME,
+      address: SERVICE_ADDRESS,
+      agent: `lsb:${lab.service}`,
+      prefer: ["n1"],
+    }],
   }));
-  const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
+  const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
   const serves = (name: string, since = labNow()) =>
     until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.diagnostics());
   for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });
   await serves("n1");
-  await allSee(lab, "n1", SLOWLY);
+  await awaitAllReportActive(lab, "n1", SLOWLY);
 
   console.log("nginx exits, which only its pidfd can reveal before the next monitor");
   const descriptors = async () =>
@@ -57,10 +62,10 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
   await serves("n1");
 
   console.log("a planned move, and a power loss of the other node");
-  const { code, output } = await arm.hb("move", UNIT, "n2");
+  const { code, output } = await arm.hb("move", GROUP_NAME, "n2");
   assert(code === 0, output);
   await serves("n2");
   await serves("n1", await native.crash());
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   assertEquals(await arm.stop(), 0);
 });

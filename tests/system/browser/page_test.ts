@@ -4,16 +4,16 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
-import { BAD_DAY, BROKEN_STANDBY, GOOD_DAY } from "./scenes.ts";
+import { BROKEN_STANDBY, CRITICAL_STATUS, HEALTHY_STATUS } from "./scenes.ts";
 import { eventually } from "../../support/eventually.ts";
-import { CHROMIUM, Stage } from "./stage.ts";
+import { BrowserFixture, CHROMIUM } from "./stage.ts";
 import { FIND_LOW_CONTRAST, FIND_UNLABELLED_CONTROLS } from "./legibility.ts";
 
 const PICTURES = new URL("../../../docs/", import.meta.url).pathname;
 
 const SCHEMES = ["light", "dark"] as const;
 
-function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
+function browserTest(name: string, act: (stage: BrowserFixture) => Promise<void>): void {
   Deno.test({
     name: CHROMIUM === null ? `${name} (there is no chromium)` : name,
     ignore: CHROMIUM === null,
@@ -21,7 +21,7 @@ function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
     sanitizeOps: false,
     sanitizeResources: false,
     fn: async () => {
-      const stage = await Stage.open(GOOD_DAY);
+      const stage = await BrowserFixture.open(HEALTHY_STATUS);
       try {
         await act(stage);
       } finally {
@@ -46,7 +46,7 @@ browserTest(
     await page.focus("summary");
     await page.evaluate("scrollTo(0, 40)");
     const scrolled = await page.evaluate("scrollY");
-    stage.document = BAD_DAY;
+    stage.document = CRITICAL_STATUS;
     await until(page, "document.title.startsWith('CRITICAL: shop: db is not running')");
     assertMatch(
       await page.textContent("h1") ?? "",
@@ -64,10 +64,10 @@ browserTest(
     assertStringIncludes(await page.textContent("h1") ?? "", "n2 is NOT ready to take over");
     assertStringIncludes(await page.textContent("body") ?? "", 'unknown directive "<b>"');
     assertStringIncludes(await page.textContent("#node-n2") ?? "", "not ready");
-    stage.document = GOOD_DAY;
+    stage.document = HEALTHY_STATUS;
     await until(page, "document.title.startsWith('OK: ')");
     assertEquals(await page.locator("#warnings").count(), 0);
-    assertEquals(stage.complaints, []);
+    assertEquals(stage.browserErrors, []);
   },
 );
 
@@ -77,7 +77,7 @@ browserTest(
     const page = await stage.page(1280);
     await until(page, "document.querySelector('#made time').textContent !== ''");
     const green = await page.getAttribute("link[rel=icon]", "href");
-    await stage.fallSilent();
+    await stage.stopServer();
     await until(page, "document.title.startsWith('STALE: OK: ')");
     assertMatch(
       await page.textContent("#stale") ?? "",
@@ -92,7 +92,7 @@ browserTest(
     await until(page, "document.title.startsWith('OK: ')");
     assertEquals(await page.isVisible("#stale"), false);
     // The browser itself logs an error for each lost connection.
-    assertEquals(stage.complaints.filter((text) => !text.includes("net::ERR_")), []);
+    assertEquals(stage.browserErrors.filter((text) => !text.includes("net::ERR_")), []);
   },
 );
 
@@ -101,7 +101,7 @@ browserTest(
   async (stage) => {
     const page = await stage.page(1280);
     assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is put in standby/);
-    stage.document = BAD_DAY;
+    stage.document = CRITICAL_STATUS;
     await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
     assertMatch(
       await page.innerText("#incident"),
@@ -114,12 +114,12 @@ browserTest(
 browserTest(
   "the status page is accessible at narrow and wide widths, in light and dark mode",
   async (stage) => {
-    const changed = (changes: Partial<typeof GOOD_DAY.snapshot>) => ({
-      ...GOOD_DAY,
-      snapshot: { ...GOOD_DAY.snapshot, ...changes },
+    const changed = (changes: Partial<typeof HEALTHY_STATUS.snapshot>) => ({
+      ...HEALTHY_STATUS,
+      snapshot: { ...HEALTHY_STATUS.snapshot, ...changes },
     });
     const others = [changed({ maintenance: true }), changed({ warnings: ["the disk is full"] })];
-    for (const document of [GOOD_DAY, BAD_DAY, ...others]) {
+    for (const document of [HEALTHY_STATUS, CRITICAL_STATUS, ...others]) {
       stage.document = document;
       for (const width of [360, 1440]) {
         for (const scheme of SCHEMES) {
@@ -133,7 +133,7 @@ browserTest(
         }
       }
     }
-    assertEquals(stage.complaints, []);
+    assertEquals(stage.browserErrors, []);
   },
 );
 
@@ -156,7 +156,7 @@ browserTest("without JavaScript, the status page is complete and reloads itself"
   const page = await stage.page(1280, "light", { javaScriptEnabled: false });
   assertStringIncludes(await page.textContent("h1") ?? "", "web and db run on n1");
   assert(await page.isVisible("dl"));
-  stage.document = BAD_DAY;
+  stage.document = CRITICAL_STATUS;
   await page.locator("body.critical").waitFor({ timeout: 60_000 });
 });
 
@@ -167,20 +167,20 @@ browserTest(
       `<img src=x onerror="globalThis.isHit=1"><script>globalThis.isHit=1</script>\u202e\u0007`;
     const page = await stage.page(1280);
     stage.document = {
-      ...GOOD_DAY,
-      snapshot: { ...GOOD_DAY.snapshot, warnings: [evil], cluster: evil },
+      ...HEALTHY_STATUS,
+      snapshot: { ...HEALTHY_STATUS.snapshot, warnings: [evil], cluster: evil },
     };
     await until(page, "document.querySelector('#warnings') !== null");
     const said = await page.textContent("#warnings li") ?? "";
     assertStringIncludes(said, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
     assertEquals(await page.evaluate("[globalThis.isHit, document.images.length]"), [undefined, 0]);
-    assertEquals(stage.complaints, []);
+    assertEquals(stage.browserErrors, []);
   },
 );
 
 if (Deno.args.includes("--screenshots")) {
   browserTest("regenerates the README's screenshots", async (stage) => {
-    for (const [name, document] of [["good", GOOD_DAY], ["bad", BAD_DAY]] as const) {
+    for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 760 });
       await page.screenshot({ path: `${PICTURES}status-${name}-day.png` });

@@ -5,35 +5,35 @@
 import { type Event, nodeName, resourceId, unitName } from "../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
-  documentOf,
-  entry,
   eth0,
   eth1,
+  FIXTURE_TIME,
+  localNodeView,
   n1,
   n2,
-  on,
-  ownView,
+  operationEntry,
   peerView,
+  reportOnNode,
   resource,
+  statusDocumentOf,
   unit,
-  WALL,
-  webOn,
+  webResourcesOn,
 } from "../../unit/views/status/documents.ts";
 
 const HOUR = 3_600_000;
-const ago = (hours: number) => WALL - hours * HOUR;
+const ago = (hours: number) => FIXTURE_TIME - hours * HOUR;
 
 /**
  * Returns the longest heartbeat gap for each minute of an hour. The gaps are about 1 s, except in
  * the `late` minutes.
  */
-const silences = (...late: readonly (readonly [minute: number, silent: number])[]) =>
+const heartbeatGaps = (...late: readonly (readonly [minute: number, silent: number])[]) =>
   Array.from(
     { length: 60 },
     (_, minute) => late.find(([each]) => each === minute)?.[1] ?? 1010 + (minute * 37) % 90,
   );
 
-const telling = (...events: readonly (readonly [hours: number, event: Event])[]) =>
+const eventsHoursAgo = (...events: readonly (readonly [hours: number, event: Event])[]) =>
   events.map(([hours, event]) => ({ wall: ago(hours), event }));
 
 const operation = (id: string, action: "start" | "stop", took: number): Event => ({
@@ -46,12 +46,12 @@ const operation = (id: string, action: "start" | "stop", took: number): Event =>
   took,
 });
 
-const databases = (...places: readonly ReturnType<typeof on>[]) =>
+const databases = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
   unit([resource("db_ip", "hb:vip", places), resource("postgres", "systemd:postgresql", places)], {
     name: unitName("db"),
   });
 
-const BEFORE = telling(
+const BEFORE = eventsHoursAgo(
   [9.2, { kind: "setting", what: "n2 is put in standby", by: n1, user: "alice" }],
   [9.1994, operation("postgres", "stop", 1830)],
   [9.1991, operation("postgres", "start", 940)],
@@ -80,21 +80,21 @@ const ACTIVITY: StatusDocument["activity"] = [
 
 const WEB_FAILOVER = { unit: unitName("web"), from: n1, to: n2 };
 
-export const GOOD_DAY: StatusDocument = documentOf({
+export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
   nodes: [
-    ownView(),
+    localNodeView(),
     peerView({
       worstSilence: 5900,
       readiness: { verified: true, failed: [], inconclusive: [], excluded: [] },
       links: [
-        { link: eth0, up: true, heardAgo: 120, gaps: silences([22, 2100], [41, 1600]) },
-        { link: eth1, up: true, heardAgo: 121, gaps: silences([22, 3300]) },
+        { link: eth0, up: true, heardAgo: 120, gaps: heartbeatGaps([22, 2100], [41, 1600]) },
+        { link: eth1, up: true, heardAgo: 121, gaps: heartbeatGaps([22, 3300]) },
       ],
     }),
   ],
   units: [
-    unit(webOn(on(n1, "started"), on(n2, "stopped"))),
-    databases(on(n1, "started"), on(n2, "stopped")),
+    unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped"))),
+    databases(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")),
   ],
 }, {
   events: BEFORE,
@@ -105,7 +105,7 @@ export const GOOD_DAY: StatusDocument = documentOf({
 
 const failed = {
   failcount: 1_000_000,
-  lastFailure: entry({
+  lastFailure: operationEntry({
     status: 1,
     meaning: "error",
     reason: "data directory is not mounted",
@@ -115,10 +115,10 @@ const failed = {
 };
 
 /** n2 is dead, and the database fails to start on the remaining node. */
-export const BAD_DAY: StatusDocument = documentOf({
+export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
   coordinator: n1,
   nodes: [
-    ownView(),
+    localNodeView(),
     peerView({
       standing: "offline",
       state: "offline",
@@ -130,7 +130,10 @@ export const BAD_DAY: StatusDocument = documentOf({
           link: eth0,
           up: false,
           heardAgo: 380_000,
-          gaps: silences([53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [57, 9e5], [58, 9e5], [
+          gaps: heartbeatGaps([53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [57, 9e5], [
+            58,
+            9e5,
+          ], [
             59,
             9e5,
           ]),
@@ -139,7 +142,10 @@ export const BAD_DAY: StatusDocument = documentOf({
           link: eth1,
           up: false,
           heardAgo: 380_000,
-          gaps: silences([50, 7000], [53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [57, 9e5], [
+          gaps: heartbeatGaps([50, 7000], [53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [
+            57,
+            9e5,
+          ], [
             58,
             9e5,
           ], [59, 9e5]),
@@ -149,9 +155,9 @@ export const BAD_DAY: StatusDocument = documentOf({
   ],
   quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
   units: [
-    unit(webOn(on(n1, "started"))),
+    unit(webResourcesOn(reportOnNode(n1, "started"))),
     {
-      ...databases(on(n1, "stopped", failed)),
+      ...databases(reportOnNode(n1, "stopped", failed)),
       holder: null,
       holders: [],
       blocked: "postgres failed too often on n1 (data directory is not mounted); run: " +
@@ -161,7 +167,7 @@ export const BAD_DAY: StatusDocument = documentOf({
 }, {
   events: [
     ...BEFORE,
-    ...telling(
+    ...eventsHoursAgo(
       [0.106, { kind: "peerDead", node: nodeName("n2"), silent: 12_000 }],
       [0.106, {
         kind: "link",
@@ -202,7 +208,7 @@ const BROKEN_NGINX = {
 };
 
 export const BROKEN_STANDBY: StatusDocument = {
-  ...GOOD_DAY,
+  ...HEALTHY_STATUS,
   failover: {
     units: [{
       ...WEB_FAILOVER,
@@ -215,8 +221,8 @@ export const BROKEN_STANDBY: StatusDocument = {
     }],
   },
   snapshot: {
-    ...GOOD_DAY.snapshot,
-    nodes: GOOD_DAY.snapshot.nodes.map((node) =>
+    ...HEALTHY_STATUS.snapshot,
+    nodes: HEALTHY_STATUS.snapshot.nodes.map((node) =>
       node.readiness ? { ...node, readiness: { ...node.readiness, failed: [BROKEN_NGINX] } } : node
     ),
   },

@@ -40,13 +40,13 @@ const incidentOf = ({ madeBy: self, events, snapshot }: StatusDocument): Inciden
       .map(({ name }) => ({ node: name, problem: "" })),
   });
 
-export class Stage {
+export class BrowserFixture {
   readonly #endpoint: StatusEndpoint;
   /**
    * The browser's errors and warnings, such as script errors and Content Security Policy
    * violations.
    */
-  readonly complaints: string[] = [];
+  readonly browserErrors: string[] = [];
   #port = 0;
 
   private constructor(private readonly browser: Browser, public document: StatusDocument) {
@@ -62,13 +62,13 @@ export class Stage {
     });
   }
 
-  static async open(document: StatusDocument): Promise<Stage> {
+  static async open(document: StatusDocument): Promise<BrowserFixture> {
     const browser = await chromium.launch({
       executablePath: CHROMIUM ?? "",
       args: FLAGS,
       timeout: 120_000,
     });
-    const stage = new Stage(browser, document);
+    const stage = new BrowserFixture(browser, document);
     await stage.serve();
     return stage;
   }
@@ -80,7 +80,7 @@ export class Stage {
   }
 
   /** Stops the server and closes all of its streams. */
-  async fallSilent(): Promise<void> {
+  async stopServer(): Promise<void> {
     await this.#endpoint.close();
   }
 
@@ -96,9 +96,11 @@ export class Stage {
       ...options,
     });
     const page = await context.newPage();
-    page.on("pageerror", (error) => this.complaints.push(error.message));
-    page.on("console", (said) => {
-      if (said.type() === "error" || said.type() === "warning") this.complaints.push(said.text());
+    page.on("pageerror", (error) => this.browserErrors.push(error.message));
+    page.on("console", (message) => {
+      if (message.type() === "error" || message.type() === "warning") {
+        this.browserErrors.push(message.text());
+      }
     });
     await page.goto(`http://${HERE}:${this.#port}/`);
     return page;

@@ -1,7 +1,7 @@
 /** hb restores a virtual IP that another program removes. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, scenario, tells, UNIT } from "./scenario.ts";
+import { awaitEvent, EVENTUALLY, GROUP_NAME, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 scenario(
   "a removed virtual IP is restored without a resource failure, unless it is removed too often",
@@ -11,26 +11,28 @@ scenario(
   async (lab) => {
     const n1 = lab.node(1);
     const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
-    await lab.configure(file.replace(`${ADDRESS}/24"`, `${ADDRESS}/24", source = true`));
+    await lab.configure(
+      file.replace(`${SERVICE_ADDRESS}/24"`, `${SERVICE_ADDRESS}/24", source = true`),
+    );
     const wait = (what: string, holds: () => Promise<boolean>) =>
       until(what, EVENTUALLY, holds, () => n1.diagnostics());
     const shows = (command: string, text: string) =>
       wait(`${command} shows ${text}`, async () => (await n1.shell(command)).includes(text));
-    const addresses = `ip -o addr show to ${ADDRESS}`;
-    const remove = () => n1.shell(`ip addr del ${ADDRESS}/24 dev eth0`);
+    const addresses = `ip -o addr show to ${SERVICE_ADDRESS}`;
+    const remove = () => n1.shell(`ip addr del ${SERVICE_ADDRESS}/24 dev eth0`);
     const logged = async (text: string) => (await Deno.readTextFile(n1.logFile)).includes(text);
 
     await n1.shell("ip route replace default via 10.77.0.254");
     n1.start();
-    await n1.sees(UNIT, "n1", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
     await n1.killDaemon();
     n1.start();
-    await tells(n1, "adopted", EVENTUALLY);
-    await n1.sees(UNIT, "n1", EVENTUALLY);
+    await awaitEvent(n1, "adopted", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
 
     for (let round = 0; round < 10; round++) {
       await remove();
-      await shows("ip route get 192.0.2.1", `src ${ADDRESS}`);
+      await shows("ip route get 192.0.2.1", `src ${SERVICE_ADDRESS}`);
     }
     await wait(
       "ten repairs are counted",
@@ -43,10 +45,10 @@ scenario(
     assertEquals(disruptions, []);
 
     await remove();
-    await tells(n1, "failures", EVENTUALLY);
+    await awaitEvent(n1, "failures", EVENTUALLY);
     assertEquals((await n1.hb("cleanup")).code, 0);
-    await shows(addresses, ADDRESS);
-    await n1.sees(UNIT, "n1", EVENTUALLY);
+    await shows(addresses, SERVICE_ADDRESS);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
 
     assertEquals((await n1.hb("maintenance", "on")).code, 0);
     await remove();
@@ -57,7 +59,7 @@ scenario(
 
 scenario("a virtual IP waits for the carrier and the host's address, and stays secondary", {
   nodes: 1,
-  cluster: { groups: [{ name: UNIT, address: ADDRESS }] },
+  cluster: { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS }] },
 }, async (lab) => {
   const n1 = lab.node(1);
   const [cable] = n1.cables;
@@ -72,15 +74,15 @@ scenario("a virtual IP waits for the carrier and the host's address, and stays s
     );
   const waits = (why: string) =>
     until(why, EVENTUALLY, async () => (await Deno.readTextFile(n1.logFile)).includes(why));
-  const secondary = new RegExp(`${ADDRESS}/24 .* secondary`);
+  const secondary = new RegExp(`${SERVICE_ADDRESS}/24 .* secondary`);
   const promotion = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries";
   await n1.shell(`echo 0 | tee ${promotion} ${promotion.replace("eth0", "all")}`);
 
   await cable?.unplug();
   n1.start();
-  await n1.sees(UNIT, "n1", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
   await waits("Virtual IP waiting: eth0 has no carrier");
-  assertEquals((await addresses()).includes(ADDRESS), false);
+  assertEquals((await addresses()).includes(SERVICE_ADDRESS), false);
   await cable?.plug();
   await shows(secondary);
 

@@ -6,14 +6,14 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
+  awaitEvent,
   DEADTIME,
   EVENTUALLY,
+  GROUP_NAME,
   scenario,
-  servedBy1,
-  SLACK,
-  tells,
-  UNIT,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 const IPV6 = "fd00:77::200";
@@ -22,10 +22,10 @@ const IPV6 = "fd00:77::200";
 const has = async (node: LabNode, address: string): Promise<boolean> =>
   (await node.shell(`ip -o addr show to ${address}`)) !== "";
 
-for (const address of [ADDRESS, IPV6]) {
+for (const address of [SERVICE_ADDRESS, IPV6]) {
   scenario(`${address} is refused while another host has it, and starts once it is free`, {
     nodes: 3,
-    cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address, conflict: "refuse" }] },
+    cluster: { nodes: ["n1", "n2"], groups: [{ name: GROUP_NAME, address, conflict: "refuse" }] },
   }, async (lab) => {
     const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
     const nodad = address === IPV6 ? "nodad" : "";
@@ -55,15 +55,18 @@ scenario(
   "by default, a virtual IP starts despite an address conflict, and the conflict is reported",
   {
     nodes: 3,
-    cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] },
+    cluster: {
+      nodes: ["n1", "n2"],
+      groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
+    },
   },
   async (lab) => {
     const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
-    await stranger.shell(`ip addr add ${ADDRESS}/24 dev eth0`);
+    await stranger.shell(`ip addr add ${SERVICE_ADDRESS}/24 dev eth0`);
     n1.start();
     n2.start();
-    await n1.sees(UNIT, "n1", EVENTUALLY);
-    await tells(n1, "addressAnswered", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await awaitEvent(n1, "addressAnswered", EVENTUALLY);
   },
 );
 
@@ -71,7 +74,7 @@ scenario(
  * A bond's MAC address changes when its first interface is removed, while clients still cache the
  * old one.
  */
-servedBy1(
+scenarioServedByN1(
   "hb sends gratuitous ARP immediately if the interface's MAC address changes",
   {},
   async ({ n1, probe }) => {
@@ -83,18 +86,18 @@ servedBy1(
     await until("the client is served", EVENTUALLY, () => probe.firstFrom("n1", later) !== null);
     const gap = probe.longestGap(changed);
     console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
-    assertLess(gap, 1000 + SLACK);
+    assertLess(gap, 1000 + TIMING_SLACK);
     assertEquals(probe.firstFrom("n2", changed), null, "it moved");
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "adding an address to a virtual IP reloads the resource without a stop",
   {},
   async ({ lab, n1, probe }) => {
     const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
     const more = "10.77.0.201";
-    await lab.configure(file.replace(`${ADDRESS}/24`, `${ADDRESS}/24 ${more}/24`));
+    await lab.configure(file.replace(`${SERVICE_ADDRESS}/24`, `${SERVICE_ADDRESS}/24 ${more}/24`));
     const changed = labNow();
     for (const node of lab.nodes) node.signal("SIGHUP");
     await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.diagnostics());
@@ -113,7 +116,7 @@ servedBy1(
  * cleanup`.
  */
 for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
-  servedBy1(
+  scenarioServedByN1(
     `a node can take over again after its disabled interface comes back up: ${links.length} link(s)`,
     {
       networks: links.length,
@@ -126,7 +129,7 @@ for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
       console.log(`interface off: a client waited for ${Math.round(probe.longestGap(off))} ms`);
 
       await n1.shell("ip link set eth0 up");
-      await tells(n1, "failuresForgotten", EVENTUALLY);
+      await awaitEvent(n1, "failuresForgotten", EVENTUALLY);
       const crashed = await n2.crash();
       await until(
         "n1 answers",
@@ -140,7 +143,7 @@ for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
 
 const BOTH = { networks: 2, cluster: { links: ["ucast", "ucast"] as const } };
 
-servedBy1(
+scenarioServedByN1(
   "a virtual IP moves if its interface loses the carrier, although a second link still works",
   BOTH,
   async (stage) => {
@@ -151,11 +154,14 @@ servedBy1(
     console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
     await n1.cables[0]?.plug();
     await pause(DEADTIME + 1000);
-    assertEquals([holding.holders(ADDRESS), holding.overlaps(ADDRESS)], [["n2"], []]);
+    assertEquals([holding.holders(SERVICE_ADDRESS), holding.overlaps(SERVICE_ADDRESS)], [
+      ["n2"],
+      [],
+    ]);
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "a virtual IP stays on its node if all nodes lose the carrier together",
   BOTH,
   async ({ lab, probe }) => {
@@ -169,7 +175,7 @@ servedBy1(
   },
 );
 
-servedBy1("a short loss of the only link's carrier stops nothing", {
+scenarioServedByN1("a short loss of the only link's carrier stops nothing", {
   cluster: { deadtime: "5s", initdead: "10s" },
 }, async ({ n1, probe }) => {
   await n1.cables[0]?.unplug();

@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
 
 const GATEWAY = "10.77.0.100";
 
@@ -27,10 +27,10 @@ name = "db-clone"
 of = "db"
 promotable = true
 [[resource]]
-name = "${UNIT}"
+name = "${GROUP_NAME}"
 agent = "ocf:heartbeat:Dummy"
 [[location]]
-resource = "${UNIT}"
+resource = "${GROUP_NAME}"
 rule = "not_defined pingd or pingd lt 1 or #uname ne n1"
 score = "-INFINITY"
 `;
@@ -63,10 +63,10 @@ scenario(
       await node.shell(`mount -t tmpfs -o ${mode},mode=755 tmpfs /usr/local`);
       node.start();
     }
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     await prints(n1, "/run/hb/bin/crm_resource -W -r db", "Promoted");
 
-    const state = `ls /run/hb/agents/Dummy-${UNIT}.state`;
+    const state = `ls /run/hb/agents/Dummy-${GROUP_NAME}.state`;
     await n1.shell(`ip route add blackhole ${GATEWAY}`);
     await prints(n2, "/run/hb/bin/attrd_updater -Q -n pingd -N N1", 'value="0"');
 

@@ -16,16 +16,16 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
   EVENTUALLY,
-  holdsAlone,
+  GROUP_NAME,
   scenario,
-  SLACK,
-  UNIT,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 const AGENTS = "/usr/lib/ocf/resource.d/heartbeat";
 const NEEDS = {
@@ -37,7 +37,7 @@ const NEEDS = {
 };
 /** The number of failures on one node after which the group moves. */
 const THRESHOLD = 2;
-const TAKEOVER = DEADTIME + 3 * SLACK;
+const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
 
 /**
  * The path is unique to the lab, because the agent stops every nginx that has it on its command
@@ -55,13 +55,13 @@ const groupFile = (lab: Lab): string =>
     })
   }
 [[group]]
-name = "${UNIT}"
+name = "${GROUP_NAME}"
 prefer = ["n1"]
 members = ["address", "server"]
 [[resource]]
 name = "address"
 agent = "ocf:heartbeat:IPaddr2"
-params = { ip = "${ADDRESS}", cidr_netmask = 24, nic = "eth0" }
+params = { ip = "${SERVICE_ADDRESS}", cidr_netmask = 24, nic = "eth0" }
 [[resource]]
 name = "server"
 agent = "ocf:heartbeat:nginx"
@@ -100,7 +100,7 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: HttpProbe;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
 }
 
 /**
@@ -111,13 +111,13 @@ function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): vo
   scenario(name, { needs: NEEDS }, async (lab) => {
     await giveConfigs(lab);
     await lab.configure(groupFile(lab));
-    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     lab.nodes.forEach((node) => node.start());
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     const stage = { lab, n1: lab.node(1), n2: lab.node(2), probe, holding };
     await served(stage, "n1", EVENTUALLY);
     await play(stage);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   });
 }
 
@@ -129,7 +129,7 @@ servedByAgents(
     await served(stage, "n2", TAKEOVER);
     console.log(`agents: the client waited ${Math.round(probe.longestGap(died))} ms after a crash`);
     await n1.powerOn();
-    await allSee(stage.lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(stage.lab, "n2", EVENTUALLY);
     await served(stage, "n2", EVENTUALLY);
   },
 );
@@ -150,22 +150,22 @@ servedByAgents(
       );
       await served(stage, failure < THRESHOLD ? "n1" : "n2", EVENTUALLY);
     }
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
     assertEquals(n1.processes("nginx"), []);
 
-    const moved = await n1.hb("move", UNIT, "n1");
+    const moved = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(moved.code, 1, moved.output);
     assertStringIncludes(
       moved.output,
       "server has failed on n1 2 times; first run: hb cleanup server",
     );
-    assertEquals((await n1.hb("cleanup", UNIT)).code, 0);
+    assertEquals((await n1.hb("cleanup", GROUP_NAME)).code, 0);
     await until(
       "n1's failures are forgotten",
       EVENTUALLY,
       async () => await failuresOn(n2, "n1") === 0,
     );
-    const back = await n1.hb("move", UNIT, "n1");
+    const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
     await served(stage, "n1", EVENTUALLY);
   },
@@ -175,16 +175,16 @@ servedByAgents(
   "hb move moves a group of Debian's agents to the other node and back",
   async (stage) => {
     const { lab, n1, n2 } = stage;
-    const moved = await n2.hb("move", UNIT, "n2");
+    const moved = await n2.hb("move", GROUP_NAME, "n2");
     assertEquals(moved.code, 0, moved.output);
     await served(stage, "n2", EVENTUALLY);
     assertEquals(n1.processes("nginx"), []);
     console.log(`agents: ${moved.output.trim()}`);
-    const back = await n1.hb("move", UNIT);
+    const back = await n1.hb("move", GROUP_NAME);
     assertEquals(back.code, 0, back.output);
     await served(stage, "n1", EVENTUALLY);
     assertEquals(n2.processes("nginx"), []);
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
   },
 );
 
@@ -197,7 +197,7 @@ async function served({ lab, probe, holding }: Stage, node: string, bound: numbe
     () => probe.answers.length > asked && probe.last?.from === node,
     async () => (await Promise.all(lab.nodes.map((each) => each.diagnostics()))).join(""),
   );
-  await holdsAlone(holding, node, bound);
+  await awaitSoleActiveNode(holding, node, bound);
 }
 
 /** Returns the server's fail count on `node`, as reported by `seenBy`. */

@@ -16,18 +16,18 @@ import {
   labNow,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { ETCD, Etcd } from "./etcd.ts";
+import { Etcd, ETCD_PROGRAMS } from "./etcd.ts";
 import {
-  ADDRESS,
+  awaitSoleActiveNode,
   DEADTIME,
+  eventKindsOf,
   EVENTUALLY,
-  holdsAlone,
-  kinds,
+  GROUP_NAME,
   scenario,
-  SLACK,
-  UNIT,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 const TTL = 2000;
 /**
@@ -46,7 +46,7 @@ const arbiterFile = (lab: Lab, etcd: Etcd): string =>
     labClusterToml({
       nodes: ["n1", "n2"],
       room: lab.room,
-      groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }],
+      groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
       deadtime: `${DEADTIME}ms`,
     })
   }
@@ -60,7 +60,7 @@ class Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
 
-  constructor(lab: Lab, readonly holding: Holding, readonly etcd: Etcd) {
+  constructor(lab: Lab, readonly holding: AddressMonitor, readonly etcd: Etcd) {
     [this.n1, this.n2] = [lab.node(1), lab.node(2)];
   }
 
@@ -71,11 +71,11 @@ class Stage {
 
   /** Waits until only the node `by` has the address, or until no node has it if `by` is null. */
   async held(by: string | null, bound: number): Promise<void> {
-    if (by !== null) return await holdsAlone(this.holding, by, bound);
+    if (by !== null) return await awaitSoleActiveNode(this.holding, by, bound);
     await until(
       "no node holds the address",
       bound,
-      () => this.holding.holders(ADDRESS).length === 0,
+      () => this.holding.holders(SERVICE_ADDRESS).length === 0,
       () => this.n1.diagnostics(),
     );
   }
@@ -86,20 +86,20 @@ class Stage {
  * split brain, unless `twoAtMost` is set.
  */
 function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMost = false): void {
-  scenario(name, { nodes: 3, networks: 2, needs: ETCD }, async (lab) => {
+  scenario(name, { nodes: 3, networks: 2, needs: ETCD_PROGRAMS }, async (lab) => {
     const etcd = new Etcd(lab.node(3));
     await lab.configure(arbiterFile(lab, etcd));
-    const stage = new Stage(lab, watchHolding(lab), etcd);
+    const stage = new Stage(lab, monitorAddresses(lab), etcd);
     const { n1, n2 } = stage;
     etcd.start();
     await until("etcd responds", EVENTUALLY, () => stage.voter().then(() => true, () => false));
     [n1, n2].forEach((node) => node.start());
-    await Promise.all([n1, n2].map((node) => node.sees(UNIT, "n1", EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
     await stage.held("n1", EVENTUALLY);
     // A missing key may have been deleted, so the nodes treat the vote as free only after ttl.
     await until("both have looked for ttl", EVENTUALLY, staysFor(1.5 * TTL, () => true));
     await play(stage);
-    if (!twoAtMost) assertEquals(stage.holding.overlaps(ADDRESS), []);
+    if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
   });
 }
 
@@ -119,11 +119,11 @@ arbitrated(
     );
     assertEquals(await stage.voter(), "");
     const died = await stage.n1.crash();
-    const after = await took(stage, "n2", died, DEADTIME + SLACK);
+    const after = await took(stage, "n2", died, DEADTIME + TIMING_SLACK);
     console.log(`crash: taken over after ${after} ms`);
     assertEquals(await stage.voter(), "n2");
     await stage.n1.powerOn();
-    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(UNIT, "n2", EVENTUALLY)));
+    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
     await until("it is given back", EVENTUALLY, async () => await stage.voter() === "");
   },
 );
@@ -138,11 +138,11 @@ for (const [how, lose] of LOSSES) {
       await until(
         "all goes on",
         EVENTUALLY,
-        staysFor(2 * TTL, () => stage.holding.holders(ADDRESS).join() === "n1"),
+        staysFor(2 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
       );
-      assertEquals((await kinds(n1)).filter((kind) => kind === "releasing"), []);
+      assertEquals((await eventKindsOf(n1)).filter((kind) => kind === "releasing"), []);
       await n2.powerOn();
-      await n2.sees(UNIT, "n1", EVENTUALLY);
+      await n2.sees(GROUP_NAME, "n1", EVENTUALLY);
       await until("it is given back", EVENTUALLY, async () => await stage.voter() === "");
     },
   );
@@ -160,7 +160,7 @@ arbitrated(
       async () => (await n2.status())?.snapshot.arbiter?.holder === "n1",
     );
     const died = await n1.crash();
-    const after = await took(stage, "n2", died, FREED + DEADTIME + SLACK);
+    const after = await took(stage, "n2", died, FREED + DEADTIME + TIMING_SLACK);
     console.log(`cut, then crash: taken over after ${after} ms`);
   },
 );
@@ -172,17 +172,17 @@ arbitrated(
     await n1.cables[0]?.cutSilently();
     const kept = await until(
       "one has the vote",
-      FREED + SLACK,
+      FREED + TIMING_SLACK,
       async () => await stage.voter() || null,
     );
-    await stage.held(kept, FREED + SLACK);
+    await stage.held(kept, FREED + TIMING_SLACK);
     await until(
       "it stays so for deadtime",
       EVENTUALLY,
-      staysFor(3 * DEADTIME, () => stage.holding.holders(ADDRESS).join() === kept),
+      staysFor(3 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
     await n1.cables[0]?.mendSilently();
-    await Promise.all([n1, n2].map((node) => node.sees(UNIT, kept, EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUALLY)));
   },
 );
 
@@ -199,10 +199,10 @@ arbitrated(
     await until(
       "it goes on for thrice ttl",
       EVENTUALLY,
-      staysFor(3 * TTL, () => stage.holding.holders(ADDRESS).join() === "n1"),
+      staysFor(3 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
     );
     const died = await n2.crash();
-    await stage.held(null, DEADTIME + SLACK);
+    await stage.held(null, DEADTIME + TIMING_SLACK);
     console.log(`no etcd, no peer: released all after ${Math.round(labNow() - died)} ms`);
     assertMatch(await n1.diagnostics(), /arbiter/i);
     stage.etcd.start();
@@ -216,10 +216,10 @@ arbitrated(
     const { n1 } = stage;
     const cut = labNow();
     await n1.cutSilently();
-    await stage.held("n2", FREED + TTL + DEADTIME + SLACK);
+    await stage.held("n2", FREED + TTL + DEADTIME + TIMING_SLACK);
     console.log(`cut from both: taken over after ${Math.round(labNow() - cut)} ms`);
     await n1.mendSilently();
-    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(UNIT, "n2", EVENTUALLY)));
+    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
   },
 );
 
@@ -229,20 +229,20 @@ arbitrated(
     const { n1, n2 } = stage;
     stage.etcd.signal("SIGSTOP");
     await n1.cables[0]?.cutSilently();
-    await stage.held(null, TTL + DEADTIME + SLACK);
+    await stage.held(null, TTL + DEADTIME + TIMING_SLACK);
     stage.etcd.signal("SIGCONT");
     const kept = await until(
       "one holds it",
       EVENTUALLY,
-      () => stage.holding.holders(ADDRESS)[0] ?? null,
+      () => stage.holding.holders(SERVICE_ADDRESS)[0] ?? null,
     );
     await until(
       "it stays so",
       EVENTUALLY,
-      staysFor(2 * DEADTIME, () => stage.holding.holders(ADDRESS).join() === kept),
+      staysFor(2 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
     await n1.cables[0]?.mendSilently();
-    await Promise.all([n1, n2].map((node) => node.sees(UNIT, kept, EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUALLY)));
   },
 );
 
@@ -253,14 +253,14 @@ arbitrated(
     n1.signal("SIGSTOP");
     await until(
       "n2 holds it too",
-      FREED + DEADTIME + SLACK,
-      () => holding.holders(ADDRESS).includes("n2"),
+      FREED + DEADTIME + TIMING_SLACK,
+      () => holding.holders(SERVICE_ADDRESS).includes("n2"),
     );
     const resumed = labNow();
     n1.signal("SIGCONT");
-    await stage.held("n2", SLACK);
-    assertLess(labNow() - resumed, SLACK);
-    await Promise.all([n1, n2].map((node) => node.sees(UNIT, "n2", EVENTUALLY)));
+    await stage.held("n2", TIMING_SLACK);
+    assertLess(labNow() - resumed, TIMING_SLACK);
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
   },
   true,
 );

@@ -7,7 +7,13 @@
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import {
+  awaitAllReportActive,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SERVICE = "service";
@@ -41,7 +47,12 @@ scenario(
       labClusterToml({
         nodes: lab.names,
         room: lab.room,
-        groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${SERVICE}`, prefer: ["n1"] }],
+        groups: [{
+          name: GROUP_NAME,
+          address: SERVICE_ADDRESS,
+          agent: `lsb:${SERVICE}`,
+          prefer: ["n1"],
+        }],
       })
     }
 [[fence]]
@@ -52,9 +63,9 @@ command = ["${power.command}"]
     await Deno.writeTextFile(fileOn(n1), script("/bin/sh\r"), { mode: 0o755 });
     await Deno.writeTextFile(fileOn(n2), script("/bin/sh"), { mode: 0o755 });
     lab.nodes.forEach((node) => node.start());
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
     assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
-    const moved = await n1.hb("move", UNIT, "n1");
+    const moved = await n1.hb("move", GROUP_NAME, "n1");
     assertStringIncludes(moved.output, "has Windows line endings");
 
     await n2.shell("mount -o remount,bind,noexec /etc/init.d");
@@ -65,7 +76,7 @@ command = ["${power.command}"]
       async () => (await warnings(n1)).includes(complaint),
     );
     assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
     await n2.shell("mount -o remount,bind,exec /etc/init.d");
     await until(
       "somebody can again",
@@ -74,8 +85,8 @@ command = ["${power.command}"]
     );
 
     await Deno.writeTextFile(fileOn(n1), script("/bin/sh"));
-    assertEquals((await n1.hb("cleanup", UNIT)).code, 0);
-    const back = await n1.hb("move", UNIT, "n1");
+    assertEquals((await n1.hb("cleanup", GROUP_NAME)).code, 0);
+    const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
     assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
     assertEquals(power.calls.filter(({ action }) => action !== "status"), []);
@@ -133,7 +144,7 @@ scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, 
   }
   await configure(lab, `systemd:${SERVICE}`);
   lab.nodes.forEach((node) => node.start());
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   const [n1] = lab.nodes;
   const silence = async () => await n1!.shell("touch /run/reexec; (sleep 2; rm /run/reexec) &");
   await silence();
@@ -150,15 +161,15 @@ const configure = async (lab: Lab, agent: string): Promise<void> =>
   await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
-    groups: [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }],
+    groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, agent, prefer: ["n1"] }],
   }));
 
 async function movesOnce(lab: Lab): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
   const { code, output } = await n2.hb("standby", "n1");
   assertEquals(code, 0, output);
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
 }

@@ -5,8 +5,8 @@
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import { ADDRESS, EVENTUALLY } from "./scenario.ts";
-import type { Holding } from "../../support/lab/holding.ts";
+import { EVENTUALLY, SERVICE_ADDRESS } from "./scenario.ts";
+import type { AddressMonitor } from "../../support/lab/holding.ts";
 
 /** A fault on one node. `repair` runs later, and must be harmless if the fault is already gone. */
 interface Fault {
@@ -29,15 +29,15 @@ const FAULTS = {
     strike: async ({ cables }) => await cables[0]?.deafen(),
     repair: async ({ cables }) => await cables[0]?.undeafen(),
   },
-  stop: { strike: (node) => ifThere(() => node.stop()), repair: comeBack },
+  stop: { strike: (node) => ifDaemonRuns(() => node.stop()), repair: comeBack },
   standby: { strike: async (node) => void await node.hb("standby", node.name), repair: online },
   /**
    * A killed or frozen daemon leaves its resources running, so only fencing prevents a split brain.
    */
-  kill: { strike: (node) => ifThere(() => node.killDaemon()), repair: comeBack },
+  kill: { strike: (node) => ifDaemonRuns(() => node.killDaemon()), repair: comeBack },
   freeze: {
-    strike: (node) => ifThere(() => node.signal("SIGSTOP")),
-    repair: (node) => ifThere(() => node.signal("SIGCONT")),
+    strike: (node) => ifDaemonRuns(() => node.signal("SIGSTOP")),
+    repair: (node) => ifDaemonRuns(() => node.signal("SIGCONT")),
   },
 } satisfies Record<string, Fault>;
 
@@ -46,7 +46,7 @@ export type FaultName = keyof typeof FAULTS;
 /**
  * The faults that cannot cause a split brain even without fencing, as long as a majority exists.
  */
-export const HONEST: readonly FaultName[] = [
+export const SAFE_WITHOUT_FENCING: readonly FaultName[] = [
   "crash",
   "cut",
   "unplug",
@@ -68,15 +68,15 @@ async function online(node: LabNode): Promise<void> {
  * Runs `action`, and ignores the error if the daemon has already exited through another fault or
  * fencing.
  */
-async function ifThere(deed: () => unknown): Promise<void> {
+async function ifDaemonRuns(action: () => unknown): Promise<void> {
   try {
-    await deed();
+    await action();
   } catch (error) {
     if (!(error instanceof TypeError || error instanceof Deno.errors.NotFound)) throw error;
   }
 }
 
-export interface Chaos {
+export interface ChaosOptions {
   readonly nodes: readonly LabNode[];
   readonly seconds: number;
   readonly seed: number;
@@ -89,12 +89,12 @@ const HEALING = 30_000;
  * Injects faults for the given time and then repairs them. Asserts that there was no split brain
  * and that one node has the address.
  */
-export async function playChaos(holding: Holding, chaos: Chaos): Promise<void> {
+export async function playChaos(holding: AddressMonitor, chaos: ChaosOptions): Promise<void> {
   const { nodes, seed, seconds, faults } = chaos;
   const random = new Random(seed);
-  const deeds: string[] = [];
+  const history: string[] = [];
   const begun = labNow();
-  const note = (what: string) => deeds.push(`${Math.round(labNow() - begun)} ms: ${what}`);
+  const note = (what: string) => history.push(`${Math.round(labNow() - begun)} ms: ${what}`);
   const repairs: Promise<void>[] = [];
   try {
     while (labNow() < begun + seconds * 1000) {
@@ -109,24 +109,24 @@ export async function playChaos(holding: Holding, chaos: Chaos): Promise<void> {
     }
     await Promise.all(repairs);
     note("all is mended");
-    for (const node of nodes) await mend(node);
+    for (const node of nodes) await repairAll(node);
     await until(
       "exactly one holder after all is mended",
       HEALING,
-      () => holding.holders(ADDRESS).length === 1,
+      () => holding.holders(SERVICE_ADDRESS).length === 1,
       async () => (await Promise.all(nodes.map((node) => node.diagnostics()))).join("\n"),
     );
-    assertEquals(holding.overlaps(ADDRESS), [], "two nodes had the address");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), [], "two nodes had the address");
     console.log(
-      `chaos: ${deeds.length - 1} faults in ${seconds} s, seed ${seed}, no second holder`,
+      `chaos: ${history.length - 1} faults in ${seconds} s, seed ${seed}, no second holder`,
     );
   } catch (cause) {
-    console.error(`chaos, seed ${seed}:\n${deeds.join("\n")}`);
+    console.error(`chaos, seed ${seed}:\n${history.join("\n")}`);
     throw cause;
   }
 }
 
-async function mend(node: LabNode): Promise<void> {
+async function repairAll(node: LabNode): Promise<void> {
   for (const name of ["unplug", "mute", "deafen", "cut", "freeze"] as const) {
     await FAULTS[name].repair(node).catch(() => {});
   }

@@ -7,16 +7,23 @@
  */
 import { type Lab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";
-import { type FaultName, HONEST, playChaos } from "./chaos.ts";
-import { ETCD, Etcd } from "./etcd.ts";
-import { ADDRESS, EVENTUALLY, holdsAlone, type Needs, scenario, UNIT } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { type FaultName, playChaos, SAFE_WITHOUT_FENCING } from "./chaos.ts";
+import { Etcd, ETCD_PROGRAMS } from "./etcd.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  type ScenarioOptions,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SECONDS = Number(Deno.env.get("HB_CHAOS_SECONDS") ?? 15);
 const TC = { tc: "iproute2" };
 
-interface Stage extends Needs {
+interface Stage extends ScenarioOptions {
   readonly faults: readonly FaultName[];
   /** The number of the lab's nodes that belong to the cluster. The default is all of them. */
   readonly members?: number;
@@ -26,29 +33,34 @@ interface Stage extends Needs {
 
 function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
   scenario(name, { ...needs, needs: { ...TC, ...needs.needs } }, async (lab) => {
-    const holding = watchHolding(lab);
+    const holding = monitorAddresses(lab);
     const nodes = lab.nodes.slice(0, members);
     const plain = labClusterToml({
       nodes: nodes.map((node) => node.name),
       room: lab.room,
-      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+      groups: [{
+        name: GROUP_NAME,
+        address: SERVICE_ADDRESS,
+        agent: `lsb:${lab.service}`,
+        prefer: ["n1"],
+      }],
     });
     await lab.configure(await file(plain, lab));
     nodes.forEach((node) => node.start());
-    await holdsAlone(holding, "n1", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
     await playChaos(holding, { nodes, seconds: SECONDS, seed: SEED, faults });
   });
 }
 
 chaos("three nodes have no split brain under random faults", {
   nodes: 3,
-  faults: HONEST,
+  faults: SAFE_WITHOUT_FENCING,
   file: (plain) => plain,
 });
 
 chaos("two nodes and a witness have no split brain under random faults", {
   nodes: 3,
-  faults: HONEST,
+  faults: SAFE_WITHOUT_FENCING,
   file: (plain) => plain.replace('name = "n3"', 'name = "n3"\nwitness = true'),
 });
 
@@ -56,8 +68,8 @@ chaos("two nodes and an arbiter have no split brain under random faults", {
   nodes: 3,
   networks: 2,
   members: 2,
-  needs: ETCD,
-  faults: HONEST,
+  needs: ETCD_PROGRAMS,
+  faults: SAFE_WITHOUT_FENCING,
   file: (plain, lab) => {
     const etcd = new Etcd(lab.node(3));
     etcd.start();
@@ -69,7 +81,7 @@ chaos(
   "two nodes with fencing have no split brain under random faults, including killed and frozen daemons",
   {
     nodes: 2,
-    faults: [...HONEST, "kill", "freeze"],
+    faults: [...SAFE_WITHOUT_FENCING, "kill", "freeze"],
     file: async (plain, lab) => {
       const { command } = await installPowerSwitch(lab);
       return `${plain}

@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type LabNode, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ChangeLedger } from "../../support/lab/change_ledger.ts";
-import { allSee, EVENTUALLY, scenario } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUALLY, scenario } from "./scenario.ts";
 
 const PAIRS = Number(Deno.env.get("PAIRS") ?? 12);
 /** Milliseconds between the two commands, so that the second meets each phase of the first. */
@@ -18,7 +18,7 @@ scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
   cluster: { deadtime: "10s", initdead: "20s" },
 }, async (lab) => {
   lab.nodes.forEach((node) => node.start());
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   const ledger = new ChangeLedger();
 
   for (let pair = 0; pair < PAIRS; pair += 1) {

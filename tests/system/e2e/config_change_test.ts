@@ -16,8 +16,14 @@ import {
   pause,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import {
+  EVENTUALLY,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 const WAITS = 1000;
 const TWO = ["n1", "n2"];
@@ -32,17 +38,17 @@ class Service {
   private constructor(
     readonly lab: Lab,
     readonly probe: HttpProbe,
-    readonly holding: Holding,
+    readonly holding: AddressMonitor,
   ) {
     this.n1 = lab.node(1);
     this.n2 = lab.node(2);
   }
 
   static async up(lab: Lab): Promise<Service> {
-    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
-    await Promise.all(both.map((node) => node.sees(UNIT, "n1", EVENTUALLY)));
+    await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
     await until("the client is served by n1", EVENTUALLY, () => probe.last?.from === "n1");
     return new Service(lab, probe, holding);
   }
@@ -51,18 +57,23 @@ class Service {
     return labClusterToml({
       nodes: TWO,
       room: this.lab.room,
-      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${this.lab.service}`, prefer: ["n1"] }],
+      groups: [{
+        name: GROUP_NAME,
+        address: SERVICE_ADDRESS,
+        agent: `lsb:${this.lab.service}`,
+        prefer: ["n1"],
+      }],
       ...changes,
     });
   }
 
   /** Asserts that the service has neither moved nor stopped, and that there was no split brain. */
-  wentOn(): void {
+  assertUndisturbed(): void {
     const gap = this.probe.longestGap(this.began);
     console.log(`longest gap ${Math.round(gap)} ms`);
-    assertLess(gap, UNDISTURBED);
+    assertLess(gap, MAX_UNDISTURBED_GAP);
     assertEquals(this.probe.firstFrom("n2", this.began), null);
-    assertEquals(this.holding.overlaps(ADDRESS), []);
+    assertEquals(this.holding.overlaps(SERVICE_ADDRESS), []);
   }
 }
 
@@ -77,7 +88,7 @@ async function reload(node: LabNode, text: string): Promise<void> {
 /**
  * Waits until `node` reports a pending change of these keys, and returns the output of `hb status`.
  */
-async function waits(node: LabNode, changes: readonly string[]): Promise<string> {
+async function awaitPendingChange(node: LabNode, changes: readonly string[]): Promise<string> {
   await until(
     `${node.name} waits with ${changes.join(", ")}`,
     EVENTUALLY,
@@ -94,7 +105,7 @@ async function waits(node: LabNode, changes: readonly string[]): Promise<string>
 }
 
 /** Waits until the node uses this deadtime and has no pending change. */
-const goesBy = (node: LabNode, deadtime: number): Promise<true> =>
+const awaitDeadtime = (node: LabNode, deadtime: number): Promise<true> =>
   until(
     `${node.name} goes by a deadtime of ${deadtime} ms`,
     EVENTUALLY,
@@ -151,7 +162,7 @@ scenario("hb apply and hb set change the file of both nodes, or of none", WANTED
   assertStringIncludes(refused.output, "n2 rejected the configuration");
   assertStringIncludes(refused.output, "Nothing was changed");
   assertEquals([await fileOf(n1), await fileOf(n2)], [after, after]);
-  service.wentOn();
+  service.assertUndisturbed();
 });
 
 scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, async (lab) => {
@@ -161,26 +172,26 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
   const longer = service.file({ deadtime: "3s", initdead: "4s" });
   await reload(leader, longer);
   assertStringIncludes(
-    await waits(leader, ["deadtime", "initdead"]),
+    await awaitPendingChange(leader, ["deadtime", "initdead"]),
     `Configuration change pending (deadtime, initdead): ${other.name}: the node has not ` +
       "loaded the new configuration. Run there: systemctl reload hb",
   );
   assertEquals(await deadtimes(leader, other), [1000, 1000]);
   await reload(other, longer);
-  await Promise.all([goesBy(leader, 3000), goesBy(other, 3000)]);
+  await Promise.all([awaitDeadtime(leader, 3000), awaitDeadtime(other, 3000)]);
 
   const shorter = service.file({});
   await reload(other, shorter);
   assertStringIncludes(
-    await waits(other, ["deadtime", "initdead"]),
+    await awaitPendingChange(other, ["deadtime", "initdead"]),
     "this node has loaded it. To see which nodes have not, run hb status on the DC, " +
       `${leader.name}`,
   );
   assertEquals(await deadtimes(leader, other), [3000, 3000]);
   await reload(leader, shorter);
-  await Promise.all([goesBy(leader, 1000), goesBy(other, 1000)]);
+  await Promise.all([awaitDeadtime(leader, 1000), awaitDeadtime(other, 1000)]);
   await pause(WAITS);
-  service.wentOn();
+  service.assertUndisturbed();
 });
 
 scenario(
@@ -194,24 +205,24 @@ scenario(
     await write(n2, longer);
     assertEquals(await n2.stop(), 0);
     n2.start();
-    await n2.sees(UNIT, "n1", EVENTUALLY);
-    await waits(n2, ["deadtime"]);
+    await n2.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await awaitPendingChange(n2, ["deadtime"]);
     assertEquals(await deadtimes(n1, n2), [1000, 1000]);
     await reload(n1, longer);
-    await Promise.all([goesBy(n1, 2000), goesBy(n2, 2000)]);
+    await Promise.all([awaitDeadtime(n1, 2000), awaitDeadtime(n2, 2000)]);
 
     const shorter = service.file({});
     await reload(n1, shorter);
-    await waits(n1, ["deadtime"]);
+    await awaitPendingChange(n1, ["deadtime"]);
     await n1.killDaemon();
     n1.start();
-    await n1.sees(UNIT, "n1", EVENTUALLY);
-    await waits(n1, ["deadtime"]);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await awaitPendingChange(n1, ["deadtime"]);
     assertEquals(await deadtimes(n1, n2), [2000, 2000]);
     await reload(n2, shorter);
-    await Promise.all([goesBy(n1, 1000), goesBy(n2, 1000)]);
+    await Promise.all([awaitDeadtime(n1, 1000), awaitDeadtime(n2, 1000)]);
     await pause(WAITS);
-    service.wentOn();
+    service.assertUndisturbed();
   },
 );
 
@@ -257,7 +268,7 @@ scenario("a node is added and removed again without downtime", {
   n3.start();
   await until("n3 answers", EVENTUALLY, async () => (await n3.status()) !== null);
   await reload(n1, three);
-  await waits(n1, ["nodes", "links"]);
+  await awaitPendingChange(n1, ["nodes", "links"]);
   assertEquals((await n2.status())?.snapshot.quorum.of, 2);
   await reload(n2, three);
   await countsNodes(lab.nodes, 3);
@@ -270,7 +281,7 @@ scenario("a node is added and removed again without downtime", {
   await reload(leader, two);
   await reload(other, two);
   assertStringIncludes(
-    await waits(leader, ["nodes", "links"]),
+    await awaitPendingChange(leader, ["nodes", "links"]),
     "(nodes, links): n3: the node is being removed but still runs hb. Run there: systemctl " +
       "stop hb",
   );
@@ -278,5 +289,5 @@ scenario("a node is added and removed again without downtime", {
   assertEquals(await n3.stop(), 0);
   await countsNodes([n1, n2], 2);
   await pause(WAITS);
-  service.wentOn();
+  service.assertUndisturbed();
 });

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import { EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
 
 async function hb(node: LabNode, ...args: readonly string[]): Promise<string> {
   const { code, output } = await node.hb(...args);
@@ -23,7 +23,7 @@ scenario(
         async () => (await hb(n2, "config", "history")).includes(what),
       );
     for (const node of nodes) node.start();
-    await Promise.all(nodes.map((node) => node.sees(UNIT, "n1", EVENTUALLY)));
+    await Promise.all(nodes.map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
     const before = await files();
 
     n1.executable = ["env", "VISUAL=sed -i '1i# sesame'", ...n1.executable];

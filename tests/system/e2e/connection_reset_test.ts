@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
-import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
 
 /** More connections than one pass of the reset can handle. */
 const COUNT = 600;
@@ -32,7 +32,7 @@ scenario("a planned move resets the connections to the virtual IPs, and no other
   const [n1, n2] = [lab.node(1), lab.node(2)];
   await lab.configure(`${labClusterToml({ nodes: lab.names, room: lab.room, groups: [] })}
 [[group]]
-name = "${UNIT}"
+name = "${GROUP_NAME}"
 prefer = ["n1"]
 members = ["vip", "kept"]
 [[resource]]
@@ -48,7 +48,7 @@ params = { address = "10.77.0.201/24", reset_connections = false }
     `ulimit -n 4096; python3 -c '${script}' ${args} >/dev/null 2>&1 &`;
   await n1.shell(python(SERVER));
   for (const node of [n1, n2]) node.start();
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   await until("n1 listens", EVENTUALLY, async () => (await n1.shell("ss -Hlnt")).includes(":7006"));
   const targets = `10.77.0.200/7004/${COUNT} 10.77.0.200/7006/1 fd00::200/7006/1 ` +
     "10.77.0.201/7004/1 10.77.0.1/7004/1";
@@ -63,6 +63,6 @@ params = { address = "10.77.0.201/24", reset_connections = false }
   );
   assertEquals(Object.keys(await connections(lab)).length, 5);
 
-  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
   assertEquals(await connections(lab), { "10.77.0.1:7004": 1, "10.77.0.201:7004": 1 });
 });

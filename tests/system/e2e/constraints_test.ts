@@ -7,8 +7,8 @@
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { deedsOf, Marks } from "./marks.ts";
-import { EVENTUALLY, kinds, scenario } from "./scenario.ts";
+import { stateChangingActions, StateFileWatcher } from "./marks.ts";
+import { eventKindsOf, EVENTUALLY, scenario } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Dummy";
 const WANTED = { nodes: 3, needs: { [AGENT]: "pacemaker-resource-agents" } };
@@ -37,7 +37,7 @@ scenario(
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, GROUPS));
-    using marks = new Marks(lab, ALL.map(markOf));
+    using marks = new StateFileWatcher(lab, ALL.map(markOf));
     const [n1, n2] = [lab.node(1), lab.node(2)];
     lab.nodes.forEach((node) => node.start());
     await runsOnly(lab, marks, "n1", [...BASE, ...APP]);
@@ -111,7 +111,7 @@ rule = "not_defined disk or disk ne fast"
 score = "-INFINITY"
 `,
     ));
-    using marks = new Marks(lab, [markOf("job")]);
+    using marks = new StateFileWatcher(lab, [markOf("job")]);
     const [n1] = [lab.node(1)];
     lab.nodes.forEach((node) => node.start());
     await until(
@@ -138,7 +138,7 @@ scenario(
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, CLONES));
-    using marks = new Marks(lab, LAYERS.map(markOf));
+    using marks = new StateFileWatcher(lab, LAYERS.map(markOf));
     const [n1] = [lab.node(1)];
     lab.nodes.forEach((node) => node.start());
     for (const id of LAYERS) {
@@ -154,7 +154,7 @@ scenario(
     inOrder(marks, LAYERS, "started", "n3");
     for (const node of lab.nodes.slice(0, 2)) {
       for (const id of LAYERS) {
-        assertEquals(deedsOf(node, callsFile(id)), ["start"], "others' instances");
+        assertEquals(stateChangingActions(node, callsFile(id)), ["start"], "others' instances");
       }
     }
   },
@@ -188,7 +188,7 @@ scenario(
   async (lab) => {
     const tables = dummy("vm", "allow_migrate = true", `, fake = "one"`);
     await lab.configure(fileOf(lab, tables));
-    using marks = new Marks(lab, [markOf("vm")]);
+    using marks = new StateFileWatcher(lab, [markOf("vm")]);
     const [n1, n2] = [lab.node(1), lab.node(2)];
     lab.nodes.forEach((node) => node.start());
     await runsOnly(lab, marks, "n1", ["vm"]);
@@ -200,7 +200,7 @@ scenario(
     // The stop on the source node ensures that nothing remains there.
     await deeds(n1, ["start", "migrate_to", "stop"]);
     for (const node of lab.nodes) {
-      assert(!(await kinds(node)).includes("severalHolders"), "it counts as running twice");
+      assert(!(await eventKindsOf(node)).includes("severalHolders"), "it counts as running twice");
     }
 
     await reconfigure(lab, fileOf(lab, tables.replace('"one"', '"two"')));
@@ -223,8 +223,9 @@ scenario(
       await until(
         `${node.name} has called ${wanted.join(" ")}`,
         EVENTUALLY,
-        () => deedsOf(node, callsFile("vm")).join() === wanted.join(),
-        async () => `${deedsOf(node, callsFile("vm")).join(" ")} ${await node.diagnostics()}`,
+        () => stateChangingActions(node, callsFile("vm")).join() === wanted.join(),
+        async () =>
+          `${stateChangingActions(node, callsFile("vm")).join(" ")} ${await node.diagnostics()}`,
       );
     }
   },
@@ -238,7 +239,7 @@ scenario(
     await lab.configure(
       fileOf(lab, dummy("vm", "allow_migrate = true", `, fail_start_on = "n2"`)),
     );
-    using marks = new Marks(lab, [markOf("vm")]);
+    using marks = new StateFileWatcher(lab, [markOf("vm")]);
     const [n1, n2] = [lab.node(1), lab.node(2)];
     lab.nodes.forEach((node) => node.start());
     await runsOnly(lab, marks, "n1", ["vm"]);
@@ -247,11 +248,11 @@ scenario(
     await until(
       "it has been stopped on n2",
       EVENTUALLY,
-      () => deedsOf(n2, callsFile("vm")).includes("stop"),
+      () => stateChangingActions(n2, callsFile("vm")).includes("stop"),
       () => n2.diagnostics(),
     );
-    assertEquals(deedsOf(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
-    assertEquals(deedsOf(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
+    assertEquals(stateChangingActions(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
+    assertEquals(stateChangingActions(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
     await until("it runs once, and not on n2", EVENTUALLY, async () => {
       const view = await unit(n1, "vm");
       const where = marks.where(markOf("vm"));
@@ -310,7 +311,7 @@ async function reconfigure(lab: Lab, text: string): Promise<void> {
 /** Waits until each of the resources runs only on `node`. */
 async function runsOnly(
   lab: Lab,
-  marks: Marks,
+  marks: StateFileWatcher,
   node: string,
   ids: readonly string[],
 ): Promise<void> {
@@ -321,7 +322,7 @@ async function runsOnly(
 
 /** Asserts that the resources started, or stopped, in the given order. */
 function inOrder(
-  marks: Marks,
+  marks: StateFileWatcher,
   ids: readonly string[],
   what: "started" | "stopped" = "started",
   node?: string,

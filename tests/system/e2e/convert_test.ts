@@ -6,8 +6,8 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, scenario, SLACK } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { EVENTUALLY, scenario, TIMING_SLACK } from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const DEADTIME = 30_000;
 const ADDRESS = "10.21.192.238";
@@ -53,7 +53,7 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
   await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.room}/new/keys"\n`));
 
   const probe = lab.probe(ADDRESS);
-  const holding = watchHolding(lab);
+  const holding = monitorAddresses(lab);
   for (const node of lab.nodes) {
     const checked = await node.hb("check", `${node.room}/cluster.toml`);
     assertEquals(checked.code, 0, checked.output);
@@ -72,7 +72,7 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
   );
   const gap = probe.longestGap(crashed);
   console.log(`converted cluster, crash: the client waited ${Math.round(gap)} ms`);
-  assert(gap < DEADTIME + 2 * SLACK, `it took ${gap} ms of ${labNow() - crashed}`);
+  assert(gap < DEADTIME + 2 * TIMING_SLACK, `it took ${gap} ms of ${labNow() - crashed}`);
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 

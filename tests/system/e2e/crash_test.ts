@@ -7,67 +7,75 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
   EVENTUALLY,
-  holdsAlone,
-  servedBy1,
-  SLACK,
-  UNDISTURBED,
-  UNIT,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
-servedBy1("the standby takes over after deadtime if the active node crashes", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  const crashed = await n1.crash();
-  await until(
-    "n2 answers",
-    DEADTIME + SLACK,
-    () => probe.firstFrom("n2", crashed) !== null,
-    () => n2.diagnostics(),
-  );
-  console.log(`crash: the client waited ${Math.round(probe.longestGap(crashed))} ms`);
+scenarioServedByN1(
+  "the standby takes over after deadtime if the active node crashes",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    const crashed = await n1.crash();
+    await until(
+      "n2 answers",
+      DEADTIME + TIMING_SLACK,
+      () => probe.firstFrom("n2", crashed) !== null,
+      () => n2.diagnostics(),
+    );
+    console.log(`crash: the client waited ${Math.round(probe.longestGap(crashed))} ms`);
 
-  const returned = performance.timeOrigin + performance.now();
-  await n1.powerOn();
-  await allSee(lab, "n2", EVENTUALLY);
-  await holdsAlone(holding, "n2", SLACK);
-  assertLess(probe.longestGap(returned), UNDISTURBED);
-});
+    const returned = performance.timeOrigin + performance.now();
+    await n1.powerOn();
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "the crash of a standby node causes no downtime",
   {},
   async ({ n1, n2, probe, holding }) => {
     const crashed = await n2.crash();
-    await until("n1 sees it", DEADTIME + SLACK, async () => {
+    await until("n1 sees it", DEADTIME + TIMING_SLACK, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
-    await n1.sees(UNIT, "n1", SLACK);
-    assertLess(probe.longestGap(crashed), UNDISTURBED);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await n1.sees(GROUP_NAME, "n1", TIMING_SLACK);
+    assertLess(probe.longestGap(crashed), MAX_UNDISTURBED_GAP);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-servedBy1("a three-node cluster survives one crash, and stops its resources after a second", {
-  nodes: 3,
-}, async ({ lab, n1, n2, holding }) => {
-  await n1.crash();
-  const n3 = lab.node(3);
-  const holder = await until("another holder", EVENTUALLY, async () => {
-    const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
-    return view2 === "n2" || view2 === "n3" ? view2 : null;
-  });
-  // After a second crash, the active node has no quorum, and no_quorum is "stop".
-  const [left, gone] = holder === "n2" ? [n2, n3] : [n3, n2];
-  await gone.crash();
-  await until(
-    `${left.name} releases all`,
-    DEADTIME + SLACK + EVENTUALLY,
-    () => !holding.holders(ADDRESS).includes(left.name),
-    () => left.diagnostics(),
-  );
-  assertEquals((await left.get("/cluster"))?.status, 503);
-});
+scenarioServedByN1(
+  "a three-node cluster survives one crash, and stops its resources after a second",
+  {
+    nodes: 3,
+  },
+  async ({ lab, n1, n2, holding }) => {
+    await n1.crash();
+    const n3 = lab.node(3);
+    const holder = await until("another holder", EVENTUALLY, async () => {
+      const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
+      return view2 === "n2" || view2 === "n3" ? view2 : null;
+    });
+    // After a second crash, the active node has no quorum, and no_quorum is "stop".
+    const [left, gone] = holder === "n2" ? [n2, n3] : [n3, n2];
+    await gone.crash();
+    await until(
+      `${left.name} releases all`,
+      DEADTIME + TIMING_SLACK + EVENTUALLY,
+      () => !holding.holders(SERVICE_ADDRESS).includes(left.name),
+      () => left.diagnostics(),
+    );
+    assertEquals((await left.get("/cluster"))?.status, 503);
+  },
+);

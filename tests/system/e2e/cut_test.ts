@@ -8,15 +8,15 @@
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
+  eventKindsOf,
   EVENTUALLY,
-  holdsAlone,
-  kinds,
-  servedBy1,
-  SLACK,
-  UNDISTURBED,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 const HEAL = 1000;
@@ -27,16 +27,16 @@ const HEAL = 1000;
 const SEEN = 500;
 const TC = { tc: "iproute2" };
 
-servedBy1(
+scenarioServedByN1(
   "a split brain ends with one active node, and is reported, after a partition is repaired",
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
     const cut = labNow();
     await n1.cutSilently();
-    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
+    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     assertEquals(
-      holding.holders(ADDRESS),
+      holding.holders(SERVICE_ADDRESS),
       ["n1", "n2"],
       "two nodes alone: both hold while cut off",
     );
@@ -48,17 +48,17 @@ servedBy1(
 
     const healed = labNow();
     await n1.mendSilently();
-    const kept = await until("one holder", HEAL + SLACK, () => {
-      const [one, ...others] = holding.holders(ADDRESS);
+    const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
+      const [one, ...others] = holding.holders(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
     });
     console.log(`heal: one holder (${kept}) after ${Math.round(labNow() - healed)} ms`);
-    await allSee(lab, kept, EVENTUALLY);
+    await awaitAllReportActive(lab, kept, EVENTUALLY);
     await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
     assertLessOrEqual(probe.longestGap(healed), HEAL);
-    const told = [...await kinds(n1), ...await kinds(n2)];
-    assert(told.includes("severalHolders"), "nobody told that two held it");
-    assert(told.includes("oneHolder"), "nobody told how long two held it");
+    const eventKinds = [...await eventKindsOf(n1), ...await eventKindsOf(n2)];
+    assert(eventKinds.includes("severalHolders"), "nobody told that two held it");
+    assert(eventKinds.includes("oneHolder"), "nobody told how long two held it");
     for (const node of [n1, n2]) {
       assertMatch(
         (await node.hb("status", "--nagios")).output,
@@ -70,7 +70,7 @@ servedBy1(
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "a lost carrier is detected immediately, and the split brain ends when it returns",
   {},
   async (stage) => {
@@ -84,50 +84,50 @@ servedBy1(
         (await n1.status())?.snapshot.links.some(({ up, why }) => !up && why.includes("carrier")) ??
           false,
     );
-    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
+    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     const healed = labNow();
     await n1.cables[0]?.plug();
-    const kept = await until("one holder", HEAL + SLACK, () => {
-      const [one, ...others] = holding.holders(ADDRESS);
+    const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
+      const [one, ...others] = holding.holders(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
     });
-    await allSee(lab, kept, EVENTUALLY);
+    await awaitAllReportActive(lab, kept, EVENTUALLY);
     assertLessOrEqual(probe.longestGap(healed), HEAL);
   },
 );
 
-servedBy1("a second link prevents a partition if the first link fails", {
+scenarioServedByN1("a second link prevents a partition if the first link fails", {
   networks: 2,
   cluster: { links: ["ucast", "bcast"] },
 }, async ({ lab, n1, n2, holding }) => {
   await n2.cables[0]?.cutSilently();
-  await until("the link is down", DEADTIME + SLACK, async () => {
+  await until("the link is down", DEADTIME + TIMING_SLACK, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer?.standing === "online" && peer.links.some(({ up }) => !up) &&
       peer.links.some(({ up }) => up);
   }, () => n1.diagnostics());
   await n2.cables[0]?.mendSilently();
-  await allSee(lab, "n1", EVENTUALLY);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
-servedBy1(
+scenarioServedByN1(
   "a node stops its resources if its outgoing packets are dropped",
   { needs: TC },
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
     const cut = labNow();
     await n1.cables[0]?.mute();
-    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
-    await holdsAlone(holding, "n2", DEADTIME + SLACK);
+    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
+    await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
     await n1.cables[0]?.unmute();
-    await allSee(lab, "n2", EVENTUALLY);
-    await holdsAlone(holding, "n2", SLACK);
-    await n2.sees("web", "n2", SLACK);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await n2.sees("web", "n2", TIMING_SLACK);
   },
 );
 
-servedBy1("a node whose incoming packets are dropped does not cause a split brain", {
+scenarioServedByN1("a node whose incoming packets are dropped does not cause a split brain", {
   needs: TC,
   // A quarter of deadtime is available for stopping nginx, which is slow on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
@@ -140,33 +140,33 @@ servedBy1("a node whose incoming packets are dropped does not cause a split brai
   }, () => n1.diagnostics());
   // n2 is about to declare n1 dead, so n1 stops its resources first. n2 cannot receive its clients'
   // packets either, but it cannot know that, and preventing a split brain has priority.
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   const healed = labNow();
   await n2.cables[0]?.undeafen();
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", healed) !== null);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
-servedBy1("an isolated node stops its resources, and the other two nodes take over", {
+scenarioServedByN1("an isolated node stops its resources, and the other two nodes take over", {
   nodes: 3,
 }, async ({ lab, n1, n2, probe, holding }) => {
   const cut = labNow();
   await n1.cutSilently();
   await until(
     "another node answers",
-    DEADTIME + SLACK,
+    DEADTIME + TIMING_SLACK,
     () => (probe.firstFrom("n2", cut) ?? probe.firstFrom("n3", cut)) !== null,
   );
   await until(
     "n1 has released all",
-    DEADTIME + SLACK,
-    () => !holding.holders(ADDRESS).includes("n1"),
+    DEADTIME + TIMING_SLACK,
+    () => !holding.holders(SERVICE_ADDRESS).includes("n1"),
   );
-  const [holder = ""] = holding.holders(ADDRESS);
+  const [holder = ""] = holding.holders(SERVICE_ADDRESS);
   const healed = labNow();
   await n1.mendSilently();
-  await allSee(lab, holder, EVENTUALLY);
-  await n2.sees("web", holder, SLACK);
-  assertLess(probe.longestGap(healed), UNDISTURBED);
+  await awaitAllReportActive(lab, holder, EVENTUALLY);
+  await n2.sees("web", holder, TIMING_SLACK);
+  assertLess(probe.longestGap(healed), MAX_UNDISTURBED_GAP);
 });

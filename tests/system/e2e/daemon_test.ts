@@ -11,40 +11,44 @@ import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/part.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitEvent,
+  awaitSoleActiveNode,
   DEADTIME,
+  eventKindsOf,
   EVENTUALLY,
-  holdsAlone,
-  kinds,
-  servedBy1,
-  SLACK,
-  tells,
-  UNDISTURBED,
-  UNIT,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 const FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
-servedBy1("the service keeps running if the daemon is killed, and the restarted daemon adopts it", {
-  // The test itself must restart the daemon within deadtime, also on a busy machine.
-  cluster: { deadtime: "10s", initdead: "20s" },
-}, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
-  const service = n1.processes("nginx");
-  const killed = labNow();
-  await n1.killDaemon();
-  assertEquals(n1.processes("nginx"), service);
-  n1.start();
-  await allSee(lab, "n1", EVENTUALLY);
-  await tells(n1, "adopted", SLACK);
-  assertEquals(n1.processes("nginx"), service, "nginx was restarted");
-  assertEquals(probe.firstFrom("n2", killed), null, "it moved");
-  assertLess(probe.longestGap(killed), UNDISTURBED);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+scenarioServedByN1(
+  "the service keeps running if the daemon is killed, and the restarted daemon adopts it",
+  {
+    // The test itself must restart the daemon within deadtime, also on a busy machine.
+    cluster: { deadtime: "10s", initdead: "20s" },
+  },
+  async (stage) => {
+    const { lab, n1, probe, holding } = stage;
+    const service = n1.processes("nginx");
+    const killed = labNow();
+    await n1.killDaemon();
+    assertEquals(n1.processes("nginx"), service);
+    n1.start();
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitEvent(n1, "adopted", TIMING_SLACK);
+    assertEquals(n1.processes("nginx"), service, "nginx was restarted");
+    assertEquals(probe.firstFrom("n2", killed), null, "it moved");
+    assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "a daemon that was paused beyond deadtime stops its resources before it rejoins",
   {},
   async (stage) => {
@@ -53,10 +57,10 @@ servedBy1(
     const slept = labNow();
     await until(
       "n2 has taken over",
-      DEADTIME + SLACK,
-      () => holding.holders(ADDRESS).includes("n2"),
+      DEADTIME + TIMING_SLACK,
+      () => holding.holders(SERVICE_ADDRESS).includes("n2"),
     );
-    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
     await until(
       "the client is served by n2",
       EVENTUALLY,
@@ -66,18 +70,21 @@ servedBy1(
 
     n1.signal("SIGCONT");
     const woke = labNow();
-    await holdsAlone(holding, "n2", DEADTIME + SLACK);
+    await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
     console.log(`woken: released all within ${Math.round(labNow() - woke)} ms`);
-    await allSee(lab, "n2", EVENTUALLY);
-    const told = await kinds(n1);
-    assert(told.includes("paused"), `it did not notice its sleep: ${told.join(" ")}`);
-    const heard = told.lastIndexOf("peerAlive");
-    assert(told.lastIndexOf("released") < heard, `it heard and spoke before: ${told.join(" ")}`);
-    assertLess(probe.longestGap(woke), UNDISTURBED);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    const eventKinds = await eventKindsOf(n1);
+    assert(eventKinds.includes("paused"), `it did not notice its sleep: ${eventKinds.join(" ")}`);
+    const peerAliveIndex = eventKinds.lastIndexOf("peerAlive");
+    assert(
+      eventKinds.lastIndexOf("released") < peerAliveIndex,
+      `it heard and spoke before: ${eventKinds.join(" ")}`,
+    );
+    assertLess(probe.longestGap(woke), MAX_UNDISTURBED_GAP);
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "a short pause of the daemon causes no failover",
   {},
   async ({ lab, n1, probe, holding }) => {
@@ -86,13 +93,13 @@ servedBy1(
     const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
     await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
     await pause(DEADTIME);
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     assertEquals(probe.firstFrom("n2", slept), null);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "the service stays on its node if the standby's interface is removed and recreated",
   {},
   async (stage) => {
@@ -100,34 +107,38 @@ servedBy1(
     const [cable] = n2.cables;
     const removed = labNow();
     await cable?.remove();
-    await until("n1 misses n2", DEADTIME + SLACK, async () => {
+    await until("n1 misses n2", DEADTIME + TIMING_SLACK, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
     await cable?.create();
-    await allSee(lab, "n1", EVENTUALLY);
-    await holdsAlone(holding, "n1", SLACK);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(removed), DEADTIME);
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "the service fails over if the active node's interface is removed, and stays when it is recreated",
   {},
   async (stage) => {
     const { lab, n1, probe, holding } = stage;
     const removed = labNow();
     await n1.cables[0]?.remove();
-    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", removed) !== null);
+    await until(
+      "n2 answers",
+      DEADTIME + TIMING_SLACK,
+      () => probe.firstFrom("n2", removed) !== null,
+    );
     const laid = labNow();
     await n1.cables[0]?.create();
-    await allSee(lab, "n2", EVENTUALLY);
-    await holdsAlone(holding, "n2", SLACK);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertLessOrEqual(probe.longestGap(laid), DEADTIME);
   },
 );
 
-servedBy1("setting the wall clock back by an hour causes no election and no downtime", {
+scenarioServedByN1("setting the wall clock back by an hour causes no election and no downtime", {
   needs: { [FAKETIME]: "faketime" },
 }, async ({ lab, n1, n2, probe, holding }) => {
   // Restart both daemons with a wall clock that the test can set.
@@ -143,7 +154,7 @@ servedBy1("setting the wall clock back by an hour causes no election and no down
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
     });
   }
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   await until("n1 responds", EVENTUALLY, () => probe.firstFrom("n1", stopped) !== null);
   const before = await n1.status();
   const set = labNow();
@@ -156,39 +167,43 @@ servedBy1("setting the wall clock back by an hour causes no election and no down
   await pause(2 * DEADTIME);
   const after = await n1.status();
   assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
-  await allSee(lab, "n1", SLACK);
-  assertLess(probe.longestGap(set), UNDISTURBED);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitAllReportActive(lab, "n1", TIMING_SLACK);
+  assertLess(probe.longestGap(set), MAX_UNDISTURBED_GAP);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
-servedBy1("a full state disk is reported, and does not prevent a move", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  // Restart n2 with its state on a separate disk, and then fill that disk.
-  await n2.stop();
-  await ownDisk(n2, 64);
-  n2.start();
-  await allSee(lab, "n1", EVENTUALLY);
-  await fill(n2);
-  const standby = await n1.hb("standby", "n1");
-  assertEquals(standby.code, 0, standby.output);
-  await allSee(lab, "n2", EVENTUALLY);
-  await tells(n2, "stateNotSaved", EVENTUALLY);
-  await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
-  await until(
-    "n1 warns of the full disk",
-    EVENTUALLY,
-    async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
-  );
-  // The file's last block may have had room for the move. The daemon must not depend on that.
-  await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
-  assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
+scenarioServedByN1(
+  "a full state disk is reported, and does not prevent a move",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    // Restart n2 with its state on a separate disk, and then fill that disk.
+    await n2.stop();
+    await ownDisk(n2, 64);
+    n2.start();
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await fill(n2);
+    const standby = await n1.hb("standby", "n1");
+    assertEquals(standby.code, 0, standby.output);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitEvent(n2, "stateNotSaved", EVENTUALLY);
+    await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
+    await until(
+      "n1 warns of the full disk",
+      EVENTUALLY,
+      async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
+    );
+    // The file's last block may have had room for the move. The daemon must not depend on that.
+    await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
+    assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
 
-  await n2.shell(`rm ${n2.room}/state/filler`);
-  await tells(n2, "stateSaved", EVENTUALLY);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+    await n2.shell(`rm ${n2.room}/state/filler`);
+    await awaitEvent(n2, "stateSaved", EVENTUALLY);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "a daemon starts and takes over even if it cannot write its state",
   {},
   async ({ lab, n1, n2 }) => {
@@ -196,31 +211,35 @@ servedBy1(
     await ownDisk(n2, 32);
     await fill(n2);
     n2.start();
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     await n1.stop();
-    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
   },
 );
 
-servedBy1("SIGHUP rejects an invalid cluster.toml and loads a valid one", {}, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
-  const file = `${n1.room}/cluster.toml`;
-  const good = await Deno.readTextFile(file);
-  const began = labNow();
-  await Deno.writeTextFile(file, `${good}\n[nonsense]\n`);
-  n1.signal("SIGHUP");
-  await until(
-    "the log names the line",
-    EVENTUALLY,
-    async () => /nonsense/.test(await Deno.readTextFile(n1.logFile)),
-  );
-  await lab.configure(good.replace('keepalive = "200ms"', 'keepalive = "150ms"'));
-  for (const node of lab.nodes) node.signal("SIGHUP");
-  await tells(n1, "reconfigured", EVENTUALLY);
-  await allSee(lab, "n1", SLACK);
-  assertLess(probe.longestGap(began), UNDISTURBED);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+scenarioServedByN1(
+  "SIGHUP rejects an invalid cluster.toml and loads a valid one",
+  {},
+  async (stage) => {
+    const { lab, n1, probe, holding } = stage;
+    const file = `${n1.room}/cluster.toml`;
+    const good = await Deno.readTextFile(file);
+    const began = labNow();
+    await Deno.writeTextFile(file, `${good}\n[nonsense]\n`);
+    n1.signal("SIGHUP");
+    await until(
+      "the log names the line",
+      EVENTUALLY,
+      async () => /nonsense/.test(await Deno.readTextFile(n1.logFile)),
+    );
+    await lab.configure(good.replace('keepalive = "200ms"', 'keepalive = "150ms"'));
+    for (const node of lab.nodes) node.signal("SIGHUP");
+    await awaitEvent(n1, "reconfigured", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", TIMING_SLACK);
+    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
 /** Moves the node's state directory to a small tmpfs. */
 async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {

@@ -2,13 +2,13 @@
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  eventKindsOf,
   EVENTUALLY,
-  holdsAlone,
-  kinds,
-  servedBy1,
-  type Stage,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  type ServingCluster,
 } from "./scenario.ts";
 
 const NFT = { nft: "nftables" };
@@ -29,15 +29,15 @@ async function warns(node: LabNode, text: string): Promise<void> {
   await until(`${node.name} warns: ${text}`, EVENTUALLY, isShown);
 }
 
-async function n1KeepsServing({ probe, holding }: Stage): Promise<void> {
+async function n1KeepsServing({ probe, holding }: ServingCluster): Promise<void> {
   const end = labNow() + WATCH;
   await until("n1 still answers", EVENTUALLY, () => {
-    assertEquals(holding.holders(ADDRESS), ["n1"]);
+    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
     return probe.firstFrom("n1", end) !== null;
   });
 }
 
-servedBy1("the node that still reaches the ping node serves the client", {
+scenarioServedByN1("the node that still reaches the ping node serves the client", {
   needs: NFT,
   // The interval is longer than deadtime, so the result depends on the extra pings.
   cluster: { ...TIMES, more: `[[ping]]\naddress = "${CLIENT}"\ninterval = "30s"` },
@@ -47,43 +47,51 @@ servedBy1("the node that still reaches the ping node serves the client", {
   await n1KeepsServing(stage);
   await warns(n2, "Node isolated");
   await n2.shell("nft delete table inet test");
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
 
   const disconnected = labNow();
   await n1.cutSilently();
   await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", disconnected) !== null);
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
 });
 
-servedBy1("a rebooted standby does not take over from an active node that drops heartbeats", {
-  needs: NFT,
-  cluster: TIMES,
-}, async (stage) => {
-  const { n1, n2, holding } = stage;
-  await dropInput(n1, "meta l4proto udp");
-  await n2.crash();
-  await n2.powerOn();
-  n2.start();
-  await warns(n2, "Takeover held back");
-  await n1KeepsServing(stage);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+scenarioServedByN1(
+  "a rebooted standby does not take over from an active node that drops heartbeats",
+  {
+    needs: NFT,
+    cluster: TIMES,
+  },
+  async (stage) => {
+    const { n1, n2, holding } = stage;
+    await dropInput(n1, "meta l4proto udp");
+    await n2.crash();
+    await n2.powerOn();
+    n2.start();
+    await warns(n2, "Takeover held back");
+    await n1KeepsServing(stage);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-servedBy1("a node that boots with blocked heartbeats waits while the virtual IP answers pings", {
-  needs: NFT,
-  cluster: TIMES,
-}, async (stage) => {
-  const { n1, n2, holding } = stage;
-  await n2.crash();
-  for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
-  await n2.powerOn();
-  await warns(n2, `Takeover held back: virtual IP ${ADDRESS} answers pings`);
-  await n1KeepsServing(stage);
-  assertEquals(holding.overlaps(ADDRESS), []);
-  await n1.crash();
-  await holdsAlone(holding, "n2", EVENTUALLY);
+scenarioServedByN1(
+  "a node that boots with blocked heartbeats waits while the virtual IP answers pings",
+  {
+    needs: NFT,
+    cluster: TIMES,
+  },
+  async (stage) => {
+    const { n1, n2, holding } = stage;
+    await n2.crash();
+    for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
+    await n2.powerOn();
+    await warns(n2, `Takeover held back: virtual IP ${SERVICE_ADDRESS} answers pings`);
+    await n1KeepsServing(stage);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await n1.crash();
+    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
 
-  // The node's own ping replies must not hold back the takeover again.
-  await pause(1500);
-  assertEquals((await kinds(n2)).filter((kind) => kind === "addressHold").length, 2);
-});
+    // The node's own ping replies must not hold back the takeover again.
+    await pause(1500);
+    assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold").length, 2);
+  },
+);

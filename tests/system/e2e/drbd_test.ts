@@ -5,8 +5,8 @@
  */
 import { assertEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { awaitSoleActiveNode, EVENTUALLY, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
@@ -78,7 +78,7 @@ initdead = "5s"\nkeys = "${lab.room}/keys"`,
     .replace('"/dev/drbd0"', `"${lab.room}/${STATE}/data"`)
     .replace('"/var/lib/mysql", fstype = "xfs"', `"${MOUNTED}", fstype = "none", options = "bind"`)
     .replace('"systemd:mariadb"', `"lsb:${lab.service}"`)
-    .replace("192.168.1.100", ADDRESS);
+    .replace("192.168.1.100", SERVICE_ADDRESS);
 }
 
 scenario(
@@ -102,9 +102,9 @@ scenario(
       for program in drbdadm drbdsetup; do mount --bind ${state}/stand-in /sbin/$program; done`);
     }
     await lab.configure(await exampleFor(lab));
-    const holding = watchHolding(lab);
+    const holding = monitorAddresses(lab);
     const serves = async (node: LabNode) => {
-      await holdsAlone(holding, node.name, EVENTUALLY);
+      await awaitSoleActiveNode(holding, node.name, EVENTUALLY);
       await node.sees("mysql", node.name, EVENTUALLY);
       assertEquals(await Deno.readTextFile(`${state}/${node.name}`), "Primary\n");
     };

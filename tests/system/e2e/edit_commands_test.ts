@@ -4,14 +4,21 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 scenario(
   "commands add a service, remove it and add it again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
-    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const hb = async (command: string): Promise<void> => {
       const { code, output } = await lab.node(2).hb(...command.split(" "));
       assertEquals(code, 0, `hb ${command}: ${output}`);
@@ -24,12 +31,13 @@ scenario(
           snapshot.nodes.every(({ state }) => state === "online");
       });
     }
-    const addVip = `resource add vip hb:vip address=${ADDRESS}/24 interface=eth0 --group ${UNIT}`;
+    const addVip =
+      `resource add vip hb:vip address=${SERVICE_ADDRESS}/24 interface=eth0 --group ${GROUP_NAME}`;
     await hb(addVip);
-    await hb(`resource add server lsb:${lab.service} --group ${UNIT}`);
-    await hb(`constraint add location ${UNIT} n1 --score -INFINITY`);
+    await hb(`resource add server lsb:${lab.service} --group ${GROUP_NAME}`);
+    await hb(`constraint add location ${GROUP_NAME} n1 --score -INFINITY`);
     await until("n2 serves the client", EVENTUALLY, () => probe.last?.from === "n2");
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
 
     // Only n2 runs the server, so n2 must try the check that n1 proposes.
     const setCheck = (port: number) =>
@@ -40,11 +48,11 @@ scenario(
     );
     assertMatch((await setCheck(80)).output, /On n2, .* passed.*The configuration is active/s);
 
-    await hb(`resource remove ${UNIT}`);
+    await hb(`resource remove ${GROUP_NAME}`);
     await until(
       "no node has the virtual IP",
       EVENTUALLY,
-      () => holding.holders(ADDRESS).length === 0,
+      () => holding.holders(SERVICE_ADDRESS).length === 0,
     );
     await until(
       "the server has stopped",
@@ -54,6 +62,6 @@ scenario(
 
     await hb("standby n1");
     await hb(addVip);
-    await holdsAlone(holding, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   },
 );

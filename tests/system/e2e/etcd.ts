@@ -3,7 +3,7 @@ import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/part.ts";
 
 /** The programs that etcd tests need, with their packages. The tests are skipped without them. */
-export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };
+export const ETCD_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };
 
 export class Etcd {
   readonly url: string;

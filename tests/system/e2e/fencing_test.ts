@@ -16,17 +16,17 @@ import {
 } from "../../../src/cli/demo/lab/mod.ts";
 import type { FencingView, NodeView } from "../../../src/engine/node/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
   EVENTUALLY,
-  holdsAlone,
-  type Needs,
+  GROUP_NAME,
   scenario,
-  SLACK,
-  UNIT,
+  type ScenarioOptions,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
 
 /**
@@ -52,10 +52,10 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly power: PowerSwitch;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
 }
 
-interface Wanted extends Needs {
+interface Wanted extends ScenarioOptions {
   /** Additional lines for the power switch's [[fence]] table. */
   readonly device?: string;
   /** Additional TOML tables. */
@@ -68,15 +68,15 @@ interface Wanted extends Needs {
 /** Defines a test on a cluster with a power switch. The daemons are not started. */
 function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   scenario(name, wanted, async (lab) => {
-    const holding = watchHolding(lab);
+    const holding = monitorAddresses(lab);
     const power = await installPowerSwitch(lab);
     const cluster = labClusterToml({
       nodes: lab.names,
       room: lab.room,
       ...wanted.noQuorum === undefined ? {} : { noQuorum: wanted.noQuorum },
       groups: [{
-        name: UNIT,
-        address: ADDRESS,
+        name: GROUP_NAME,
+        address: SERVICE_ADDRESS,
         prefer: ["n1"],
         ...wanted.agent === undefined ? {} : { agent: wanted.agent },
       }],
@@ -99,7 +99,7 @@ ${wanted.more ?? ""}
       await Deno.writeTextFile(`${room}/init.d/${STUCK}`, STUCK_SCRIPT, { mode: 0o755 });
     }
     await play({ lab, n1: lab.node(1), n2: lab.node(2), power, holding });
-    assertEquals(holding.overlaps(ADDRESS), [], "two nodes had the address at once");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), [], "two nodes had the address at once");
   });
 }
 
@@ -113,8 +113,8 @@ function servedBy1(name: string, wanted: Wanted, play: (stage: Stage) => Promise
 
 async function startAll({ lab, holding }: Stage): Promise<void> {
   lab.nodes.forEach((node) => node.start());
-  await allSee(lab, "n1", EVENTUALLY);
-  await holdsAlone(holding, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
 }
 
 servedBy1("a crashed node's virtual IP is taken over only after the node has been fenced", {
@@ -126,11 +126,15 @@ servedBy1("a crashed node's virtual IP is taken over only after the node has bee
   power.behaviour = "hangs";
   await n1.crash();
   await until("a first call has failed", EVENTUALLY, async () => (await failedCalls(n2)) > 0);
-  assertEquals(holding.holders(ADDRESS), [], "it was taken over from a node that may be alive");
+  assertEquals(
+    holding.holders(SERVICE_ADDRESS),
+    [],
+    "it was taken over from a node that may be alive",
+  );
   assertEquals((await nodeView(n2, "n1"))?.standing, "unclean");
 
   power.behaviour = "works";
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   const [done] = (await fencing(n2)).history.filter(({ state }) => state === "done");
   assertEquals([done?.target, done?.device, done?.by], ["n1", "power", "n2"]);
 });
@@ -139,7 +143,7 @@ servedBy1("with a working fence device, a takeover needs only deadtime and the f
   device: 'action = "off"',
 }, async ({ n1, n2, power, holding }) => {
   const crashed = await n1.crash();
-  await holdsAlone(holding, "n2", DEADTIME + 2 * SLACK);
+  await awaitSoleActiveNode(holding, "n2", DEADTIME + 2 * TIMING_SLACK);
   const off = power.calls.find(({ action }) => action === "off");
   assertLessOrEqual(DEADTIME - KEEPALIVE, (off?.at ?? 0) - crashed, "it was not silent yet");
   console.log(
@@ -157,9 +161,9 @@ servedBy1("hb fence confirm unblocks the takeover if the fence device fails", {}
   power.behaviour = "fails";
   await n1.crash();
   await until("fencing has failed", EVENTUALLY, async () => (await failedCalls(n2)) > 0);
-  assertEquals(holding.holders(ADDRESS), []);
+  assertEquals(holding.holders(SERVICE_ADDRESS), []);
   await until("the status says why nothing runs", EVENTUALLY, async () => {
-    const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
+    const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === GROUP_NAME);
     return unit?.blocked?.includes("n1") === true;
   }, () => n2.diagnostics());
   const list = await n2.hb("fence", "list", "n1");
@@ -167,10 +171,10 @@ servedBy1("hb fence confirm unblocks the takeover if the fence device fails", {}
 
   const asked = await n2.hb("fence", "confirm", "n1");
   assertEquals(asked.code, 64);
-  assertEquals(holding.holders(ADDRESS), []);
+  assertEquals(holding.holders(SERVICE_ADDRESS), []);
   const confirmed = await n2.hb("fence", "confirm", "n1", "--yes");
   assertEquals([confirmed.code, confirmed.output.split(" after ")[0]], [0, "n1 is confirmed off"]);
-  await holdsAlone(holding, "n2", SLACK);
+  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
 });
 
 servedBy1(
@@ -194,9 +198,9 @@ servedBy1("the node that the fencing delay protects survives the fence race afte
     () => power.calls.some(({ action, node }) => action === "reboot" && node === "n2"),
     () => n1.diagnostics(),
   );
-  await holdsAlone(holding, "n1", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
   // The reset has also repaired n2's links.
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
   await until(
     "n2 is a member again",
@@ -210,7 +214,7 @@ servedBy1("a node that cannot stop a resource is fenced", {
   device: 'action = "off"',
 }, async ({ n1, n2, power, holding }) => {
   const { code } = await n2.hb("standby", "n1", "--timeout=20s");
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   assert(power.calls.some(({ action, node }) => action === "off" && node === "n1"));
   assertEquals(n1.processes(), []);
   assertEquals(code, 0);
@@ -231,7 +235,7 @@ timeout = "5s"
 `,
 }, async ({ n1, n2, holding }) => {
   await n1.crash();
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   const history = (await fencing(n2)).history.map(({ device, state }) => `${device} ${state}`);
   assertEquals(history.toReversed().slice(0, 2), ["dummy failed", "power done"]);
 });
@@ -244,7 +248,7 @@ servedBy1("hb fence powers a healthy node off and on again", {}, async (
     0,
     "n1 is fenced (off) by power on n2",
   ]);
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
   const on = await n2.hb("fence", "n1", "--action", "on");
   assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is powered on by power on n2"]);
   await until(
@@ -252,7 +256,7 @@ servedBy1("hb fence powers a healthy node off and on again", {}, async (
     EVENTUALLY,
     async () => (await nodeView(n2, "n1"))?.standing === "online",
   );
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   // If n1 was the DC during its own fencing, the next DC fences it again to get a confirmation.
   const acts = power.calls.filter(({ action }) => action !== "status").map(({ action }) => action);
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
@@ -285,7 +289,7 @@ withSwitch(
     const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
     await lab.configure(file.replace("[cluster]", "[cluster]\nwait_for_all = false"));
     n1.start();
-    await holdsAlone(holding, "n1", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
     assertEquals(power.calls[0]?.action, "off");
     assertEquals(power.calls[0]?.node, "n2");
   },
@@ -311,9 +315,9 @@ withSwitch(
       EVENTUALLY,
       async () => ((await n1.status())?.madeAt ?? 0) - (waited?.madeAt ?? 0) > 3000 + 2 * DEADTIME,
     );
-    assertEquals([power.calls, holding.holders(ADDRESS)], [[], []]);
+    assertEquals([power.calls, holding.holders(SERVICE_ADDRESS)], [[], []]);
     n2.start();
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
   },
 );
 
@@ -329,7 +333,7 @@ servedBy1('with no_quorum = "fence", a node fences itself if it loses quorum', {
   );
   assertEquals(power.calls[0]?.node, "n1");
   await until("another node serves", EVENTUALLY, () => {
-    const [holder, ...others] = holding.holders(ADDRESS);
+    const [holder, ...others] = holding.holders(SERVICE_ADDRESS);
     return holder !== undefined && holder !== "n1" && others.length === 0;
   });
 });

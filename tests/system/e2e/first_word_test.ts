@@ -8,12 +8,18 @@ import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { firstKey } from "../../../src/model/mod.ts";
 import { decodeMessage, openEnvelope, PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
-import { ADDRESS, EVENTUALLY, servedBy1, SLACK, UNIT } from "./scenario.ts";
-import { Listener } from "../../support/lab/datagrams.ts";
+import {
+  EVENTUALLY,
+  GROUP_NAME,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
+import { DatagramRecorder } from "../../support/lab/datagrams.ts";
 
 const PORT = 694;
 
-servedBy1(
+scenarioServedByN1(
   "a restarted daemon sends an early heartbeat, and continues with that heartbeat's generation",
   {
     nodes: 3,
@@ -21,12 +27,12 @@ servedBy1(
   async ({ lab, n1, n2, holding }) => {
     const recorder = await recorderFor(lab, lab.node(3));
     const { generation: last = 0 } = (await n1.status())?.snapshot ?? {};
-    await nextLifeIsLeft(n1);
+    await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
     await until("it is back", EVENTUALLY, () => recorder.said("n1", last + 1).length > 20);
-    await n1.sees(UNIT, "n1", EVENTUALLY);
-    await n2.sees(UNIT, "n1", SLACK);
+    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n1", TIMING_SLACK);
     assertEquals((await n1.status())?.snapshot.generation, last + 1);
 
     const said = recorder.said("n1", last + 1);
@@ -43,11 +49,11 @@ servedBy1(
       hears: [],
       listening: 0,
     });
-    assertEquals(holding.holders(ADDRESS), ["n1"]);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
     // The next restart behaves the same way.
-    await nextLifeIsLeft(n1);
+    await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
     await until("it is back again", EVENTUALLY, () => recorder.said("n1", last + 2).length > 5);
@@ -56,13 +62,13 @@ servedBy1(
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "a restarted daemon sends no early heartbeat if cluster.toml has changed",
   { nodes: 3 },
   async ({ lab, n1 }) => {
     const recorder = await recorderFor(lab, lab.node(3));
     const { generation: last = 0 } = (await n1.status())?.snapshot ?? {};
-    await nextLifeIsLeft(n1);
+    await awaitRestartHint(n1);
     await n1.killDaemon();
     await n1.shell(`echo '# another' >> ${n1.room}/cluster.toml`);
     n1.start();
@@ -77,7 +83,7 @@ servedBy1(
  * Waits for the restart hint, with which a daemon reserves its successor's generation shortly after
  * its start.
  */
-async function nextLifeIsLeft({ root }: LabNode): Promise<void> {
+async function awaitRestartHint({ root }: LabNode): Promise<void> {
   const isThere = () => Deno.stat(`${root}/run/hb/next-life`).then(() => true, () => false);
   await until("the next life can speak", EVENTUALLY, isThere);
 }
@@ -86,7 +92,7 @@ async function recorderFor(lab: Lab, node: LabNode) {
   const key = firstKey(await Deno.readTextFile(`${lab.room}/keys`));
   assert(key !== null);
   await node.killDaemon();
-  const listener = new Listener(node.space, PORT);
+  const listener = new DatagramRecorder(node.space, PORT);
   node.spared.add(listener.pid);
   await until("datagrams", EVENTUALLY, () => listener.datagrams.length > 3);
   return {
@@ -95,9 +101,9 @@ async function recorderFor(lab: Lab, node: LabNode) {
     said: (from: string, generation: number) =>
       listener.datagrams.flatMap((datagram) => {
         const opened = openEnvelope(datagram, "lab", [key]);
-        const isOfLife = opened.ok && opened.value.from === from &&
+        const isOfGeneration = opened.ok && opened.value.from === from &&
           opened.value.generation === generation;
-        return isOfLife ? [opened.value] : [];
+        return isOfGeneration ? [opened.value] : [];
       }),
   };
 }

@@ -5,9 +5,9 @@
  * own PID namespace, in which the reboot commands are disabled.
  */
 import type { CommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { OwnProcesses } from "./own_processes.ts";
+import { PidNamespace } from "./own_processes.ts";
 
-export const HEARTBEAT = "/usr/libexec/heartbeat/heartbeat";
+export const HEARTBEAT_EXECUTABLE = "/usr/libexec/heartbeat/heartbeat";
 const SCRIPTS = "/usr/share/heartbeat";
 const SECRET = "s3cret-of-the-lab";
 
@@ -58,7 +58,7 @@ rm -f /var/lib/heartbeat/hb_generation /var/lib/heartbeat/hb_uuid /var/lib/heart
 }
 
 /** The script that runs as PID 1 of Heartbeat's namespace. */
-const FIRST = `
+const INIT_SCRIPT = `
 set -e
 mount -t tmpfs tmpfs /dev/shm
 # its number is another process's in a new namespace
@@ -69,19 +69,19 @@ for resets in /sbin/reboot /sbin/shutdown /usr/bin/systemctl; do
   if [ -e $resets ]; then mount --bind /bin/false $resets; fi
 done
 set +e
-${HEARTBEAT}
+${HEARTBEAT_EXECUTABLE}
 `;
 
 export class HeartbeatNode {
-  readonly #own: OwnProcesses;
+  readonly #own: PidNamespace;
 
   constructor(private readonly node: LabNode) {
-    this.#own = new OwnProcesses(node);
+    this.#own = new PidNamespace(node);
   }
 
   /** Starts Heartbeat and returns immediately. */
   start(): void {
-    this.#own.start(FIRST);
+    this.#own.start(INIT_SCRIPT);
   }
 
   /** Runs a command in the namespace of the running Heartbeat. */
@@ -108,7 +108,7 @@ export class HeartbeatNode {
 
   /** Runs `heartbeat -k`, which releases the resources and stops Heartbeat. */
   async stop(): Promise<void> {
-    await this.run(HEARTBEAT, "-k");
+    await this.run(HEARTBEAT_EXECUTABLE, "-k");
     await this.end();
   }
 

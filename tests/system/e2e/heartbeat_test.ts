@@ -15,13 +15,19 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  HEARTBEAT,
+  HEARTBEAT_EXECUTABLE,
   HeartbeatNode,
   type HeartbeatSettings,
   installHeartbeat,
 } from "./heartbeat_node.ts";
-import { ADDRESS, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 /** In seconds. It is long enough that a busy machine causes no node to be declared dead. */
 const DEADTIME = 4;
@@ -33,7 +39,7 @@ interface Beside {
   /** The Heartbeat installations on n1 and n2. Each test starts those that it needs. */
   readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
   readonly probe: HttpProbe;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
   /** The cluster.toml without [compat], for use after the migration. */
   readonly plain: string;
 }
@@ -43,38 +49,47 @@ function besideHeartbeat(
   autoFailback: HeartbeatSettings["autoFailback"],
   play: (beside: Beside) => Promise<void>,
 ): void {
-  scenario(name, { needs: { [HEARTBEAT]: "heartbeat" }, rootOnly: true }, async (lab) => {
-    const [n1, n2] = [lab.node(1), lab.node(2)];
-    const heartbeats = [new HeartbeatNode(n1), new HeartbeatNode(n2)] as const;
-    for (const node of lab.nodes) {
-      await installHeartbeat(node, {
-        autoFailback,
-        haresources: [`n1 IPaddr::${ADDRESS}/24/eth0 ${lab.service}`],
-        addresses: ["10.77.0.1", "10.77.0.2"],
-        deadtime: DEADTIME,
+  scenario(
+    name,
+    { needs: { [HEARTBEAT_EXECUTABLE]: "heartbeat" }, rootOnly: true },
+    async (lab) => {
+      const [n1, n2] = [lab.node(1), lab.node(2)];
+      const heartbeats = [new HeartbeatNode(n1), new HeartbeatNode(n2)] as const;
+      for (const node of lab.nodes) {
+        await installHeartbeat(node, {
+          autoFailback,
+          haresources: [`n1 IPaddr::${SERVICE_ADDRESS}/24/eth0 ${lab.service}`],
+          addresses: ["10.77.0.1", "10.77.0.2"],
+          deadtime: DEADTIME,
+        });
+      }
+      const plain = labClusterToml({
+        nodes: lab.names,
+        room: lab.room,
+        deadtime: `${DEADTIME}s`,
+        initdead: `${DEADTIME * 2}s`,
+        autoFailback: autoFailback === "on",
+        groups: [{
+          name: GROUP_NAME,
+          address: SERVICE_ADDRESS,
+          agent: `lsb:${lab.service}`,
+          prefer: ["n1"],
+        }],
       });
-    }
-    const plain = labClusterToml({
-      nodes: lab.names,
-      room: lab.room,
-      deadtime: `${DEADTIME}s`,
-      initdead: `${DEADTIME * 2}s`,
-      autoFailback: autoFailback === "on",
-      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
-    });
-    const legacy = `legacy_failback = ${autoFailback === "legacy"}`;
-    await lab.configure(`${plain}\n[compat]\nheartbeat3 = true\n${legacy}\n`);
-    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
-    try {
-      await play({ lab, n1, n2, heartbeats, probe, holding, plain });
-    } catch (cause) {
-      for (const heartbeat of heartbeats) console.error(await heartbeat.log());
-      throw cause;
-    } finally {
-      for (const heartbeat of heartbeats) await heartbeat.end();
-    }
-    assertEquals(holding.overlaps(ADDRESS), []);
-  });
+      const legacy = `legacy_failback = ${autoFailback === "legacy"}`;
+      await lab.configure(`${plain}\n[compat]\nheartbeat3 = true\n${legacy}\n`);
+      const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+      try {
+        await play({ lab, n1, n2, heartbeats, probe, holding, plain });
+      } catch (cause) {
+        for (const heartbeat of heartbeats) console.error(await heartbeat.log());
+        throw cause;
+      } finally {
+        for (const heartbeat of heartbeats) await heartbeat.end();
+      }
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    },
+  );
 }
 
 /** Waits until only `node` has the address and serves the client, and prints the downtime. */
@@ -85,7 +100,7 @@ async function servedBy(
   since: number,
 ): Promise<void> {
   await until(`${node} answers after ${what}`, EVENTUALLY, () => probe.last?.from === node);
-  await holdsAlone(holding, node, EVENTUALLY);
+  await awaitSoleActiveNode(holding, node, EVENTUALLY);
   console.log(`${what}: the client missed ${Math.round(probe.longestGap(since))} ms`);
 }
 
@@ -150,7 +165,7 @@ besideHeartbeat(
     const replaced = labNow();
     await one.stop();
     n1.start();
-    await n1.sees(UNIT, "n2", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
     await servedBy(beside, "n2", "n1 replaced by hb", replaced);
 
     const left = labNow();
@@ -190,7 +205,7 @@ besideHeartbeat(
 
     const given = labNow();
     assertEquals((await n1.hb("status")).code === 0, false, "n1 has no hb");
-    assertEquals((await n2.hb("move", UNIT, "n2")).code, 0);
+    assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
     await servedBy(beside, "n2", "hb move on n2", given);
     await isSettled(one, ["none"]);
 

@@ -6,8 +6,15 @@
  */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, servedBy1, SLACK, UNDISTURBED } from "./scenario.ts";
-import { Listener, sendDatagrams } from "../../support/lab/datagrams.ts";
+import {
+  awaitAllReportActive,
+  EVENTUALLY,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
+import { DatagramRecorder, sendDatagrams } from "../../support/lab/datagrams.ts";
 import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
 
 const PORT = 694;
@@ -15,20 +22,20 @@ const PORT = 694;
 const GARBAGE = 500;
 const FORGED = 400;
 
-servedBy1(
+scenarioServedByN1(
   "garbage, replayed and forged datagrams are counted and do not disturb the cluster",
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
     // Record n1's real datagrams on n2 while n2's daemon is down.
     await n2.killDaemon();
-    const listener = new Listener(n2.space, PORT);
+    const listener = new DatagramRecorder(n2.space, PORT);
     n2.spared.add(listener.pid);
     await until("real datagrams", EVENTUALLY, () => listener.datagrams.length >= 3);
     const real = listener.datagrams.slice();
     await listener.end();
     n2.start();
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
 
     const before = await n2.status();
     const began = labNow();
@@ -36,26 +43,26 @@ servedBy1(
     await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
     await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
     await until("the counters rise", EVENTUALLY, async () => {
-      const counted = await junk(n2);
+      const counted = await rejectionCounters(n2);
       const sum = [...counted.values()].reduce((total, count) => total + count, 0);
       return (counted.get("junk.replayed") ?? 0) > 0 &&
         (counted.get("junk.badSignature") ?? 0) > 0 &&
         sum > GARBAGE / 2;
-    }, async () => JSON.stringify([...await junk(n2)]));
+    }, async () => JSON.stringify([...await rejectionCounters(n2)]));
 
     const after = await n2.status();
     assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
     assertEquals(after?.snapshot.generation, before?.snapshot.generation);
     assertEquals(after?.snapshot.nodes.map(({ standing }) => standing), ["online", "online"]);
-    await n1.sees("web", "n1", SLACK);
-    assertLess(probe.longestGap(began), UNDISTURBED);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await n1.sees("web", "n1", TIMING_SLACK);
+    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
     const events = after?.events.filter(({ event }) => event.kind === "junk") ?? [];
     assert(events.length > 0 && events.length <= 20, `${events.length} lines about junk`);
   },
 );
 
-servedBy1("a packet flood does not cause a live peer to be declared dead", {
+scenarioServedByN1("a packet flood does not cause a live peer to be declared dead", {
   needs: { python3: "python3" },
 }, async (stage) => {
   const { lab, n1, n2, probe } = stage;
@@ -84,7 +91,7 @@ servedBy1("a packet flood does not cause a live peer to be declared dead", {
     async () => /Packet flood ended/.test(await log()),
   );
   assertEquals(await deaths(), deathsBefore);
-  assertLess(probe.longestGap(began), UNDISTURBED);
+  assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
 });
 
 const FLOODED_SECONDS = 6;
@@ -102,7 +109,7 @@ while time.monotonic() < began + ${FLOODED_SECONDS}:
 print(sent)
 `;
 
-async function junk(node: LabNode): Promise<ReadonlyMap<string, number>> {
+async function rejectionCounters(node: LabNode): Promise<ReadonlyMap<string, number>> {
   const counters = Object.entries((await node.status())?.snapshot.counters ?? {});
   return new Map(counters.filter(([name]) => name.startsWith("junk.")));
 }

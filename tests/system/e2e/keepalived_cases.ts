@@ -2,15 +2,15 @@
 import { Random } from "../../../src/base/mod.ts";
 
 /** The directory with the files that a host's checks read. Each host has its own. */
-export const TRACKED = "/run/tracked";
-export const SCRIPTS = ["script1", "script2"] as const;
-export const FILE = "offset";
+export const TRACKED_DIRECTORY = "/run/tracked";
+export const TRACKED_SCRIPTS = ["script1", "script2"] as const;
+export const TRACKED_FILE = "offset";
 
 /**
  * A fault on one host, where `host` counts from 1. A tracked script passes while the file with its
  * name contains 0.
  */
-export type Fault =
+export type KeepalivedFault =
   | { readonly host: number; readonly kind: "write"; readonly file: string; readonly value: number }
   | { readonly host: number; readonly kind: "crash" | "stop" | "start" | "unplug" | "plug" };
 
@@ -21,7 +21,7 @@ export interface KeepalivedCase {
   /** The host with the highest priority. */
   readonly preferred: number;
   readonly addresses: readonly string[];
-  readonly faults: readonly Fault[];
+  readonly faults: readonly KeepalivedFault[];
 }
 
 interface Features {
@@ -37,7 +37,7 @@ interface Features {
 
 const FAULT_COUNT = 8;
 
-export function generateCase(seed: number): KeepalivedCase {
+export function generateKeepalivedCase(seed: number): KeepalivedCase {
   const random = new Random(seed);
   const nopreempt = random.chance(0.3);
   // With nopreempt, two backups would race for the address.
@@ -46,10 +46,10 @@ export function generateCase(seed: number): KeepalivedCase {
   // Weights are multiples of 10, so effective priorities never tie.
   const step = random.pick([1, 11, 21]);
   const weights: Record<string, number> = {};
-  for (const name of SCRIPTS.slice(0, random.between(1, 2))) {
+  for (const name of TRACKED_SCRIPTS.slice(0, random.between(1, 2))) {
     weights[name] = random.pick([0, 0, -30, -10, 10, 30]);
   }
-  if (random.chance(0.5)) weights[FILE] = random.pick([0, 1, -1, 2]);
+  if (random.chance(0.5)) weights[TRACKED_FILE] = random.pick([0, 1, -1, 2]);
   const features: Features = {
     priorities: Array.from(
       { length },
@@ -72,10 +72,14 @@ export function generateCase(seed: number): KeepalivedCase {
 }
 
 /** At most one host is down at a time. */
-function generateFaults(random: Random, features: Features, preferred: number): readonly Fault[] {
+function generateFaults(
+  random: Random,
+  features: Features,
+  preferred: number,
+): readonly KeepalivedFault[] {
   const values = new Map<string, number>();
-  const repairs: Fault[] = [];
-  return Array.from({ length: FAULT_COUNT }, (): Fault => {
+  const repairs: KeepalivedFault[] = [];
+  return Array.from({ length: FAULT_COUNT }, (): KeepalivedFault => {
     const repair = random.chance(0.6) ? repairs.pop() : undefined;
     if (repair !== undefined) return repair;
     const host = random.chance(0.4) ? preferred : random.between(1, features.priorities.length);
@@ -86,7 +90,7 @@ function generateFaults(random: Random, features: Features, preferred: number): 
     }
     const file = random.pick(Object.keys(features.weights));
     const current = values.get(`${host} ${file}`) ?? 0;
-    const choices = file === FILE ? [0, -20, 10, 20] : [0, 1];
+    const choices = file === TRACKED_FILE ? [0, -20, 10, 20] : [0, 1];
     const value = random.pick(choices.filter((choice) => choice !== current));
     values.set(`${host} ${file}`, value);
     return { host, kind: "write", file, value };
@@ -103,9 +107,9 @@ function configuration(features: Features, addresses: readonly string[], index: 
   const reference = (name: string) => inline ? `${name} weight ${weights[name]}` : name;
   const definitions = names.flatMap((name) => {
     const weight = inline ? [] : [`weight ${weights[name]}`];
-    const script = `script "/bin/grep -qx 0 ${TRACKED}/${name}"`;
-    return name === FILE
-      ? block(`track_file ${name}`, [`file ${TRACKED}/${name}`, ...weight])
+    const script = `script "/bin/grep -qx 0 ${TRACKED_DIRECTORY}/${name}"`;
+    return name === TRACKED_FILE
+      ? block(`track_file ${name}`, [`file ${TRACKED_DIRECTORY}/${name}`, ...weight])
       : block(`vrrp_script ${name}`, [script, "interval 1", "timeout 5", ...weight]);
   });
   const group = sync === "none" ? [] : block("vrrp_sync_group both", [
@@ -123,8 +127,8 @@ function configuration(features: Features, addresses: readonly string[], index: 
       ...unicast ? [`unicast_src_ip ${hosts[index]}`] : [],
       ...block("unicast_peer", unicast ? hosts.toSpliced(index, 1) : []),
       ...block("virtual_ipaddress", [`${address}/24`]),
-      ...block("track_script", names.filter((name) => name !== FILE).map(reference)),
-      ...block("track_file", names.filter((name) => name === FILE).map(reference)),
+      ...block("track_script", names.filter((name) => name !== TRACKED_FILE).map(reference)),
+      ...block("track_file", names.filter((name) => name === TRACKED_FILE).map(reference)),
     ])
   );
   const globals = block("global_defs", ["vrrp_version 3", "script_user root"]);

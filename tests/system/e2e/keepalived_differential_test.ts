@@ -9,14 +9,14 @@ import { assert, assertEquals, assertLess } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  type Fault,
-  FILE,
-  generateCase,
+  generateKeepalivedCase,
   type KeepalivedCase,
-  SCRIPTS,
-  TRACKED,
+  type KeepalivedFault,
+  TRACKED_DIRECTORY,
+  TRACKED_FILE,
+  TRACKED_SCRIPTS,
 } from "./keepalived_cases.ts";
-import { ADDRESS, EVENTUALLY, HB, scenario } from "./scenario.ts";
+import { EVENTUALLY, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 /**
  * The default seeds, with the host that keepalived selects after each fault. The test waits until
@@ -69,18 +69,20 @@ async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
 async function writeFiles({ nodes }: Lab, files: readonly string[]): Promise<void> {
   for (const [index, { room }] of nodes.entries()) {
     await Deno.writeTextFile(`${room}/keepalived.conf`, files[index] ?? "");
-    for (const name of [...SCRIPTS, FILE]) await Deno.writeTextFile(`${room}/${name}`, "0\n");
+    for (const name of [...TRACKED_SCRIPTS, TRACKED_FILE]) {
+      await Deno.writeTextFile(`${room}/${name}`, "0\n");
+    }
   }
 }
 
-async function inject({ lab, start, stop }: Cluster, fault: Fault): Promise<unknown> {
+async function inject({ lab, start, stop }: Cluster, fault: KeepalivedFault): Promise<unknown> {
   const node = lab.node(fault.host);
   switch (fault.kind) {
     case "write":
       await Deno.writeTextFile(`${node.room}/next`, `${fault.value}\n`);
       return Deno.rename(`${node.room}/next`, `${node.room}/${fault.file}`);
     case "start":
-      await node.shell(`ln -sfn ${node.room} ${TRACKED}`);
+      await node.shell(`ln -sfn ${node.room} ${TRACKED_DIRECTORY}`);
       await node.mendSilently();
       return start(node);
     case "stop":
@@ -161,7 +163,7 @@ function parseSeeds(argument: string): readonly number[] {
 
 const requested = Deno.args.filter((word) => word.startsWith("--seeds")).flatMap(parseSeeds);
 for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
-  const generated = generateCase(seed);
+  const generated = generateKeepalivedCase(seed);
   const recorded = requested.length > 0 ? undefined : RECORDED.get(seed);
   const nodes = generated.files.length;
   const needs = { nodes, needs: { keepalived: "keepalived" }, rootOnly: true } as const;
@@ -196,10 +198,10 @@ vrrp_instance VI {
   preempt_delay ${DELAY / 1000}
   garp_master_delay ${DELAY / 1000}
   virtual_ipaddress {
-    ${ADDRESS}/24
+    ${SERVICE_ADDRESS}/24
   }
   virtual_routes {
-    src ${ADDRESS} to 10.1.0.0/16 gw 10.77.0.100
+    src ${SERVICE_ADDRESS} to 10.1.0.0/16 gw 10.77.0.100
     10.2.0.0/16 dev eth0 metric 5
     blackhole 10.3.0.0/16
     default via 10.77.0.100 table 7
@@ -213,7 +215,12 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   const client = (script: string) => runOrThrow(lab.client.enter(["sh", "-c", script]));
   const log = () => lab.node(1).diagnostics();
   const reach = (host: string) =>
-    until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host, log);
+    until(
+      `${host} is active`,
+      EVENTUALLY,
+      () => placement(cluster, [SERVICE_ADDRESS]) === host,
+      log,
+    );
   const routes = () =>
     Promise.all(
       lab.nodes.map(async (node) =>
@@ -233,9 +240,9 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
 
   // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
   await pause(DELAY / 2 + 500);
-  await client(`ip neighbor replace ${ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
+  await client(`ip neighbor replace ${SERVICE_ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
   const isCorrected = async () =>
-    !(await client(`ip neighbor show ${ADDRESS}`)).includes(WRONG_MAC);
+    !(await client(`ip neighbor show ${SERVICE_ADDRESS}`)).includes(WRONG_MAC);
   await until("the delayed gratuitous ARP arrives", 3 * DELAY, isCorrected, log);
   return [...before, ...await routes()];
 }

@@ -6,8 +6,15 @@
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK, UNDISTURBED } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  MAX_UNDISTURBED_GAP,
+  scenario,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const DEADTIME = 4000;
 const CHECKS = 3000;
@@ -40,7 +47,7 @@ vrrp_instance VI_1 {
     auth_pass 1111
   }
   virtual_ipaddress {
-    ${ADDRESS}/24
+    ${SERVICE_ADDRESS}/24
   }
   track_script {
     chk_web
@@ -78,8 +85,8 @@ scenario(
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
     await convertPair(lab);
-    const probe = lab.probe(ADDRESS);
-    const holding = watchHolding(lab);
+    const probe = lab.probe(SERVICE_ADDRESS);
+    const holding = monitorAddresses(lab);
     for (const node of lab.nodes) {
       await node.shell(`/etc/init.d/${lab.service} start`);
       node.start();
@@ -94,18 +101,18 @@ scenario(
     await n1.shell("touch /run/broken");
     const broken = labNow();
     await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", broken) !== null);
-    assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + SLACK);
-    await holdsAlone(holding, "n2", SLACK);
+    assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + TIMING_SLACK);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
 
     await n1.shell("rm /run/broken");
     await until("n1 answers again", EVENTUALLY, () => probe.last?.from === "n1");
-    await holdsAlone(holding, "n1", SLACK);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
     const crashed = await n1.crash();
     await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
-    assertLess(probe.longestGap(crashed), DEADTIME + SLACK);
-    await holdsAlone(holding, "n2", SLACK);
+    assertLess(probe.longestGap(crashed), DEADTIME + TIMING_SLACK);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     await n2.sees("VI_1", "n2", EVENTUALLY);
   },
 );
@@ -115,7 +122,7 @@ const NEEDS = { needs: { keepalived: "keepalived" } };
 scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, async (lab) => {
   await convertPair(lab, "maintenance_mode = true\n");
   const [n1] = lab.nodes;
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(SERVICE_ADDRESS);
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
     await node.shell(`keepalived --use-file=${node.room}/keepalived.conf`);
@@ -127,7 +134,7 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   for (const node of lab.nodes) node.start();
   for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUALLY);
   // Two daemons that start at real-time priority delay everything else on the machine.
-  assertLess(probe.longestGap(began), SLACK);
+  assertLess(probe.longestGap(began), TIMING_SLACK);
   const changed = labNow();
   // SIGKILL leaves the address in place. The backup is killed first, because it would otherwise
   // take over.
@@ -137,9 +144,9 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   assertEquals((await n1?.hb("maintenance", "off"))?.code, 0);
   // Wait until hb has monitored the address again and run its checks.
   await pause(15_000);
-  for (const node of lab.nodes) await node.sees("VI_1", "n1", SLACK);
+  for (const node of lab.nodes) await node.sees("VI_1", "n1", TIMING_SLACK);
   assertEquals(probe.firstFrom("n2", began), null);
   const gap = probe.longestGap(changed);
   console.log(`from keepalived to hb: a client waited for ${Math.round(gap)} ms at most`);
-  assertLess(gap, UNDISTURBED);
+  assertLess(gap, MAX_UNDISTURBED_GAP);
 });

@@ -7,7 +7,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const NODES = 5;
 const GROUPS = 20;
@@ -29,7 +29,7 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
     })),
   },
 }, async (lab) => {
-  const holding = watchHolding(lab);
+  const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
   const places = await until("twenty groups run as they prefer", EVENTUALLY, async () => {
     const now = await placed(lab.node(5));

@@ -3,7 +3,7 @@
  * reads a node's /run through the process that keeps the node's namespaces open.
  */
 import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import type { Overlap } from "../../support/lab/holding.ts";
+import type { AddressOverlap } from "../../support/lab/holding.ts";
 
 const INTERVAL = 4;
 
@@ -19,7 +19,7 @@ interface Change {
 }
 
 /** Watches files in every node's /run until it is disposed of. */
-export class Marks implements Disposable {
+export class StateFileWatcher implements Disposable {
   readonly #nodes: readonly LabNode[];
   readonly #files: readonly string[];
   readonly #timer: ReturnType<typeof setInterval>;
@@ -31,8 +31,8 @@ export class Marks implements Disposable {
   constructor(lab: Lab, files: readonly string[]) {
     this.#nodes = lab.nodes;
     this.#files = files;
-    this.#look();
-    this.#timer = setInterval(() => this.#look(), INTERVAL);
+    this.#takeSample();
+    this.#timer = setInterval(() => this.#takeSample(), INTERVAL);
   }
 
   [Symbol.dispose](): void {
@@ -42,7 +42,7 @@ export class Marks implements Disposable {
   /** Returns the nodes that currently have `file`, with the content `text` if that is given. */
   where(file: string, text?: string): readonly string[] {
     return this.#nodes.map(({ name }) => name)
-      .filter((node) => isMeant(this.#now.get(`${node} ${file}`) ?? null, text));
+      .filter((node) => matchesContent(this.#now.get(`${node} ${file}`) ?? null, text));
   }
 
   /**
@@ -50,7 +50,7 @@ export class Marks implements Disposable {
    * Null if it never did.
    */
   since(file: string, { text, node }: { text?: string; node?: string } = {}): number | null {
-    return this.#last(file, node, (found) => isMeant(found, text));
+    return this.#last(file, node, (found) => matchesContent(found, text));
   }
 
   /** Returns when `file` was last removed. Null if it never was. */
@@ -59,11 +59,11 @@ export class Marks implements Disposable {
   }
 
   /** Returns the periods in which several nodes had `file`. The last period may still continue. */
-  overlaps(file: string, text?: string): readonly Overlap[] {
+  overlaps(file: string, text?: string): readonly AddressOverlap[] {
     const changes = this.#changes.filter((each) => each.file === file);
     const holders = new Set<string>();
     return changes.flatMap((each, index) => {
-      if (isMeant(each.text, text)) holders.add(each.node);
+      if (matchesContent(each.text, text)) holders.add(each.node);
       else holders.delete(each.node);
       if (changes[index + 1]?.sample === each.sample) return [];
       const to = changes[index + 1]?.at ?? labNow();
@@ -100,7 +100,7 @@ export class Marks implements Disposable {
   }
 
   /** A resource can move between two reads, so a sample counts only if a second pass confirms it. */
-  #look(): void {
+  #takeSample(): void {
     const marks = this.#nodes.flatMap((node) =>
       this.#files.map((file) => ({ node, file, text: readMark(node, file) }))
     );
@@ -108,7 +108,9 @@ export class Marks implements Disposable {
       text !== (this.#now.get(`${node.name} ${file}`) ?? null)
     );
     if (changed.length === 0) return;
-    if (marks.some(({ node, file, text }) => text !== readMark(node, file))) return this.#look();
+    if (marks.some(({ node, file, text }) => text !== readMark(node, file))) {
+      return this.#takeSample();
+    }
     const sample = this.#samples += 1;
     for (const { node, file, text } of changed) {
       this.#now.set(`${node.name} ${file}`, text);
@@ -117,7 +119,7 @@ export class Marks implements Disposable {
   }
 }
 
-const isMeant = (found: string | null, wanted: string | undefined): boolean =>
+const matchesContent = (found: string | null, wanted: string | undefined): boolean =>
   wanted === undefined ? found !== null : found === wanted;
 
 /** Reads a file in a node's /run. Returns null if it does not exist. */
@@ -130,9 +132,9 @@ function readMark(node: LabNode, file: string): string | null {
 }
 
 /** Returns the actions that a Pacemaker sample agent has logged to its `envfile` in /run. */
-export const callsOf = (node: LabNode, file: string): readonly string[] =>
+export const loggedAgentActions = (node: LabNode, file: string): readonly string[] =>
   [...(readMark(node, file) ?? "").matchAll(/^### (\S+) @/gm)].map(([, action]) => action ?? "");
 
 /** Returns the agent's logged actions other than monitor and meta-data, oldest first. */
-export const deedsOf = (node: LabNode, file: string): readonly string[] =>
-  callsOf(node, file).filter((action) => action !== "monitor" && action !== "meta-data");
+export const stateChangingActions = (node: LabNode, file: string): readonly string[] =>
+  loggedAgentActions(node, file).filter((action) => action !== "monitor" && action !== "meta-data");

@@ -6,9 +6,16 @@
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
+import {
+  awaitAllReportActive,
+  EVENTUALLY,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 import { SerialCable } from "./serial_cable.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 /**
  * The [[link]] keys other than `interface`, for each kind of network link. `at` is the network's
@@ -40,7 +47,12 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
   await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
-    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+    groups: [{
+      name: GROUP_NAME,
+      address: SERVICE_ADDRESS,
+      agent: `lsb:${lab.service}`,
+      prefer: ["n1"],
+    }],
     links: [],
     // A serial line uses part of the lease for transmission, which leaves less for a busy machine.
     deadtime: media.includes(LINE) ? "2s" : "1s",
@@ -48,7 +60,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
   }));
   await Promise.all(lab.nodes.map((_, host) => giveIpv6(lab, host)));
   lab.nodes.forEach((node) => node.start());
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
 }
 
 /** Adds the node's IPv6 addresses. A power loss removes them, so call this again afterwards. */
@@ -69,7 +81,7 @@ for (const medium of [...NETWORKS, LINE]) {
       const modem = await SerialCable.connect(38400);
       try {
         await start(lab, [medium], modem);
-        const [n1, probe] = [lab.node(1), lab.probe(ADDRESS)];
+        const [n1, probe] = [lab.node(1), lab.probe(SERVICE_ADDRESS)];
         await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
         const crashed = labNow();
         await n1.crash();
@@ -77,7 +89,7 @@ for (const medium of [...NETWORKS, LINE]) {
         await n1.powerOn();
         await giveIpv6(lab, 0);
         n1.start();
-        await allSee(lab, "n2", EVENTUALLY);
+        await awaitAllReportActive(lab, "n2", EVENTUALLY);
       } finally {
         await modem.close();
       }
@@ -94,7 +106,7 @@ scenario("any single remaining link keeps both nodes online and can carry a move
   try {
     await start(lab, media, modem);
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
     const linksUp = async () =>
       (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2")?.links
@@ -115,17 +127,17 @@ scenario("any single remaining link keeps both nodes online and can carry a move
         if (media[at] !== left) await cable.cutSilently();
       }
       await areUp([left]);
-      assertEquals(holding.holders(ADDRESS), ["n1"], left);
-      assertLess(probe.longestGap(cut), UNDISTURBED, left);
+      assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"], left);
+      assertLess(probe.longestGap(cut), MAX_UNDISTURBED_GAP, left);
       assertEquals((await n1.status())?.snapshot.quorum.votes, 2, left);
 
       for (const node of ["n2", "n1"]) {
-        const moved = await n1.hb("move", UNIT, node);
+        const moved = await n1.hb("move", GROUP_NAME, node);
         assertEquals(moved.code, 0, `${left}: ${moved.output}`);
         await until(
           `${left}: only ${node} has the address`,
           EVENTUALLY,
-          () => holding.holders(ADDRESS).join() === node,
+          () => holding.holders(SERVICE_ADDRESS).join() === node,
         );
       }
       await modem.setCut(false);
@@ -133,7 +145,7 @@ scenario("any single remaining link keeps both nodes online and can carry a move
         if (media[at] !== left) await cable.mendSilently();
       }
     }
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   } finally {
     await modem.close();
   }

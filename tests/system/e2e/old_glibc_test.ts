@@ -3,16 +3,16 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { UNCOMPILED_COMMAND, UNCOMPILED_DIRECTORY } from "../../../tools/uncompiled.ts";
 import {
-  ADDRESS,
-  allSee,
-  COMPILED,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  COMPILED_HB,
   EVENTUALLY,
+  GROUP_NAME,
   HB,
-  holdsAlone,
   scenario,
-  UNIT,
+  SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const CACHE = new URL("../../../.cache/glibc-2.28", import.meta.url).pathname;
 
@@ -43,12 +43,12 @@ scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
   cluster: {
     deadtime: "10s",
     initdead: "60s",
-    groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }],
+    groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
   },
 }, async (lab) => {
   await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE]);
-  const [n1, holding] = [lab.node(1), watchHolding(lab)];
-  const [files, command] = HB === COMPILED
+  const [n1, holding] = [lab.node(1), monitorAddresses(lab)];
+  const [files, command] = HB === COMPILED_HB
     ? [HB[0], HB]
     : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
   const args = [CACHE, files, lab.room, n1.room, n1.logFile, ...command];
@@ -56,10 +56,10 @@ scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
     n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]),
   );
   lab.node(2).start();
-  await allSee(lab, "n1", EVENTUALLY);
-  await holdsAlone(holding, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
   assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
   await n1.shell("kill $(cat /run/daemon.pid)");
   assertEquals(await daemon, { code: 0, output: "" });
-  await holdsAlone(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
 });

@@ -3,7 +3,16 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Lab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, HB, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
+import {
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  HB,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
 
 /** Creates the symlinks as `hb help tool` describes, and returns their directory. */
 async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
@@ -15,7 +24,7 @@ async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
   return directory;
 }
 
-servedBy1(
+scenarioServedByN1(
   "Heartbeat's and Pacemaker's commands query and control a live cluster",
   {},
   async (stage) => {
@@ -41,16 +50,16 @@ servedBy1(
     // hb_standby moves the group to n2 without a ban. n1 then has no local resources to take over,
     // only foreign ones.
     assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
-    await holdsAlone(holding, "n2", SLACK);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
     assertMatch(await types(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
-    await holdsAlone(holding, "n1", SLACK);
+    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
 
     assertMatch(await types(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
-    assertEquals(holding.holders(ADDRESS), []);
+    assertEquals(holding.holders(SERVICE_ADDRESS), []);
     assertMatch(await types(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
     assertMatch(await types(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
     assertEquals(await types(n1, "crm_standby -G -q"), "on\n[0]\n");
     assertMatch(await types(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
 
@@ -61,7 +70,7 @@ servedBy1(
     const planned = await types(n1, "crm_simulate -SL --node-down n2");
     assertStringIncludes(planned, "Transition Summary:");
     assertMatch(planned, /web-vip +\( +n1 \)/);
-    assertMatch(await types(n1, `crm_resource --why -r ${UNIT}`), /is running\n\[0\]/);
+    assertMatch(await types(n1, `crm_resource --why -r ${GROUP_NAME}`), /is running\n\[0\]/);
 
     // The tools on the agents' PATH query the daemon, or run hb if the daemon cannot answer alone.
     const agents = n1.socket.replace(/[^/]+$/, "bin");

@@ -7,27 +7,27 @@
 import { assertEquals, assertLess, assertMatch, assertNotEquals } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
   EVENTUALLY,
-  holdsAlone,
-  servedBy1,
-  SLACK,
-  UNDISTURBED,
-  UNIT,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
-servedBy1(
+scenarioServedByN1(
   "a resource stays stopped after hb stop until hb start, even across daemon restarts",
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
-    const stop = await n2.hb("stop", UNIT);
+    const stop = await n2.hb("stop", GROUP_NAME);
     assertEquals(stop.code, 0, stop.output);
     assertMatch(stop.output, /^web is stopped \(web-vip, web-service\) after/);
     assertEquals(n1.processes("nginx"), []);
-    assertEquals(holding.holders(ADDRESS), []);
+    assertEquals(holding.holders(SERVICE_ADDRESS), []);
     const nagios = await n1.hb("status", "--nagios");
     assertEquals(nagios.code, 0, nagios.output);
     assertMatch(nagios.output, /Resource disabled: an administrator stopped web \(hb start web\)/);
@@ -39,34 +39,38 @@ servedBy1(
     await Promise.all([n1.stop(), n2.stop()]);
     lab.nodes.forEach((node) => node.start());
     await pause(3 * DEADTIME);
-    assertEquals(holding.holders(ADDRESS), []);
+    assertEquals(holding.holders(SERVICE_ADDRESS), []);
 
-    const start = await n2.hb("start", UNIT);
+    const start = await n2.hb("start", GROUP_NAME);
     assertEquals(start.code, 0, start.output);
     assertMatch(start.output, /^web runs on n1 \(web-vip, web-service\) after/);
     const began = labNow();
     await until("n1 answers", EVENTUALLY, () => (probe.firstFrom("n1", began) ?? 0) > 0);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-servedBy1("hb restart restarts a resource on its current node", {}, async ({ n1, n2, holding }) => {
-  assertEquals((await n2.hb("move", UNIT, "n2")).code, 0);
-  const before = n2.processes("nginx");
-  const restart = await n1.hb("restart", UNIT);
-  assertEquals(restart.code, 0, restart.output);
-  assertMatch(restart.output, /^web has restarted after .*; web runs on n2/);
-  assertNotEquals(n2.processes("nginx"), before);
-  await holdsAlone(holding, "n2", SLACK);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+scenarioServedByN1(
+  "hb restart restarts a resource on its current node",
+  {},
+  async ({ n1, n2, holding }) => {
+    assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
+    const before = n2.processes("nginx");
+    const restart = await n1.hb("restart", GROUP_NAME);
+    assertEquals(restart.code, 0, restart.output);
+    assertMatch(restart.output, /^web has restarted after .*; web runs on n2/);
+    assertNotEquals(n2.processes("nginx"), before);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "a failed unmanaged resource is not recovered until it is managed again",
   {},
   async (stage) => {
     const { n1, n2, probe } = stage;
-    assertEquals((await n2.hb("unmanage", UNIT)).code, 0);
+    assertEquals((await n2.hb("unmanage", GROUP_NAME)).code, 0);
     for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
     await until("it is told", EVENTUALLY, async () => {
       const { code, output } = await n1.hb("status", "--nagios");
@@ -74,11 +78,11 @@ servedBy1(
     });
     assertEquals(n1.processes("nginx"), []);
     assertMatch(
-      (await n2.hb("failcount", UNIT)).output,
+      (await n2.hb("failcount", GROUP_NAME)).output,
       /web-service +n1 +500ms-interval monitor +1/,
     );
     const began = labNow();
-    assertEquals((await n2.hb("manage", UNIT)).code, 0);
+    assertEquals((await n2.hb("manage", GROUP_NAME)).code, 0);
     await until(
       "it is served again",
       EVENTUALLY,
@@ -89,27 +93,35 @@ servedBy1(
 
 const BLOCK = 'monitor = "500ms"\n[defaults.operation]\non_fail = "block"';
 
-servedBy1("a failure with on_fail = block is reported and not recovered, as hb simulate predicts", {
-  cluster: { defaults: BLOCK },
-}, async ({ n1, n2, probe }) => {
-  const state = `${n2.room}/state.json`;
-  await Deno.writeTextFile(state, (await n2.hb("status", "--json")).output);
-  const supposed = ["--state", state, "--fail", "web-service@n1"];
-  const { output: said } = await n2.hb("simulate", `${n2.room}/cluster.toml`, ...supposed);
-  assertMatch(said, /Revised[^]*web-service.*FAILED n1 \(blocked\)/);
-  for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
-  await until("it is told", EVENTUALLY, async () => {
-    const { output } = await n2.hb("status", "-1r");
-    return /web-service .*FAILED n1 \(blocked\)/.test(output) &&
-      /BLOCKED from further action/.test(output) && /hb cleanup web-service/.test(output);
-  });
-  assertEquals(n1.processes("nginx"), []);
-  const began = labNow();
-  assertEquals((await n2.hb("cleanup", "web-service")).code, 0);
-  await until("it is served again", EVENTUALLY, () => (probe.firstFrom("n1", began) ?? 0) > began);
-});
+scenarioServedByN1(
+  "a failure with on_fail = block is reported and not recovered, as hb simulate predicts",
+  {
+    cluster: { defaults: BLOCK },
+  },
+  async ({ n1, n2, probe }) => {
+    const state = `${n2.room}/state.json`;
+    await Deno.writeTextFile(state, (await n2.hb("status", "--json")).output);
+    const supposed = ["--state", state, "--fail", "web-service@n1"];
+    const { output: prediction } = await n2.hb("simulate", `${n2.room}/cluster.toml`, ...supposed);
+    assertMatch(prediction, /Revised[^]*web-service.*FAILED n1 \(blocked\)/);
+    for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
+    await until("it is told", EVENTUALLY, async () => {
+      const { output } = await n2.hb("status", "-1r");
+      return /web-service .*FAILED n1 \(blocked\)/.test(output) &&
+        /BLOCKED from further action/.test(output) && /hb cleanup web-service/.test(output);
+    });
+    assertEquals(n1.processes("nginx"), []);
+    const began = labNow();
+    assertEquals((await n2.hb("cleanup", "web-service")).code, 0);
+    await until(
+      "it is served again",
+      EVENTUALLY,
+      () => (probe.firstFrom("n1", began) ?? 0) > began,
+    );
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "in maintenance mode, the service keeps running while the daemons stop and start",
   {},
   async (stage) => {
@@ -125,12 +137,12 @@ servedBy1(
     assertMatch((await n2.hb("status", "-1r")).output, /web-service .*Started n1/, "it runs there");
     assertEquals(await n2.stop(), 0);
     lab.nodes.forEach((node) => node.start());
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     const end = await n1.hb("maintenance", "off");
     assertEquals(end.code, 0, end.output);
     await pause(DEADTIME);
     assertEquals(n1.processes("nginx"), service, "nginx was restarted");
-    assertLess(probe.longestGap(began), UNDISTURBED);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -7,14 +7,14 @@
 import { assertEquals, assertLess, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   EVENTUALLY,
-  holdsAlone,
-  servedBy1,
-  SLACK,
-  UNDISTURBED,
-  UNIT,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 const START_SECONDS = 3;
@@ -26,12 +26,12 @@ function begin(node: LabNode, service: string, line: string): void {
   Deno.writeTextFileSync(path, [interpreter, line, ...rest].join("\n"));
 }
 
-servedBy1("a slow service with overlap = true moves without downtime for its start", {
+scenarioServedByN1("a slow service with overlap = true moves without downtime for its start", {
   needs: { nginx: "nginx-light" },
   cluster: {
     groups: [{
-      name: UNIT,
-      address: ADDRESS,
+      name: GROUP_NAME,
+      address: SERVICE_ADDRESS,
       agent: "lsb:web",
       prefer: ["n1"],
       more: "overlap = true",
@@ -45,22 +45,22 @@ servedBy1("a slow service with overlap = true moves without downtime for its sta
   },
 }, async ({ lab, n1, n2, probe, holding }) => {
   const began = labNow();
-  const moved = await n1.hb("move", UNIT, "n2");
+  const moved = await n1.hb("move", GROUP_NAME, "n2");
   assertEquals(moved.code, 0, moved.output);
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
   await until("n1 runs it no more", EVENTUALLY, () => n1.processes("nginx").length === 0);
   console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
   assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
-  await holdsAlone(holding, "n2", SLACK);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
   begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
   const tried = labNow();
-  const refused = await n2.hb("move", UNIT, "n1");
+  const refused = await n2.hb("move", GROUP_NAME, "n1");
   assertNotEquals(refused.code, 0);
   assertStringIncludes(refused.output, "no licence");
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
-  assertLess(probe.longestGap(tried), UNDISTURBED);
+  assertLess(probe.longestGap(tried), MAX_UNDISTURBED_GAP);
 });

@@ -8,20 +8,20 @@ import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cl
  * Gives the processes the highest priority, so that the machine's other load does not distort
  * measurements.
  */
-const FIRST_OF_ALL = ["nice", "-n", "-20"];
+const HIGHEST_PRIORITY = ["nice", "-n", "-20"];
 
 /**
  * Also raises each session's priority, because autogroup scheduling weighs sessions, not processes:
  * sched(7).
  */
-const KEEP_FIRST = `
+const RENICE_SESSIONS = `
 while :; do
   for session in /proc/[0-9]*/autogroup; do echo -20 >$session; done 2>/dev/null
   sleep 1
 done
 `;
 
-export class OwnProcesses {
+export class PidNamespace {
   #first: Deno.ChildProcess | null = null;
 
   constructor(private readonly node: LabNode) {}
@@ -31,8 +31,8 @@ export class OwnProcesses {
     const [program = "", ...args] = this.node.space.enter([
       "unshare",
       ...["--pid", "--fork", "--kill-child", "--ipc", "--mount", "--mount-proc"],
-      ...FIRST_OF_ALL,
-      ...["sh", "-c", `${script}${KEEP_FIRST}`],
+      ...HIGHEST_PRIORITY,
+      ...["sh", "-c", `${script}${RENICE_SESSIONS}`],
     ]);
     const quiet = { stdin: "null", stdout: "null", stderr: "null" } as const;
     this.#first = new Deno.Command(program, { args, ...quiet }).spawn();
@@ -48,7 +48,7 @@ export class OwnProcesses {
       String(pid),
       "-a",
       "--",
-      ...FIRST_OF_ALL,
+      ...HIGHEST_PRIORITY,
       ...argv,
     ]);
   }

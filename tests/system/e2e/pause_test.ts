@@ -10,22 +10,22 @@ import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { seededRandom } from "../../support/seed.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   DEADTIME,
   EVENTUALLY,
-  holdsAlone,
+  GROUP_NAME,
   scenario,
-  servedBy1,
-  SLACK,
-  UNIT,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
-const LETS_GO = 500;
+const MAX_STOP_DELAY = 500;
 
 /** A group with only the virtual IP, so that the test measures hb and not the web server's stop. */
-const ALONE = { groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] };
+const ALONE = { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }] };
 
 interface Standstill {
   readonly stopped: number;
@@ -33,17 +33,17 @@ interface Standstill {
 }
 
 /** Pauses the daemon of `node` for at least `length`, and until another node has the address. */
-async function standStill(
+async function pauseDaemon(
   node: LabNode,
-  holding: Holding,
+  holding: AddressMonitor,
   length: number,
 ): Promise<Standstill> {
   const stopped = labNow();
   node.signal("SIGSTOP");
   await until(
     "another holds the address",
-    DEADTIME + SLACK,
-    () => holding.holders(ADDRESS).some((name) => name !== node.name),
+    DEADTIME + TIMING_SLACK,
+    () => holding.holders(SERVICE_ADDRESS).some((name) => name !== node.name),
   );
   await pause(Math.max(0, stopped + length - labNow()));
   node.signal("SIGCONT");
@@ -54,19 +54,26 @@ async function standStill(
  * Waits until one node other than `stale` has the address. Returns the time at which the last split
  * brain ended.
  */
-async function staleLetsGo(lab: Lab, holding: Holding, stale: string): Promise<number> {
-  await until("one holder", EVENTUALLY, () => holding.holders(ADDRESS).length === 1);
-  const [holder = ""] = holding.holders(ADDRESS);
+async function awaitStaleNodeStop(
+  lab: Lab,
+  holding: AddressMonitor,
+  stale: string,
+): Promise<number> {
+  await until("one holder", EVENTUALLY, () => holding.holders(SERVICE_ADDRESS).length === 1);
+  const [holder = ""] = holding.holders(SERVICE_ADDRESS);
   assert(holder !== stale, `the stale holder ${stale} kept it`);
-  await allSee(lab, holder, EVENTUALLY);
-  return holding.overlaps(ADDRESS).at(-1)?.to ?? 0;
+  await awaitAllReportActive(lab, holder, EVENTUALLY);
+  return holding.overlaps(SERVICE_ADDRESS).at(-1)?.to ?? 0;
 }
 
 /** Asserts that every split brain occurred during a pause or shortly after it. */
-function onlyMeanwhile(holding: Holding, standstills: readonly Standstill[]): void {
-  for (const overlap of holding.overlaps(ADDRESS)) {
+function assertOverlapsOnlyInPauses(
+  holding: AddressMonitor,
+  standstills: readonly Standstill[],
+): void {
+  for (const overlap of holding.overlaps(SERVICE_ADDRESS)) {
     const isCovered = standstills.some(({ stopped, resumed }) =>
-      overlap.from >= stopped && overlap.to <= resumed + LETS_GO
+      overlap.from >= stopped && overlap.to <= resumed + MAX_STOP_DELAY
     );
     assert(isCovered, `${JSON.stringify(overlap)} is not within ${JSON.stringify(standstills)}`);
   }
@@ -81,31 +88,31 @@ for (const nodes of [2, 3]) {
     },
     async (lab) => {
       const [n1, n2] = [lab.node(1), lab.node(2)];
-      const holding = watchHolding(lab);
+      const holding = monitorAddresses(lab);
       lab.nodes.forEach((node) => node.start());
-      await holdsAlone(holding, "n1", EVENTUALLY);
-      await allSee(lab, "n1", EVENTUALLY);
-      const standstill = await standStill(n1, holding, 2 * DEADTIME);
-      const ended = await staleLetsGo(lab, holding, "n1");
+      await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+      await awaitAllReportActive(lab, "n1", EVENTUALLY);
+      const standstill = await pauseDaemon(n1, holding, 2 * DEADTIME);
+      const ended = await awaitStaleNodeStop(lab, holding, "n1");
       const after = Math.round(ended - standstill.resumed);
       console.log(`${nodes} nodes: the stale holder released all ${after} ms after SIGCONT`);
-      onlyMeanwhile(holding, [standstill]);
+      assertOverlapsOnlyInPauses(holding, [standstill]);
 
-      const told = (await n1.status())?.events ?? [];
-      const noticed = told.findLastIndex(({ event }) => event.kind === "paused");
-      const released = told.findLastIndex(({ event }) => event.kind === "released");
-      assert(noticed >= 0 && noticed < released, JSON.stringify(told));
-      const begun = told.slice(noticed, released).filter(({ event }) =>
+      const events = (await n1.status())?.events ?? [];
+      const noticed = events.findLastIndex(({ event }) => event.kind === "paused");
+      const released = events.findLastIndex(({ event }) => event.kind === "released");
+      assert(noticed >= 0 && noticed < released, JSON.stringify(events));
+      const begun = events.slice(noticed, released).filter(({ event }) =>
         event.kind === "operation" && event.action !== "stop"
       );
       assertEquals(begun, [], "an agent was begun before it had released all");
-      const heard = (await n2.status())?.events.findLast(({ event }) =>
+      const peerAliveEvent = (await n2.status())?.events.findLast(({ event }) =>
         event.kind === "peerAlive" && event.node === "n1"
       );
       // Compare the daemons' event times, which share one clock, because the address sampler may
       // itself be late.
       assert(
-        (heard?.wall ?? 0) >= (told[released]?.wall ?? 0),
+        (peerAliveEvent?.wall ?? 0) >= (events[released]?.wall ?? 0),
         "n2 heard it before it had released all",
       );
     },
@@ -116,34 +123,37 @@ scenario("repeated pauses of the active daemon never leave a split brain after i
   nodes: 3,
   cluster: ALONE,
 }, async (lab) => {
-  const holding = watchHolding(lab);
+  const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
-  await holdsAlone(holding, "n1", EVENTUALLY);
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   const standstills: Standstill[] = [];
   const random = seededRandom();
   let longest = 0;
   for (let round = 0; round < 8; round++) {
-    const stale = lab.nodes.find(({ name }) => name === holding.holders(ADDRESS)[0]);
+    const stale = lab.nodes.find(({ name }) => name === holding.holders(SERVICE_ADDRESS)[0]);
     assert(stale !== undefined, "nobody holds it");
     // The pause is shorter than, equal to or longer than the time that the others need to take
     // over.
-    const standstill = await standStill(stale, holding, DEADTIME * (0.8 + random.next()));
+    const standstill = await pauseDaemon(stale, holding, DEADTIME * (0.8 + random.next()));
     standstills.push(standstill);
-    const ended = await staleLetsGo(lab, holding, stale.name);
+    const ended = await awaitStaleNodeStop(lab, holding, stale.name);
     longest = Math.max(longest, ended - standstill.resumed);
   }
   console.log(`8 standstills: released all ${Math.round(longest)} ms after SIGCONT at most`);
-  onlyMeanwhile(holding, standstills);
+  assertOverlapsOnlyInPauses(holding, standstills);
 });
 
-servedBy1("only the new active node serves the client once the paused daemon resumes", {
+scenarioServedByN1("only the new active node serves the client once the paused daemon resumes", {
   nodes: 3,
 }, async ({ lab, n1, probe, holding }) => {
-  const { resumed } = await standStill(n1, holding, 2 * DEADTIME);
-  await staleLetsGo(lab, holding, "n1");
+  const { resumed } = await pauseDaemon(n1, holding, 2 * DEADTIME);
+  await awaitStaleNodeStop(lab, holding, "n1");
   await pause(DEADTIME);
   const last = probe.answers.findLast(({ from }) => from === "n1")?.at ?? 0;
-  assertLess(last, resumed + LETS_GO);
-  assert(probe.last !== null && probe.last.at > resumed + LETS_GO, "nobody answers any more");
+  assertLess(last, resumed + MAX_STOP_DELAY);
+  assert(
+    probe.last !== null && probe.last.at > resumed + MAX_STOP_DELAY,
+    "nobody answers any more",
+  );
 });

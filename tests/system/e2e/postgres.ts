@@ -4,24 +4,24 @@
 import { assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS } from "./scenario.ts";
+import { SERVICE_ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
 const VERSIONS = "/usr/lib/postgresql";
 /** The program directory of the newest installed PostgreSQL version. */
-export const BIN = `${VERSIONS}/${newestVersion()}/bin`;
+export const POSTGRES_BIN = `${VERSIONS}/${newestVersion()}/bin`;
 
 /** The programs that the PostgreSQL tests need, with their packages. */
-export const POSTGRES = {
+export const POSTGRES_PROGRAMS = {
   [AGENT]: "resource-agents",
-  [`${BIN}/pg_ctl`]: "postgresql",
+  [`${POSTGRES_BIN}/pg_ctl`]: "postgresql",
   runuser: "util-linux",
 };
 
 /** The home directory of the postgres user. Each node mounts its own tmpfs there. */
-export const HOME = "/var/lib/postgresql";
-export const DATA = `${HOME}/data`;
-export const CLONE = "db-clone";
+export const POSTGRES_HOME = "/var/lib/postgresql";
+export const POSTGRES_DATA = `${POSTGRES_HOME}/data`;
+export const POSTGRES_CLONE = "db-clone";
 
 /**
  * Returns the cluster.toml. The agent checks the standbys' replication state during the monitor of
@@ -42,7 +42,7 @@ interface = "eth0"
 addresses = { ${lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ")} }
 
 [[clone]]
-name = "${CLONE}"
+name = "${POSTGRES_CLONE}"
 of = "db"
 promotable = true
 notify = true
@@ -52,15 +52,15 @@ name = "db"
 agent = "ocf:heartbeat:pgsql"
 monitor = "off"
 [resource.params]
-pgctl = "${BIN}/pg_ctl"
+pgctl = "${POSTGRES_BIN}/pg_ctl"
 psql = "/usr/bin/psql"
-pgdata = "${DATA}"
-tmpdir = "${HOME}/agent"
-socketdir = "${HOME}/run"
-logfile = "${HOME}/postgresql.log"
+pgdata = "${POSTGRES_DATA}"
+tmpdir = "${POSTGRES_HOME}/agent"
+socketdir = "${POSTGRES_HOME}/run"
+logfile = "${POSTGRES_HOME}/postgresql.log"
 rep_mode = "sync"
 node_list = "${lab.names.join(" ")}"
-master_ip = "${ADDRESS}"
+master_ip = "${SERVICE_ADDRESS}"
 primary_conninfo_opt = "connect_timeout=2 keepalives_idle=2 keepalives_interval=1"
 stop_escalate = "5"
 [[resource.operation]]
@@ -83,14 +83,14 @@ timeout = "60s"
 [[resource]]
 name = "vip"
 agent = "hb:vip"
-params = { address = "${ADDRESS}/24", interface = "eth0" }
+params = { address = "${SERVICE_ADDRESS}/24", interface = "eth0" }
 monitor = "500ms"
 
 [[colocation]]
 resource = "vip"
-with = "${CLONE}:promoted"
+with = "${POSTGRES_CLONE}:promoted"
 [[order]]
-first = "${CLONE}:promote"
+first = "${POSTGRES_CLONE}:promote"
 then = "vip:start"
 symmetrical = false
 
@@ -99,31 +99,36 @@ listen = "off"
 `;
 
 /** Creates a database on the first node and copies it to the others. No server is left running. */
-export async function prepare(lab: Lab): Promise<void> {
+export async function createDatabases(lab: Lab): Promise<void> {
   for (const node of lab.nodes) {
-    await node.shell(`mount -t tmpfs -o mode=755 tmpfs ${HOME} && chown postgres: ${HOME}`);
+    await node.shell(
+      `mount -t tmpfs -o mode=755 tmpfs ${POSTGRES_HOME} && chown postgres: ${POSTGRES_HOME}`,
+    );
   }
   const [first, ...others] = lab.nodes as [LabNode, ...LabNode[]];
-  await asPostgres(first, `${BIN}/initdb -D ${DATA} -A trust -U postgres >/dev/null`);
-  await asPostgres(first, `cat >>${DATA}/pg_hba.conf`, ACCESS);
-  await asPostgres(first, `cat >>${DATA}/postgresql.conf`, SETTINGS);
   await asPostgres(
     first,
-    `mkdir ${HOME}/run && ${BIN}/pg_ctl -D ${DATA} -l ${HOME}/first.log -s -w start`,
+    `${POSTGRES_BIN}/initdb -D ${POSTGRES_DATA} -A trust -U postgres >/dev/null`,
+  );
+  await asPostgres(first, `cat >>${POSTGRES_DATA}/pg_hba.conf`, ACCESS);
+  await asPostgres(first, `cat >>${POSTGRES_DATA}/postgresql.conf`, SETTINGS);
+  await asPostgres(
+    first,
+    `mkdir ${POSTGRES_HOME}/run && ${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -l ${POSTGRES_HOME}/first.log -s -w start`,
   );
   await asPostgres(
     first,
-    `psql -h ${HOME}/run -qc 'create table written (number int primary key)'`,
+    `psql -h ${POSTGRES_HOME}/run -qc 'create table written (number int primary key)'`,
   );
-  for (const node of others) await copyFrom(node, "10.77.0.1");
-  await asPostgres(first, `${BIN}/pg_ctl -D ${DATA} -s -m fast -w stop`);
+  for (const node of others) await takeBaseBackup(node, "10.77.0.1");
+  await asPostgres(first, `${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -s -m fast -w stop`);
 }
 
 const ACCESS = "host all all 10.77.0.0/24 trust\nhost replication all 10.77.0.0/24 trust\n";
 
 /** `restart_after_crash` is off, because the cluster decides how to recover from a crash. */
 const SETTINGS = `listen_addresses = '*'
-unix_socket_directories = '${HOME}/run'
+unix_socket_directories = '${POSTGRES_HOME}/run'
 wal_level = replica
 max_wal_senders = 10
 wal_keep_size = 64
@@ -139,9 +144,15 @@ fsync = off
 `;
 
 /** Replaces the node's data with a base backup of the server at `address`. */
-export async function copyFrom(node: LabNode, address: string): Promise<void> {
-  await asPostgres(node, `rm -rf ${DATA} ${HOME}/agent/PGSQL.lock; mkdir -p ${HOME}/run`);
-  await asPostgres(node, `${BIN}/pg_basebackup -h ${address} -U postgres -D ${DATA} -X stream`);
+export async function takeBaseBackup(node: LabNode, address: string): Promise<void> {
+  await asPostgres(
+    node,
+    `rm -rf ${POSTGRES_DATA} ${POSTGRES_HOME}/agent/PGSQL.lock; mkdir -p ${POSTGRES_HOME}/run`,
+  );
+  await asPostgres(
+    node,
+    `${POSTGRES_BIN}/pg_basebackup -h ${address} -U postgres -D ${POSTGRES_DATA} -X stream`,
+  );
 }
 
 async function asPostgres(node: LabNode, script: string, input = ""): Promise<void> {
@@ -152,9 +163,9 @@ async function asPostgres(node: LabNode, script: string, input = ""): Promise<vo
 }
 
 /** Returns the promoted node as reported by `node`, or null if there is none. */
-export async function promotedOn(node: LabNode): Promise<string | null> {
+export async function promotedNodeSeenBy(node: LabNode): Promise<string | null> {
   const units = (await node.status())?.snapshot.units ?? [];
-  const db = units.find(({ name }) => (name as string) === CLONE)?.resources[0];
+  const db = units.find(({ name }) => (name as string) === POSTGRES_CLONE)?.resources[0];
   return db?.on.find((here) => here.promoted && here.state === "started")?.node ?? null;
 }
 
@@ -162,7 +173,7 @@ export async function promotedOn(node: LabNode): Promise<string | null> {
  * Waits until the agent on the primary has found a synchronous standby, and returns that standby's
  * name.
  */
-export async function followedInSync(node: LabNode, bound: number): Promise<string> {
+export async function awaitSyncStandby(node: LabNode, bound: number): Promise<string> {
   return await until("somebody follows in sync", bound, async () => {
     const nodes = (await node.status())?.snapshot.nodes ?? [];
     const first = nodes.find(({ attributes }) =>
@@ -173,7 +184,7 @@ export async function followedInSync(node: LabNode, bound: number): Promise<stri
 }
 
 /** Inserts consecutive numbers through the virtual IP, and records those that were committed. */
-export class Writer {
+export class RowWriter {
   readonly committed: number[] = [];
   #stopped = false;
   readonly #done: Promise<void>;
@@ -210,7 +221,7 @@ export class Writer {
   }
 
   async #psql(statement: string): Promise<{ readonly code: number; readonly output: string }> {
-    const client = ["psql", "-h", ADDRESS, "-U", "postgres", "-qAt", "-c", statement];
+    const client = ["psql", "-h", SERVICE_ADDRESS, "-U", "postgres", "-qAt", "-c", statement];
     const command = ["env", "PGCONNECT_TIMEOUT=1", "timeout", "2", ...client];
     const [program = "", ...args] = this.lab.client.enter(command);
     const { code, stdout } = await new Deno.Command(program, { args, stderr: "null" }).output();

@@ -5,19 +5,19 @@
 import { assertEquals, assertNotMatch } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  BIN,
-  DATA,
-  followedInSync,
-  HOME,
-  POSTGRES,
+  awaitSyncStandby,
+  createDatabases,
+  POSTGRES_BIN,
+  POSTGRES_DATA,
+  POSTGRES_HOME,
+  POSTGRES_PROGRAMS,
   postgresFile,
-  prepare,
-  promotedOn,
-  Writer,
+  promotedNodeSeenBy,
+  RowWriter,
 } from "./postgres.ts";
-import { ADDRESS, type Needs, scenario } from "./scenario.ts";
+import { scenario, type ScenarioOptions, SERVICE_ADDRESS } from "./scenario.ts";
 
-const NEEDS: Needs = { nodes: 3, needs: POSTGRES, rootOnly: true };
+const NEEDS: ScenarioOptions = { nodes: 3, needs: POSTGRES_PROGRAMS, rootOnly: true };
 const TIMEOUT = 240_000;
 
 scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, async (lab) => {
@@ -26,20 +26,24 @@ scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, a
     "cp -a /usr/lib/ocf paf/usr/lib";
   const unpacked = await new Deno.Command("sh", { args: ["-c", script], cwd: lab.room }).output();
   assertEquals(unpacked.code, 0, new TextDecoder().decode(unpacked.stderr));
-  await prepare(lab);
+  await createDatabases(lab);
   for (const node of lab.nodes) {
-    await node.shell(`set -e; mount --bind ${lab.room}/paf/usr/lib/ocf /usr/lib/ocf; cd ${DATA}
-      echo "primary_conninfo = 'host=${ADDRESS} application_name=${node.name} connect_timeout=2'
+    await node.shell(
+      `set -e; mount --bind ${lab.room}/paf/usr/lib/ocf /usr/lib/ocf; cd ${POSTGRES_DATA}
+      echo "primary_conninfo = 'host=${SERVICE_ADDRESS} application_name=${node.name} connect_timeout=2'
         synchronous_standby_names = '*'" >>postgresql.conf
-      sed -i '1i host replication all ${ADDRESS}/32 reject' pg_hba.conf`);
+      sed -i '1i host replication all ${SERVICE_ADDRESS}/32 reject' pg_hba.conf`,
+    );
   }
   // PAF requires standbys that were shut down cleanly.
   for (const node of lab.nodes.slice(1)) {
-    const control = `runuser -u postgres -- ${BIN}/pg_ctl -D ${DATA} -l ${HOME}/first.log -w`;
-    await node.shell(`cd ${DATA} && runuser -u postgres touch standby.signal &&
+    const control =
+      `runuser -u postgres -- ${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -l ${POSTGRES_HOME}/first.log -w`;
+    await node.shell(`cd ${POSTGRES_DATA} && runuser -u postgres touch standby.signal &&
       ${control} start && ${control} stop`);
   }
-  const params = `bindir = "${BIN}"\npgdata = "${DATA}"\npghost = "${HOME}/run"\n`;
+  const params =
+    `bindir = "${POSTGRES_BIN}"\npgdata = "${POSTGRES_DATA}"\npghost = "${POSTGRES_HOME}/run"\n`;
   const file = postgresFile(lab).replace(":pgsql", ":pgsqlms").replace(/^pgctl[^[]*/m, params);
   await failOver(
     lab,
@@ -54,10 +58,10 @@ scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, a
 });
 
 scenario("pgsql fails over between nodes with upper-case names", NEEDS, async (lab) => {
-  await prepare(lab);
+  await createDatabases(lab);
   for (const node of lab.nodes) await node.shell(`hostname ${node.name.toUpperCase()}`);
   const file = postgresFile(lab).replace(/\bn(\d)\b/g, "N$1");
-  await failOver(lab, file, (primary) => followedInSync(primary, TIMEOUT));
+  await failOver(lab, file, (primary) => awaitSyncStandby(primary, TIMEOUT));
 });
 
 async function failOver(
@@ -68,11 +72,11 @@ async function failOver(
   await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "10s"'));
   lab.nodes.forEach((node) => node.start());
   const primary = await until("a node is promoted", TIMEOUT, async () => {
-    const name = (await promotedOn(lab.node(1)))?.toLowerCase();
+    const name = (await promotedNodeSeenBy(lab.node(1)))?.toLowerCase();
     return lab.nodes.find((node) => node.name === name) ?? null;
   });
   await awaitReplication(primary);
-  const writer = new Writer(lab);
+  const writer = new RowWriter(lab);
   try {
     await until("the client commits rows", TIMEOUT, () => writer.committed.length > 10);
     await primary.crash();

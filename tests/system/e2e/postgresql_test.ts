@@ -10,16 +10,22 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  copyFrom,
-  followedInSync,
-  POSTGRES,
+  awaitSyncStandby,
+  createDatabases,
+  POSTGRES_PROGRAMS,
   postgresFile,
-  prepare,
-  promotedOn,
-  Writer,
+  promotedNodeSeenBy,
+  RowWriter,
+  takeBaseBackup,
 } from "./postgres.ts";
-import { ADDRESS, DEADTIME, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitSoleActiveNode,
+  DEADTIME,
+  EVENTUALLY,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const INFINITY = 1_000_000;
 const AGENTS = 240_000;
@@ -30,21 +36,21 @@ scenario(
   "a crash of the primary loses no committed row, and the node rejoins only after a new base backup",
   {
     nodes: 3,
-    needs: POSTGRES,
+    needs: POSTGRES_PROGRAMS,
     rootOnly: true,
   },
   async (lab) => {
-    await prepare(lab);
+    await createDatabases(lab);
     await lab.configure(postgresFile(lab));
     lab.nodes.forEach((node) => node.start());
-    const primary = await theOne(lab, lab.nodes, AGENTS);
-    const successor = await followedInSync(primary, AGENTS);
-    const writer = new Writer(lab);
+    const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
+    const successor = await awaitSyncStandby(primary, AGENTS);
+    const writer = new RowWriter(lab);
     await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
 
     const died = await primary.crash();
     const left = lab.nodes.filter((node) => node !== primary);
-    const second = await theOne(lab, left, TAKEOVER);
+    const second = await awaitPrimary(lab, left, TAKEOVER);
     assertEquals(second.name, successor, "whoever followed in sync has all that was committed");
     const before = writer.committed.length;
     await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
@@ -53,12 +59,12 @@ scenario(
     assertLess(took, 2 * TAKEOVER);
 
     await primary.powerOn();
-    const holding = watchHolding(lab);
+    const holding = monitorAddresses(lab);
     await until("the old primary refuses to run on its old data", AGENTS, async () => {
       const here = await databaseOn(second, primary.name);
       return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
     }, () => primary.diagnostics());
-    await copyFrom(primary, ADDRESS);
+    await takeBaseBackup(primary, SERVICE_ADDRESS);
     assertEquals((await second.hb("cleanup", "db")).code, 0);
     await until(
       "it follows",
@@ -73,45 +79,45 @@ scenario(
     await writer.stop();
     assert(writer.committed.length > before);
     assertEquals(await writer.lost(), []);
-    assertEquals(await promotedOn(second), second.name);
-    await holdsAlone(holding, second.name, EVENTUALLY);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(await promotedNodeSeenBy(second), second.name);
+    await awaitSoleActiveNode(holding, second.name, EVENTUALLY);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenario("the synchronous standby takes over if the primary's processes are killed", {
   nodes: 3,
-  needs: POSTGRES,
+  needs: POSTGRES_PROGRAMS,
   rootOnly: true,
 }, async (lab) => {
-  await prepare(lab);
+  await createDatabases(lab);
   await lab.configure(postgresFile(lab));
-  const holding = watchHolding(lab);
+  const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
-  const primary = await theOne(lab, lab.nodes, AGENTS);
-  const successor = await followedInSync(primary, AGENTS);
-  const writer = new Writer(lab);
+  const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
+  const successor = await awaitSyncStandby(primary, AGENTS);
+  const writer = new RowWriter(lab);
   await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
 
   assert(primary.killAll("postgres") > 1, "there was no database to kill");
   await until("another one is promoted", TAKEOVER, async () => {
-    const now = await promotedOn(primary);
+    const now = await promotedNodeSeenBy(primary);
     return now !== null && now !== primary.name;
   }, () => primary.diagnostics());
-  assertEquals((await theOne(lab, lab.nodes, EVENTUALLY)).name, successor);
+  assertEquals((await awaitPrimary(lab, lab.nodes, EVENTUALLY)).name, successor);
   const before = writer.committed.length;
   await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
   await writer.stop();
   assertEquals(await writer.lost(), []);
-  await holdsAlone(holding, successor, EVENTUALLY);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitSoleActiveNode(holding, successor, EVENTUALLY);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
 /** Waits until all of `nodes` report the same one of them as promoted, and returns it. */
-async function theOne(lab: Lab, nodes: readonly LabNode[], bound: number): Promise<LabNode> {
+async function awaitPrimary(lab: Lab, nodes: readonly LabNode[], bound: number): Promise<LabNode> {
   const [first] = nodes as [LabNode];
   const name = await until("one is promoted", bound, async () => {
-    const seen = await Promise.all(nodes.map(promotedOn));
+    const seen = await Promise.all(nodes.map(promotedNodeSeenBy));
     const alive = nodes.some((node) => node.name === seen[0]);
     return alive && seen.every((each) => each === seen[0]) ? seen[0] as string : null;
   }, () => first.diagnostics());

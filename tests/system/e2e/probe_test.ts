@@ -2,11 +2,11 @@
 import { assert, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { processesIn } from "../../../src/cli/demo/lab/namespace.ts";
-import { EVENTUALLY, servedBy1, UNDISTURBED } from "./scenario.ts";
+import { EVENTUALLY, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./scenario.ts";
 
 const OUTAGE = 700;
 
-servedBy1(
+scenarioServedByN1(
   "the probe client counts a stall of the service as downtime, but not a stall of its own",
   {},
   async ({
@@ -27,8 +27,8 @@ servedBy1(
       pids.forEach((pid) => Deno.kill(pid, signal));
 
     const client = processesIn(lab.client.net);
-    assertLess(await during(send(client, "SIGSTOP"), send(client, "SIGCONT")), UNDISTURBED);
+    assertLess(await during(send(client, "SIGSTOP"), send(client, "SIGCONT")), MAX_UNDISTURBED_GAP);
     const service = n1.processes("nginx");
-    assert(await during(send(service, "SIGSTOP"), send(service, "SIGCONT")) > UNDISTURBED);
+    assert(await during(send(service, "SIGSTOP"), send(service, "SIGCONT")) > MAX_UNDISTURBED_GAP);
   },
 );

@@ -7,9 +7,15 @@
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { callsOf, deedsOf, Marks } from "./marks.ts";
-import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK } from "./scenario.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { loggedAgentActions, stateChangingActions, StateFileWatcher } from "./marks.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  scenario,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
 /** The state file to which the agent writes its role. */
@@ -17,7 +23,7 @@ const ROLE = "Stateful-db.state";
 const CALLS = "db.calls";
 const DEADTIME = 6000;
 /** The time allowed for several consecutive agent calls. */
-const AGENTS = 2 * SLACK;
+const AGENTS = 2 * TIMING_SLACK;
 
 /**
  * Sets auto_failback, because the promoted instance would otherwise stay promoted whatever the
@@ -56,7 +62,7 @@ interval = "700ms"
 [[resource]]
 name = "vip"
 agent = "hb:vip"
-params = { address = "${ADDRESS}/24", interface = "eth0" }
+params = { address = "${SERVICE_ADDRESS}/24", interface = "eth0" }
 
 [[colocation]]
 resource = "vip"
@@ -68,8 +74,8 @@ then = "vip:start"
 
 interface Stage {
   readonly lab: Lab;
-  readonly marks: Marks;
-  readonly holding: Holding;
+  readonly marks: StateFileWatcher;
+  readonly holding: AddressMonitor;
 }
 
 /**
@@ -82,14 +88,14 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
     { nodes: 3, needs: { [AGENT]: "pacemaker-resource-agents" } },
     async (lab) => {
       await lab.configure(promotableFile(lab));
-      using marks = new Marks(lab, [ROLE]);
-      const stage = { lab, marks, holding: watchHolding(lab) };
+      using marks = new StateFileWatcher(lab, [ROLE]);
+      const stage = { lab, marks, holding: monitorAddresses(lab) };
       lab.nodes.forEach((node) => node.start());
       await isPromoted(stage, "n1", EVENTUALLY);
       await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUALLY);
       await play(stage);
       assertEquals(marks.overlaps(ROLE, "Promoted"), []);
-      assertEquals(stage.holding.overlaps(ADDRESS), []);
+      assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
     },
   );
 }
@@ -115,7 +121,7 @@ promotedOn1(
     assertEquals(moved.code, 0, moved.output);
     await isPromoted(stage, "n1", AGENTS);
     assertEquals(marks.where(ROLE), ["n1", "n2", "n3"], "a move of the promoted one stops none");
-    assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), [
+    assertEquals(lab.nodes.map((node) => stateChangingActions(node, CALLS)), [
       ["start", "promote", "demote", "promote"],
       ["start"],
       ["start", "promote", "demote"],
@@ -144,7 +150,7 @@ promotedOn1(
     await lab.node(1).powerOn();
     await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
     await isPromoted(stage, second, EVENTUALLY);
-    assert(!deedsOf(lab.node(1), CALLS).includes("promote"));
+    assert(!stateChangingActions(lab.node(1), CALLS).includes("promote"));
   },
 );
 
@@ -152,7 +158,7 @@ promotedOn1(
   "a restarted daemon adopts its promoted instance without demoting it",
   async (stage) => {
     const { lab, marks, holding } = stage;
-    const before = lab.nodes.map((node) => deedsOf(node, CALLS));
+    const before = lab.nodes.map((node) => stateChangingActions(node, CALLS));
     await lab.node(1).killDaemon();
     lab.node(1).start();
     await until("all see it where it was", EVENTUALLY, async () => {
@@ -163,15 +169,19 @@ promotedOn1(
       );
     }, () => lab.node(1).diagnostics());
     await settled(lab);
-    const looked = callsOf(lab.node(1), CALLS).length;
+    const looked = loggedAgentActions(lab.node(1), CALLS).length;
     await until(
       "n1 looks after it",
       EVENTUALLY,
-      () => callsOf(lab.node(1), CALLS).length > looked + 1,
+      () => loggedAgentActions(lab.node(1), CALLS).length > looked + 1,
     );
-    assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), before, "something was done");
+    assertEquals(
+      lab.nodes.map((node) => stateChangingActions(node, CALLS)),
+      before,
+      "something was done",
+    );
     assertEquals(marks.where(ROLE, "Promoted"), ["n1"]);
-    assertEquals(holding.holders(ADDRESS), ["n1"]);
+    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
   },
 );
 
@@ -183,7 +193,7 @@ promotedOn1(
     await lab.node(1).cutSilently();
     await until(
       "n1 releases all",
-      DEADTIME + SLACK,
+      DEADTIME + TIMING_SLACK,
       () => !marks.where(ROLE, "Promoted").includes("n1"),
     );
     const released = labNow();
@@ -214,7 +224,7 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
   await until(
     "the address is there too",
     bound,
-    () => stage.holding.holders(ADDRESS).includes(second),
+    () => stage.holding.holders(SERVICE_ADDRESS).includes(second),
   );
   assertLess((marks.since(ROLE, { text: "Promoted" }) ?? Infinity) - lost, bound);
   return second;
@@ -227,7 +237,7 @@ async function isPromoted(
   bound: number,
 ): Promise<void> {
   await marks.only([node], ROLE, "Promoted", bound, () => lab.node(1).diagnostics());
-  await holdsAlone(holding, node, bound);
+  await awaitSoleActiveNode(holding, node, bound);
 }
 
 /** Returns each node's promotion score, as reported by n2. */

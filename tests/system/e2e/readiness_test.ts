@@ -4,7 +4,13 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import {
+  awaitAllReportActive,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 
 const FILE = "/run/preflight.conf";
 
@@ -29,7 +35,7 @@ scenario(
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
     const agent = `lsb:${lab.service}`;
-    const groups = [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }];
+    const groups = [{ name: GROUP_NAME, address: SERVICE_ADDRESS, agent, prefer: ["n1"] }];
     await lab.configure(
       labClusterToml({ nodes: lab.names, room: lab.room, deadtime: "5s", initdead: "30s", groups })
         .replace(`agent = "${agent}"`, `$&\npreflight = ["nginx", "-t", "-c", "${FILE}"]`),
@@ -37,21 +43,23 @@ scenario(
     await writeConfig(n1, "listen 8080");
     await writeConfig(n2, "lisen 8080");
     lab.nodes.forEach((node) => node.start());
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     await awaitStatus(n1, /WARN: .*Node not ready: n2 .*unknown directive "lisen"/);
-    for (const args of [["move", UNIT], ["standby"], ["ban", UNIT], ["drill", "--yes"]]) {
+    for (
+      const args of [["move", GROUP_NAME], ["standby"], ["ban", GROUP_NAME], ["drill", "--yes"]]
+    ) {
       const { code, output } = await n1.hb(...args);
       assertEquals(code, 1, output);
       assertMatch(output, /not ready.*unknown directive "lisen"/);
     }
-    assertMatch(await n1.shell("ip -o address"), new RegExp(ADDRESS));
+    assertMatch(await n1.shell("ip -o address"), new RegExp(SERVICE_ADDRESS));
 
-    assertEquals((await n1.hb("move", UNIT, "--force")).code, 0);
-    assertMatch(await n2.shell("ip -o address"), new RegExp(ADDRESS));
+    assertEquals((await n1.hb("move", GROUP_NAME, "--force")).code, 0);
+    assertMatch(await n2.shell("ip -o address"), new RegExp(SERVICE_ADDRESS));
 
-    for (const node of lab.nodes) await writeConfig(node, `listen ${ADDRESS}:8080`);
+    for (const node of lab.nodes) await writeConfig(node, `listen ${SERVICE_ADDRESS}:8080`);
     await awaitStatus(n2, /OK: .*Readiness unknown: n1 .*ip_nonlocal_bind/);
-    assertEquals((await n2.hb("move", UNIT)).code, 0);
-    assertMatch(await n1.shell("ip -o address"), new RegExp(ADDRESS));
+    assertEquals((await n2.hb("move", GROUP_NAME)).code, 0);
+    assertMatch(await n1.shell("ip -o address"), new RegExp(SERVICE_ADDRESS));
   },
 );

@@ -1,9 +1,9 @@
 /** `deno task record-status`: records the status commands of real Pacemaker and pcs. */
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { COROSYNC_CONF, pacemakerStartScript } from "../../bench/contenders.ts";
-import { OwnProcesses } from "./own_processes.ts";
+import { PidNamespace } from "./own_processes.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
-import { RECORDING, recordStates } from "./status_comparison.ts";
+import { PACEMAKER_RECORDING, recordStates } from "./status_comparison.ts";
 
 const primitive = (id: string, provider: string, type: string): string =>
   `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}"><operations>
@@ -51,7 +51,7 @@ const needs = { pacemakerd: "pacemaker", pcs: "pcs", fence_dummy: "fence-agents"
 
 scenario("record Pacemaker's status", { needs, rootOnly: true }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const [first, second] = [new OwnProcesses(n1), new OwnProcesses(n2)];
+  const [first, second] = [new PidNamespace(n1), new PidNamespace(n2)];
   for (const { room } of lab.nodes) {
     await Deno.writeTextFile(`${room}/corosync.conf`, COROSYNC_CONF);
     await Deno.writeTextFile(`${room}/cib.xml`, CIB);
@@ -68,7 +68,7 @@ scenario("record Pacemaker's status", { needs, rootOnly: true }, async (lab) => 
       },
       run: (command) => first.run("sh", "-c", command),
     }, [n1, n2]);
-    await Deno.writeTextFile(RECORDING, recorded);
+    await Deno.writeTextFile(PACEMAKER_RECORDING, recorded);
   } finally {
     await Promise.all([first.end(), second.end()]);
   }

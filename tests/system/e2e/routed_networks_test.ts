@@ -15,8 +15,15 @@ import {
   ROUTED_ADDRESS,
   ROUTED_LAB,
 } from "../../support/lab/routed_network.ts";
-import { ADDRESS, allSee, EVENTUALLY, kinds, scenario, UNIT } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitAllReportActive,
+  eventKindsOf,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };
@@ -32,7 +39,7 @@ async function startPair(lab: Lab, probe: HttpProbe): Promise<readonly [LabNode,
   const nodes = [lab.node(1), lab.node(2)] as const;
   for (const node of nodes) node.start();
   await servedBy(probe, nodes[0]);
-  await nodes[1].sees(UNIT, "n1", EVENTUALLY);
+  await nodes[1].sees(GROUP_NAME, "n1", EVENTUALLY);
   return nodes;
 }
 
@@ -76,14 +83,17 @@ scenario("a link on lo keeps its heartbeats when the route changes to another in
     '"10.77.0.2"': '"10.255.0.2"',
   }));
   await route(1);
-  const holding = watchHolding(lab);
-  const probe = lab.probe(ADDRESS);
+  const holding = monitorAddresses(lab);
+  const probe = lab.probe(SERVICE_ADDRESS);
   const [n1, n2] = await startPair(lab, probe);
   await route(0);
   await n1.cables[1]?.unplug();
-  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
-  await allSee(lab, "n2", EVENTUALLY);
-  assertEquals([(await kinds(n2)).includes("peerDead"), holding.overlaps(ADDRESS)], [false, []]);
+  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  assertEquals([(await eventKindsOf(n2)).includes("peerDead"), holding.overlaps(SERVICE_ADDRESS)], [
+    false,
+    [],
+  ]);
 });
 
 scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
@@ -99,7 +109,7 @@ scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
   await configureExample(lab, "load-balancer", LAB_ADDRESSES);
   const probe = lab.probe("10.77.0.3");
   const [n1, n2] = await startPair(lab, probe);
-  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
   await servedBy(probe, n2);
   await n2.crash();
   await servedBy(probe, n1);

@@ -14,34 +14,34 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
-import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
-export const COMPILED: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
+export const COMPILED_HB: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
 /** The program under test. `deno task e2e --uncompiled` sets the variable. */
-export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED;
+export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
 /** The virtual IP of all tests that have one group. */
-export const ADDRESS = "10.77.0.200";
-export const UNIT = "web";
+export const SERVICE_ADDRESS = "10.77.0.200";
+export const GROUP_NAME = "web";
 
 /** The default deadtime of the lab's clusters, in milliseconds. */
 export const DEADTIME = 1000;
 /** The margin that every time limit adds for scheduling, spawning and polling on a busy machine. */
-export const SLACK = 4000;
+export const TIMING_SLACK = 4000;
 /** The timeout for a condition that must eventually hold, if speed is not under test. */
 export const EVENTUALLY = 60_000;
 /** A gap between two responses up to this many milliseconds does not count as downtime. */
-export const UNDISTURBED = 400;
+export const MAX_UNDISTURBED_GAP = 400;
 
 /** A lab whose cluster runs one group of a virtual IP and nginx. */
-export interface Stage {
+export interface ServingCluster {
   readonly lab: Lab;
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: HttpProbe;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
 }
 
-export interface Needs {
+export interface ScenarioOptions {
   readonly nodes?: number;
   readonly networks?: number;
   /**
@@ -60,7 +60,7 @@ export interface Needs {
   readonly prepare?: (lab: Lab) => void;
 }
 
-const general = await problemOfAll();
+const general = await generalSkipReason();
 
 /**
  * Registers a test that runs in a new lab. If the machine cannot run it, it is skipped with the
@@ -68,7 +68,7 @@ const general = await problemOfAll();
  */
 export function scenario(
   name: string,
-  wanted: Needs,
+  wanted: ScenarioOptions,
   play: (lab: Lab) => Promise<void>,
 ): void {
   const problem = general ?? (wanted.rootOnly && Deno.uid() !== 0 ? "it needs root" : null) ??
@@ -88,7 +88,12 @@ export function scenario(
         await lab.configure(labClusterToml({
           nodes: lab.names,
           room: lab.room,
-          groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+          groups: [{
+            name: GROUP_NAME,
+            address: SERVICE_ADDRESS,
+            agent: `lsb:${lab.service}`,
+            prefer: ["n1"],
+          }],
           ...wanted.cluster,
         }));
         wanted.prepare?.(lab);
@@ -105,14 +110,14 @@ export function scenario(
 }
 
 /** Registers a `scenario` that begins once all nodes have started and n1 serves the client. */
-export function servedBy1(
+export function scenarioServedByN1(
   name: string,
-  wanted: Needs,
-  play: (stage: Stage) => Promise<void>,
+  wanted: ScenarioOptions,
+  play: (stage: ServingCluster) => Promise<void>,
 ): void {
   scenario(name, wanted, async (lab) => {
-    const probe = lab.probe(ADDRESS);
-    const holding = watchHolding(lab);
+    const probe = lab.probe(SERVICE_ADDRESS);
+    const holding = monitorAddresses(lab);
     lab.nodes.forEach((node) => node.start());
     await until(
       "an answer",
@@ -120,45 +125,53 @@ export function servedBy1(
       () => probe.last !== null,
       () => lab.node(1).diagnostics(),
     );
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     await until("the client is served by n1", EVENTUALLY, () => probe.last?.from === "n1");
     await play({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
   });
 }
 
 /** Waits until every node reports the group as active on `activeNode`. */
-export async function allSee(lab: Lab, holder: string, bound: number): Promise<void> {
-  await Promise.all(lab.nodes.map((node) => node.sees(UNIT, holder, bound)));
+export async function awaitAllReportActive(
+  lab: Lab,
+  activeNode: string,
+  bound: number,
+): Promise<void> {
+  await Promise.all(lab.nodes.map((node) => node.sees(GROUP_NAME, activeNode, bound)));
 }
 
 /** Waits until only the kernel of `activeNode` has the virtual IP. */
-export async function holdsAlone(holding: Holding, holder: string, bound: number): Promise<void> {
+export async function awaitSoleActiveNode(
+  holding: AddressMonitor,
+  activeNode: string,
+  bound: number,
+): Promise<void> {
   await until(
-    `only ${holder} holds ${ADDRESS}`,
+    `only ${activeNode} holds ${SERVICE_ADDRESS}`,
     bound,
-    () => holding.holders(ADDRESS).join() === holder,
-    () => `Holders: ${holding.holders(ADDRESS).join(" ") || "none"}`,
+    () => holding.holders(SERVICE_ADDRESS).join() === activeNode,
+    () => `Holders: ${holding.holders(SERVICE_ADDRESS).join(" ") || "none"}`,
   );
 }
 
 /** Waits until the node's status contains an event of this kind. It does not read the log. */
-export async function tells(node: LabNode, kind: string, bound: number): Promise<void> {
+export async function awaitEvent(node: LabNode, kind: string, bound: number): Promise<void> {
   await until(
     `${node.name} tells of ${kind}`,
     bound,
-    async () => (await kinds(node)).includes(kind),
+    async () => (await eventKindsOf(node)).includes(kind),
     () => node.diagnostics(),
   );
 }
 
 /** Returns the kinds of all events in the node's status, oldest first. */
-export async function kinds(node: LabNode): Promise<readonly string[]> {
+export async function eventKindsOf(node: LabNode): Promise<readonly string[]> {
   return (await node.status())?.events.map(({ event }) => event.kind) ?? [];
 }
 
-async function problemOfAll(): Promise<string | null> {
-  const told = Deno.env.get("HB_NO_BINARY");
-  if (told !== undefined) return told;
+async function generalSkipReason(): Promise<string | null> {
+  const reason = Deno.env.get("HB_NO_BINARY");
+  if (reason !== undefined) return reason;
   try {
     await Deno.stat(HB[0]);
   } catch {
@@ -169,8 +182,10 @@ async function problemOfAll(): Promise<string | null> {
 
 function missing(needs: Readonly<Record<string, string>>): string | null {
   for (const [what, brings] of Object.entries(needs)) {
-    const rooms = what.startsWith("/") ? [""] : ["/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"];
-    const found = rooms.some((room) => {
+    const directories = what.startsWith("/")
+      ? [""]
+      : ["/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"];
+    const found = directories.some((room) => {
       try {
         return Deno.statSync(`${room}${what}`) !== null;
       } catch {

@@ -7,105 +7,109 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  eventKindsOf,
   EVENTUALLY,
-  kinds,
-  servedBy1,
-  SLACK,
-  type Stage,
-  UNIT,
+  GROUP_NAME,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  type ServingCluster,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 const MONITOR = 500;
 const FAILURE_TIMEOUT = 3000;
 const NGINX = { nginx: "nginx-light" };
-const WATCHED = 'monitor = "500ms"';
+const MONITOR_SETTING = 'monitor = "500ms"';
 
-servedBy1("a killed nginx is restarted on the same node", {
+scenarioServedByN1("a killed nginx is restarted on the same node", {
   needs: NGINX,
-  cluster: { defaults: WATCHED },
+  cluster: { defaults: MONITOR_SETTING },
 }, async (stage) => {
   const { lab, n1, probe, holding } = stage;
   const died = await kill(stage);
   await until(
     "n1 answers again",
-    MONITOR + SLACK,
+    MONITOR + TIMING_SLACK,
     () => probe.firstFrom("n1", died + 50) !== null,
     () => n1.diagnostics(),
   );
-  await allSee(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
   assertEquals(probe.firstFrom("n2", died), null, "it moved");
   assertEquals(await failures(stage, "n1"), 1);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
-servedBy1("with migration_threshold = 1, nginx moves after its first failure", {
+scenarioServedByN1("with migration_threshold = 1, nginx moves after its first failure", {
   needs: NGINX,
-  cluster: { defaults: `${WATCHED}\nmigration_threshold = 1` },
+  cluster: { defaults: `${MONITOR_SETTING}\nmigration_threshold = 1` },
 }, async (stage) => {
   const { lab, n2, probe, holding } = stage;
   const died = await kill(stage);
   await until(
     "n2 answers",
-    MONITOR + SLACK,
+    MONITOR + TIMING_SLACK,
     () => probe.firstFrom("n2", died) !== null,
     () => n2.diagnostics(),
   );
   console.log(`nginx death, moved: the client waited ${Math.round(probe.longestGap(died))} ms`);
-  await allSee(lab, "n2", EVENTUALLY);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
   const cleaned = await n2.hb("cleanup");
   assertEquals(cleaned.code, 0, cleaned.output);
   assertEquals(await failures(stage, "n1"), 0);
-  await n2.sees(UNIT, "n2", SLACK);
+  await n2.sees(GROUP_NAME, "n2", TIMING_SLACK);
 });
 
-servedBy1("nginx can return to a node after its fail count expires with failure_timeout", {
+scenarioServedByN1("nginx can return to a node after its fail count expires with failure_timeout", {
   needs: NGINX,
   cluster: {
     autoFailback: true,
-    defaults: `${WATCHED}\nmigration_threshold = 1\nfailure_timeout = "3s"`,
+    defaults: `${MONITOR_SETTING}\nmigration_threshold = 1\nfailure_timeout = "3s"`,
   },
 }, async (stage) => {
   const { lab, n1, probe, holding } = stage;
   const died = await kill(stage);
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   await until("n1 serves again", FAILURE_TIMEOUT + EVENTUALLY, () => {
     const moved = probe.firstFrom("n2", died);
     return moved !== null && probe.firstFrom("n1", moved) !== null;
   });
   assertLess(FAILURE_TIMEOUT - 500, labNow() - died, "it came back too early");
-  await allSee(lab, "n1", EVENTUALLY);
-  assert((await kinds(n1)).includes("failuresForgotten"));
-  assertEquals(holding.overlaps(ADDRESS), []);
+  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  assert((await eventKindsOf(n1)).includes("failuresForgotten"));
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
-servedBy1("nginx moves if it cannot restart, and the status shows the failure", {
+scenarioServedByN1("nginx moves if it cannot restart, and the status shows the failure", {
   needs: NGINX,
-  cluster: { defaults: WATCHED },
+  cluster: { defaults: MONITOR_SETTING },
 }, async (stage) => {
   const { lab, n1, n2 } = stage;
   await n1.shell(`echo 'not a directive' > ${n1.room}/nginx.conf`);
   await kill(stage);
-  await allSee(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
   const status = await n2.hb("status", "-1");
   assert(/n1/.test(status.output) && /nginx|service/.test(status.output), status.output);
-  const ready = await n1.get(`/standby/${UNIT}`);
+  const ready = await n1.get(`/standby/${GROUP_NAME}`);
   assertEquals(ready?.status, 503, `n1 could not take it over, but says ${ready?.body}`);
 });
 
 /** Kills all nginx processes on n1 with SIGKILL, and returns the time. */
-async function kill({ n1 }: Stage): Promise<number> {
+async function kill({ n1 }: ServingCluster): Promise<number> {
   assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
   const died = labNow();
-  await until("they are gone", SLACK, () => n1.processes("nginx").length === 0 || labNow() > died);
+  await until(
+    "they are gone",
+    TIMING_SLACK,
+    () => n1.processes("nginx").length === 0 || labNow() > died,
+  );
   return died;
 }
 
-async function failures({ n2 }: Stage, node: string): Promise<number | undefined> {
-  const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
-  const service = unit?.resources.find(({ id }) => id === `${UNIT}-service`);
+async function failures({ n2 }: ServingCluster, node: string): Promise<number | undefined> {
+  const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === GROUP_NAME);
+  const service = unit?.resources.find(({ id }) => id === `${GROUP_NAME}-service`);
   return service?.on.find((place) => place.node === node)?.failcount;
 }

@@ -10,18 +10,18 @@
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
   EVENTUALLY,
-  holdsAlone,
-  type Needs,
+  GROUP_NAME,
+  MAX_UNDISTURBED_GAP,
   scenario,
-  servedBy1,
-  SLACK,
-  UNDISTURBED,
-  UNIT,
+  type ScenarioOptions,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
 } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const COLD = 1500;
 const INITDEAD = 3000;
@@ -29,78 +29,82 @@ const INITDEAD = 3000;
  * A long deadtime for planned stops, so that a slow agent on a busy machine is not mistaken for a
  * wait for deadtime.
  */
-const LONG: Needs = { cluster: { deadtime: "5s", initdead: "6s" } };
+const LONG: ScenarioOptions = { cluster: { deadtime: "5s", initdead: "6s" } };
 const PLANNED = 3000;
 
 scenario(
   "two nodes that start together serve the client from the preferred node",
   {},
   async (lab) => {
-    const probe = lab.probe(ADDRESS);
-    const holding = watchHolding(lab);
+    const probe = lab.probe(SERVICE_ADDRESS);
+    const holding = monitorAddresses(lab);
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
     await until(
       "an answer",
-      COLD + SLACK,
+      COLD + TIMING_SLACK,
       () => probe.last !== null,
       () => lab.node(1).diagnostics(),
     );
     console.log(`cold start: ${Math.round((probe.last?.at ?? 0) - began)} ms`);
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     assertEquals(probe.last?.from, "n1");
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenario("a node that starts alone serves the client after initdead", {}, async (lab) => {
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(SERVICE_ADDRESS);
   const began = labNow();
   lab.node(2).start();
-  await until("an answer", INITDEAD + COLD + SLACK, () => probe.last !== null);
+  await until("an answer", INITDEAD + COLD + TIMING_SLACK, () => probe.last !== null);
   assertEquals(probe.last?.from, "n2");
   assertLess(INITDEAD - 500, labNow() - began, "it did not wait for its peer");
 });
 
-servedBy1(
+scenarioServedByN1(
   "a stopping daemon hands its resources over before it exits",
   LONG,
   async ({ n1, n2, probe, holding }) => {
     const began = labNow();
     assertEquals(await n1.stop(), 0);
-    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
     await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
     assertLess(probe.longestGap(began), PLANNED);
     assertEquals(n1.processes(), [], "something still runs on n1");
-    await holdsAlone(holding, "n2", SLACK);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-servedBy1("without auto_failback, a returning node causes no move", {}, async (stage) => {
+scenarioServedByN1("without auto_failback, a returning node causes no move", {}, async (stage) => {
   const { lab, n1, n2, probe, holding } = stage;
   await n1.stop();
-  await n2.sees(UNIT, "n2", EVENTUALLY);
+  await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
   await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
   const began = labNow();
   n1.start();
-  await allSee(lab, "n2", EVENTUALLY);
-  await holdsAlone(holding, "n2", SLACK);
-  assertLess(probe.longestGap(began), UNDISTURBED);
+  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+  assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
 });
 
-servedBy1("with auto_failback, resources move back to their preferred node when it returns", {
-  cluster: { autoFailback: true },
-}, async ({ lab, n1, n2, probe, holding }) => {
-  await n1.stop();
-  await n2.sees(UNIT, "n2", EVENTUALLY);
-  n1.start();
-  await allSee(lab, "n1", EVENTUALLY);
-  await until("n1 answers", EVENTUALLY, () => probe.last?.from === "n1");
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+scenarioServedByN1(
+  "with auto_failback, resources move back to their preferred node when it returns",
+  {
+    cluster: { autoFailback: true },
+  },
+  async ({ lab, n1, n2, probe, holding }) => {
+    await n1.stop();
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    n1.start();
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await until("n1 answers", EVENTUALLY, () => probe.last?.from === "n1");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-servedBy1(
+scenarioServedByN1(
   "hb standby moves all resources off a node, and hb online lets them return",
   LONG,
   async (stage) => {
@@ -109,38 +113,42 @@ servedBy1(
     const standby = await n2.hb("standby", "n1");
     assertEquals(standby.code, 0, standby.output);
     assertStringIncludes(standby.output, "n2");
-    await allSee(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
     await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
     assertLess(probe.longestGap(began), PLANNED);
 
     const online = await n1.hb("online");
     assertEquals(online.code, 0, online.output);
-    const back = await n1.hb("move", UNIT, "n1");
+    const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
-    await allSee(lab, "n1", EVENTUALLY);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-servedBy1("standby survives a restart of the daemon", {}, async ({ n1, n2 }) => {
+scenarioServedByN1("standby survives a restart of the daemon", {}, async ({ n1, n2 }) => {
   assertEquals((await n1.hb("standby")).code, 0);
   assertEquals(await n1.stop(), 0);
   n1.start();
-  await n1.sees(UNIT, "n2", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
   const view = (await n2.status())?.snapshot.nodes.find(({ name }) => name === n1.name);
   assertEquals(view?.standby, true);
 });
 
-servedBy1(
+scenarioServedByN1(
   "the service returns after the whole cluster stops and starts again",
   {},
   async ({ lab, probe, holding }) => {
     const codes = await Promise.all(lab.nodes.map((node) => node.stop()));
     assertEquals(codes, [0, 0]);
-    await until("nobody holds it", SLACK, () => holding.holders(ADDRESS).length === 0);
+    await until(
+      "nobody holds it",
+      TIMING_SLACK,
+      () => holding.holders(SERVICE_ADDRESS).length === 0,
+    );
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
-    await until("an answer", COLD + SLACK, () => (probe.last?.at ?? 0) > began);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await until("an answer", COLD + TIMING_SLACK, () => (probe.last?.at ?? 0) > began);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );

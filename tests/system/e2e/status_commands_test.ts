@@ -5,7 +5,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 import { HB, scenario } from "./scenario.ts";
-import { RECORDING, recordStates } from "./status_comparison.ts";
+import { PACEMAKER_RECORDING, recordStates } from "./status_comparison.ts";
 
 const resource = (name: string, agent: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "ocf:${agent}"\n`;
@@ -67,7 +67,7 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     [n1, n2],
     () => checkExporter(n1, tools),
   );
-  assertEquals(recorded, await Deno.readTextFile(RECORDING));
+  assertEquals(recorded, await Deno.readTextFile(PACEMAKER_RECORDING));
 });
 
 /** Checks that ha_cluster_exporter, which runs crm_mon and cibadmin, collects metrics from hb. */

@@ -6,10 +6,10 @@ import { assertEquals } from "@std/assert";
 import { type CommandResult, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "./scenario.ts";
 
-export const RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);
+export const PACEMAKER_RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);
 
 /** Controls a two-node cluster under either Pacemaker or hb. */
-export interface Cluster {
+export interface RecordedCluster {
   readonly start: (node: LabNode) => void;
   readonly stop: (node: LabNode) => Promise<unknown>;
   /** Runs a shell command on n1. */
@@ -22,7 +22,7 @@ const IN_EVERY_STATE = ["crm_mon -1rfA", SIMPLE, "pcs status xml", "pcs status"]
 
 /** Returns the masked output of each command. `whileFailed` runs in the state "one failure". */
 export async function recordStates(
-  cluster: Cluster,
+  cluster: RecordedCluster,
   [n1, n2]: readonly [LabNode, LabNode],
   whileFailed: () => Promise<void> = async () => {},
 ): Promise<string> {

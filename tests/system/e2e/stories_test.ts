@@ -6,47 +6,60 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
+import {
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
 
-servedBy1("hb drill measures a failover and moves back, and hb standby --for expires", {}, async ({
-  lab,
-  n1,
-  n2,
-  holding,
-}) => {
-  const drill = await n2.hb("drill", UNIT, "--yes", "--port", "80");
-  assertEquals(drill.code, 0, drill.output);
-  assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
-  assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
-  await holdsAlone(holding, "n1", SLACK);
-  assertEquals(holding.overlaps(ADDRESS), []);
+scenarioServedByN1(
+  "hb drill measures a failover and moves back, and hb standby --for expires",
+  {},
+  async ({
+    lab,
+    n1,
+    n2,
+    holding,
+  }) => {
+    const drill = await n2.hb("drill", GROUP_NAME, "--yes", "--port", "80");
+    assertEquals(drill.code, 0, drill.output);
+    assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
+    assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
+    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
-  const standby = await n1.hb("standby", "n1", "--for", "3s");
-  assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
-  // The setting must expire even without the node that accepted the command.
-  await n1.killDaemon();
-  await until("n1 is online for n2", EVENTUALLY, async () => {
-    const status = await n2.status();
-    return status?.snapshot.nodes.find(({ name }) => name === "n1")?.standby === false;
-  });
-  n1.start();
-  await allSee(lab, "n2", EVENTUALLY);
-});
+    const standby = await n1.hb("standby", "n1", "--for", "3s");
+    assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
+    // The setting must expire even without the node that accepted the command.
+    await n1.killDaemon();
+    await until("n1 is online for n2", EVENTUALLY, async () => {
+      const status = await n2.status();
+      return status?.snapshot.nodes.find(({ name }) => name === "n1")?.standby === false;
+    });
+    n1.start();
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  },
+);
 
-const TOLD = "hb why shows each node's own operations on a group, whichever node was the DC";
-servedBy1(TOLD, {}, async ({ n1, n2 }) => {
-  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+const OWN_OPERATIONS_TEST =
+  "hb why shows each node's own operations on a group, whichever node was the DC";
+scenarioServedByN1(OWN_OPERATIONS_TEST, {}, async ({ n1, n2 }) => {
+  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
   for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
-    const told = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
+    const expected = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
     await until(
       `${node.name} tells it`,
       EVENTUALLY,
-      async () => told.test((await node.hb("why", UNIT, "--state", node.state)).output),
+      async () => expected.test((await node.hb("why", GROUP_NAME, "--state", node.state)).output),
     );
   }
 });
 
-servedBy1(
+scenarioServedByN1(
   "hb why and the status page on another node show a failure that occurred on the DC",
   {},
   async (stage) => {
@@ -62,25 +75,25 @@ servedBy1(
     assertMatch(page, /Cause<.*? failed on n1.*?web was down for at least/);
 
     await n1.crash();
-    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
     assertMatch((await n2.hb("why")).output, /Cannot include the events of n1: it is offline/);
   },
 );
 
-servedBy1(
+scenarioServedByN1(
   "after a crash, hb why shows the timeline of the failover, and hb report includes it",
   {},
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.crash();
-    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
     const state = ["--state", n2.state];
-    const told = await until("the story has its end", EVENTUALLY, async () => {
+    const expected = await until("the story has its end", EVENTUALLY, async () => {
       const why = await n2.hb("why", ...state);
       return /web runs on n2 again/.test(why.output) ? why.output : null;
     });
     assertMatch(
-      told,
+      expected,
       /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
     );
     const file = `${n2.room}/report.tar.gz`;

@@ -7,7 +7,7 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { COMPILED, EVENTUALLY } from "./scenario.ts";
+import { COMPILED_HB, EVENTUALLY } from "./scenario.ts";
 
 /**
  * Caches that compiled Deno programs are known to read, and files that Deno or Node.js search for.
@@ -53,7 +53,7 @@ const LONG_AGO = new Date("2001-01-01");
 async function inPlantedField(act: (room: string, env: Env) => Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();
   const named = `${room}/here/named`;
-  const parts = partsOf(COMPILED[0]).flatMap((
+  const parts = partsOf(COMPILED_HB[0]).flatMap((
     name,
   ) => [`tmp/deno-compile-hb/${name}`, `here/${name}`]);
   const planted = [...PLANTED, ...parts];
@@ -126,7 +126,7 @@ Deno.test("commands and the daemon read no file from the working directory or De
   try {
     await inPlantedField(async (room, env) => {
       const command = (...args: readonly string[]) => {
-        const [hb, ...first] = COMPILED;
+        const [hb, ...first] = COMPILED_HB;
         const options = { cwd: `${room}/here`, clearEnv: true, env: { ...env } };
         return { hb, options: { ...options, args: [...first, ...args] } };
       };

@@ -18,22 +18,22 @@ import {
 import { PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
 import { buildFutureVersion, FUTURE_VERSION } from "../../contracts/future_version.ts";
 import {
-  ADDRESS,
-  allSee,
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  eventKindsOf,
   EVENTUALLY,
+  GROUP_NAME,
   HB,
-  holdsAlone,
-  kinds,
-  type Needs,
-  servedBy1,
-  SLACK,
-  type Stage,
-  UNDISTURBED,
-  UNIT,
+  MAX_UNDISTURBED_GAP,
+  type ScenarioOptions,
+  scenarioServedByN1,
+  SERVICE_ADDRESS,
+  type ServingCluster,
+  TIMING_SLACK,
 } from "./scenario.ts";
 
 /** Timers with which a restarted daemon returns within its lease, even on a busy machine. */
-const ROLLING: Needs = { cluster: { deadtime: "3s", initdead: "5s" } };
+const ROLLING: ScenarioOptions = { cluster: { deadtime: "3s", initdead: "5s" } };
 const ROLLING_DEADTIME = 3000;
 /**
  * The downtime limit of a planned move. It is below deadtime, which proves that no node waited for
@@ -49,10 +49,10 @@ const versionOf = (hb: HbCommand): string => hb === HB ? "today's" : "tomorrow's
 function withVersions(
   name: string,
   versions: readonly HbCommand[],
-  needs: Needs,
-  play: (stage: Stage) => Promise<void>,
+  needs: ScenarioOptions,
+  play: (stage: ServingCluster) => Promise<void>,
 ): void {
-  servedBy1(name, {
+  scenarioServedByN1(name, {
     ...needs,
     nodes: versions.length,
     prepare: (lab) => lab.nodes.forEach((node, at) => node.executable = versions[at] ?? HB),
@@ -63,7 +63,7 @@ function withVersions(
  * Waits until every node reports this protocol level, and shows MIXED-VERSION if and only if
  * `isMixed` is set.
  */
-async function allSpeak(lab: Lab, level: number, isMixed: boolean): Promise<void> {
+async function awaitProtocolLevel(lab: Lab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
     await until(`${node.name} speaks level ${level}`, EVENTUALLY, async () => {
       const text = (await node.hb("status")).output;
@@ -81,7 +81,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
     [holder, other],
     ROLLING,
     async ({ lab, n1, n2, probe, holding }) => {
-      await allSpeak(lab, PROTOCOL_LEVELS.highest, true);
+      await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
       // The command line of each version must understand the daemon of the other.
       for (const node of lab.nodes) {
         for (const executable of [HB, NEXT]) {
@@ -95,40 +95,40 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       n2.executable = other;
 
       const switched = labNow();
-      assertEquals((await n2.hb("move", UNIT, "n2")).code, 0);
-      await allSee(lab, "n2", EVENTUALLY);
+      assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
+      await awaitAllReportActive(lab, "n2", EVENTUALLY);
       await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", switched) !== null);
       assertLess(probe.longestGap(switched), PLANNED);
 
       const crashed = await n2.crash();
       await until(
         "n1 answers",
-        ROLLING_DEADTIME + SLACK,
+        ROLLING_DEADTIME + TIMING_SLACK,
         () => probe.firstFrom("n1", crashed) !== null,
       );
       const returned = labNow();
       await n2.powerOn();
-      await allSee(lab, "n1", EVENTUALLY);
-      assertLess(probe.longestGap(returned), UNDISTURBED);
-      assertEquals(holding.overlaps(ADDRESS), []);
+      await awaitAllReportActive(lab, "n1", EVENTUALLY);
+      assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
       const cut = labNow();
       await n1.cutSilently();
       await until(
         "n2 answers",
-        ROLLING_DEADTIME + SLACK,
+        ROLLING_DEADTIME + TIMING_SLACK,
         () => probe.firstFrom("n2", cut) !== null,
       );
       const healed = labNow();
       await n1.mendSilently();
-      const kept = await until("one holder", HEAL + SLACK, () => {
-        const [one, ...others] = holding.holders(ADDRESS);
+      const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
+        const [one, ...others] = holding.holders(SERVICE_ADDRESS);
         return one !== undefined && others.length === 0 ? one : null;
       });
-      await allSee(lab, kept, EVENTUALLY);
+      await awaitAllReportActive(lab, kept, EVENTUALLY);
       await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
       assertLessOrEqual(probe.longestGap(healed), HEAL);
-      await allSpeak(lab, PROTOCOL_LEVELS.highest, true);
+      await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
       await onlyKnownKindsAreUnderstood(holder === HB ? n1 : n2, holder === HB ? n2 : n1);
     },
   );
@@ -144,20 +144,20 @@ async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): P
       .filter((name) => /malformed|unknown(Kind|Level)/.test(name));
   assertEquals(await refused(today), ["junk.unknownKind"]);
   assertEquals(await refused(tomorrow), []);
-  assertEquals((await kinds(tomorrow)).map(String).includes("sung"), true);
+  assertEquals((await eventKindsOf(tomorrow)).map(String).includes("sung"), true);
 }
 
 /**
  * Creates state that must survive every change of version: an attribute, a standby and a fail
  * count.
  */
-async function leaveWishes({ n1, n2, probe }: Stage): Promise<void> {
+async function createLastingState({ n1, n2, probe }: ServingCluster): Promise<void> {
   assertEquals((await n1.hb("attribute", "n2", "site", "north")).code, 0);
   assertEquals((await n2.hb("standby", "n3")).code, 0);
   n1.killService();
   await until("n1 has counted the failure", EVENTUALLY, async () => await failcount(n1) === 1);
   await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > labNow() - 50);
-  await n1.sees(UNIT, "n1", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
 }
 
 async function failcount(node: LabNode): Promise<number> {
@@ -166,7 +166,7 @@ async function failcount(node: LabNode): Promise<number> {
     .filter((here) => here.node === "n1").reduce((sum, here) => sum + here.failcount, 0);
 }
 
-async function wishesAreKept(lab: Lab): Promise<void> {
+async function awaitLastingState(lab: Lab): Promise<void> {
   for (const node of lab.nodes) {
     const read = async () => {
       const views = (await node.status())?.snapshot.nodes ?? [];
@@ -183,32 +183,38 @@ async function wishesAreKept(lab: Lab): Promise<void> {
 }
 
 /** Kills and replaces each daemon in turn. Its resources keep running and are adopted. */
-async function replaceByKill({ lab, probe, holding }: Stage, next: HbCommand): Promise<void> {
+async function replaceByKill(
+  { lab, probe, holding }: ServingCluster,
+  next: HbCommand,
+): Promise<void> {
   for (const node of lab.nodes) {
-    const [holder = ""] = holding.holders(ADDRESS);
+    const [holder = ""] = holding.holders(SERVICE_ADDRESS);
     const service = node.processes("nginx");
     const killed = labNow();
     await node.killDaemon();
     node.executable = next;
     node.start();
     await until(`${node.name} is back`, EVENTUALLY, async () => await isBack(lab, node));
-    await allSee(lab, holder, EVENTUALLY);
+    await awaitAllReportActive(lab, holder, EVENTUALLY);
     assertEquals(node.processes("nginx"), service, `nginx was restarted on ${node.name}`);
-    assertEquals((await kinds(node)).includes("adopted"), node.name === holder);
-    assertLess(probe.longestGap(killed), UNDISTURBED);
+    assertEquals((await eventKindsOf(node)).includes("adopted"), node.name === holder);
+    assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
   }
 }
 
 /** Stops and replaces each daemon in turn. It hands its resources over first. */
-async function replaceByStop({ lab, probe, holding }: Stage, next: HbCommand): Promise<void> {
+async function replaceByStop(
+  { lab, probe, holding }: ServingCluster,
+  next: HbCommand,
+): Promise<void> {
   for (const node of lab.nodes) {
     const stopped = labNow();
     assertEquals(await node.stop(), 0);
     node.executable = next;
     node.start();
     await until(`${node.name} is back`, EVENTUALLY, async () => await isBack(lab, node));
-    const [holder = ""] = holding.holders(ADDRESS);
-    await allSee(lab, holder, EVENTUALLY);
+    const [holder = ""] = holding.holders(SERVICE_ADDRESS);
+    await awaitAllReportActive(lab, holder, EVENTUALLY);
     assertLess(probe.longestGap(stopped), PLANNED);
   }
 }
@@ -240,13 +246,13 @@ for (
     ROLLING,
     async (stage) => {
       const { lab, holding } = stage;
-      await leaveWishes(stage);
+      await createLastingState(stage);
       await up(stage, NEXT);
-      await wishesAreKept(lab);
-      await allSpeak(lab, PROTOCOL_LEVELS.highest + 1, false);
+      await awaitLastingState(lab);
+      await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest + 1, false);
       await down(stage, HB);
-      await wishesAreKept(lab);
-      await allSpeak(lab, PROTOCOL_LEVELS.highest, false);
+      await awaitLastingState(lab);
+      await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, false);
       // After the downgrade, the future version's state file is preserved, and the log reports
       // that.
       for (const node of lab.nodes) {
@@ -256,9 +262,9 @@ for (
           /Newer state format: .*state\.json has format 2/,
         );
       }
-      const [holder = ""] = holding.holders(ADDRESS);
-      await holdsAlone(holding, holder, SLACK);
-      assertEquals(holding.overlaps(ADDRESS), []);
+      const [holder = ""] = holding.holders(SERVICE_ADDRESS);
+      await awaitSoleActiveNode(holding, holder, TIMING_SLACK);
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
     },
   );
 }

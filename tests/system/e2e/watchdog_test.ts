@@ -8,8 +8,16 @@
 import { assert, assertEquals } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
-import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, SLACK, UNIT } from "./scenario.ts";
-import { watchHolding } from "../../support/lab/holding.ts";
+import {
+  awaitAllReportActive,
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+  TIMING_SLACK,
+} from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const TIMEOUT = 1000;
 const LATE_DEATH = 4000;
@@ -26,12 +34,12 @@ function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<voi
     const n1 = lab.node(1);
     await using softdog = await Softdog.open(n1.space.enter([]));
     n1.spared.add(softdog.pid);
-    const groups = [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }];
+    const groups = [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }];
     const cluster = { nodes: lab.names, room: lab.room, groups, deadtime: `${LATE_DEATH}ms` };
     const watchdog = `[watchdog]\ndevice = "${softdog.path}"\ntimeout = "${TIMEOUT}ms"\n`;
     await lab.configure(labClusterToml({ ...cluster, initdead: "5s" }) + watchdog);
     lab.nodes.forEach((node) => node.start());
-    await allSee(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
     await until("it is armed", EVENTUALLY, async () => (await report(n1))?.armed === true);
     await play(lab, softdog);
   });
@@ -41,16 +49,16 @@ watched(
   "the watchdog resets a hung active node before another node takes over",
   async (lab, softdog) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const holding = watchHolding(lab);
-    await holdsAlone(holding, "n1", EVENTUALLY);
+    const holding = monitorAddresses(lab);
+    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
     const before = softdog.events.length;
     n1.signal("SIGSTOP");
     await softdog.until((events) => events.slice(before).includes("reset"));
-    assertEquals(holding.holders(ADDRESS), ["n1"], "another took over before the reset");
+    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"], "another took over before the reset");
     await n1.crash();
-    await holdsAlone(holding, "n2", LATE_DEATH + SLACK);
-    await n2.sees(UNIT, "n2", SLACK);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    await awaitSoleActiveNode(holding, "n2", LATE_DEATH + TIMING_SLACK);
+    await n2.sees(GROUP_NAME, "n2", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 

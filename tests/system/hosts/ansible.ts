@@ -3,93 +3,100 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { forLab, readmeSteps } from "./readme_steps.ts";
+import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
-import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
 
 const IN_PROJECT = "cd /srv; export LC_ALL=C.UTF-8 HOME=/root ANSIBLE_PIPELINING=1 " +
   "ANSIBLE_SSH_TRANSFER_METHOD=piped ANSIBLE_VAULT_PASSWORD_FILE=/etc/ssh/password";
 
-onBareHosts("the Ansible role installs, validates and reloads, and is idempotent", async (lab) => {
-  const [n1, n2, control] = lab.hosts as [BootedHost, BootedHost, BootedHost];
-  const onBoth = (script: string) => Promise.all([n1, n2].map((host) => host.shell(script)));
-  await enableSsh(lab.hosts);
-  // Ansible cannot discover Python if the login prints a greeting.
-  await onBoth("rm ~deploy/.bashrc");
-  await Promise.all([n1, n2].map(serveHostName));
+bareHostScenario(
+  "the Ansible role installs, validates and reloads, and is idempotent",
+  async (lab) => {
+    const [n1, n2, control] = lab.hosts as [BootedHost, BootedHost, BootedHost];
+    const onBoth = (script: string) => Promise.all([n1, n2].map((host) => host.shell(script)));
+    await enableSsh(lab.hosts);
+    // Ansible cannot discover Python if the login prints a greeting.
+    await onBoth("rm ~deploy/.bashrc");
+    await Promise.all([n1, n2].map(serveHostName));
 
-  const [config = ""] = codeBlocks(readmeSteps(), "toml");
-  const [prepare, preview, deploy] = codeBlocks(forLab(readPage("docs/start/ansible.md")), "sh");
-  assert(prepare && preview && deploy, "the manual lacks a step");
-  const role = await runOrThrow([
-    "sh",
-    "-c",
-    'tar -cC "$0" config/ansible | base64',
-    ROOT.pathname,
-  ]);
-  await control.write("/srv/role.tar", role);
-  await control.shell("cd /srv; base64 -d role.tar | tar -x; mkdir dist");
-  await control.copy(HB[0], "/srv/dist/hb", 0o755);
-  await control.write("/srv/cluster.toml", config);
-  await control.shell(`set -e; ${IN_PROJECT}\n${prepare}`);
-  const files = "/srv/config/ansible/files";
-  const [key = ""] = (await control.shell(`cat ${files}/keys`)).trim().split(/\s/).slice(-1);
-  assert(key.length >= 32);
-  await control.shell(`${IN_PROJECT}; ansible-vault encrypt ${files}/keys`);
+    const [config = ""] = codeBlocks(manualSetupSteps(), "toml");
+    const [prepare, preview, deploy] = codeBlocks(
+      withLabNames(readPage("docs/start/ansible.md")),
+      "sh",
+    );
+    assert(prepare && preview && deploy, "the manual lacks a step");
+    const role = await runOrThrow([
+      "sh",
+      "-c",
+      'tar -cC "$0" config/ansible | base64',
+      ROOT.pathname,
+    ]);
+    await control.write("/srv/role.tar", role);
+    await control.shell("cd /srv; base64 -d role.tar | tar -x; mkdir dist");
+    await control.copy(HB[0], "/srv/dist/hb", 0o755);
+    await control.write("/srv/cluster.toml", config);
+    await control.shell(`set -e; ${IN_PROJECT}\n${prepare}`);
+    const files = "/srv/config/ansible/files";
+    const [key = ""] = (await control.shell(`cat ${files}/keys`)).trim().split(/\s/).slice(-1);
+    assert(key.length >= 32);
+    await control.shell(`${IN_PROJECT}; ansible-vault encrypt ${files}/keys`);
 
-  /** Runs the playbook, and returns the names of the tasks that changed a host. */
-  async function play(
-    command: string,
-    expected = 0,
-  ): Promise<{ changed: string[]; output: string }> {
-    const script = `${IN_PROJECT}; cd config/ansible; ${command.trim()} -u deploy --diff -vvv`;
-    const { output, code } = await control.run("sh", "-c", script);
-    assertEquals(code, expected, output.match(/^fatal: [^]*?^}/m)?.[0] ?? output);
-    assert(!output.includes(key), "the output contains the key");
-    assertEquals(await onBoth("find /usr/local -name 'hb-ansible.*'"), ["", ""]);
-    const changed = output.split(/^TASK \[hb : /m).filter((task) => /^changed: /m.test(task))
-      .map((task) => task.slice(0, task.indexOf("]")));
-    console.log(command.trim(), changed);
-    return { changed, output };
-  }
+    /** Runs the playbook, and returns the names of the tasks that changed a host. */
+    async function play(
+      command: string,
+      expected = 0,
+    ): Promise<{ changed: string[]; output: string }> {
+      const script = `${IN_PROJECT}; cd config/ansible; ${command.trim()} -u deploy --diff -vvv`;
+      const { output, code } = await control.run("sh", "-c", script);
+      assertEquals(code, expected, output.match(/^fatal: [^]*?^}/m)?.[0] ?? output);
+      assert(!output.includes(key), "the output contains the key");
+      assertEquals(await onBoth("find /usr/local -name 'hb-ansible.*'"), ["", ""]);
+      const changed = output.split(/^TASK \[hb : /m).filter((task) => /^changed: /m.test(task))
+        .map((task) => task.slice(0, task.indexOf("]")));
+      console.log(command.trim(), changed);
+      return { changed, output };
+    }
 
-  assert((await play(preview)).changed.includes("Check the installation"));
-  await onBoth("test ! -e /etc/hb && test ! -e /usr/local/bin/hb");
+    assert((await play(preview)).changed.includes("Check the installation"));
+    await onBoth("test ! -e /etc/hb && test ! -e /usr/local/bin/hb");
 
-  await play(deploy);
-  await bothSee({ n1, n2 }, "n1");
-  const probe = lab.probe(ADDRESS);
-  await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
-  const processes = () => onBoth("systemctl show -p MainPID hb nginx");
-  const before = await processes();
-  assertEquals((await play(deploy)).changed, []);
+    await play(deploy);
+    await awaitBothReportActive({ n1, n2 }, "n1");
+    const probe = lab.probe(SERVICE_ADDRESS);
+    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
+    const processes = () => onBoth("systemctl show -p MainPID hb nginx");
+    const before = await processes();
+    assertEquals((await play(deploy)).changed, []);
 
-  // Only n2 lacks this address, and n1 must not install the file either.
-  await control.write(`${files}/cluster.toml`, config.replace(/(n2 = "[\d.]+)"/, '$19"'));
-  const refused = await play(deploy, 2);
-  assertStringIncludes(refused.output, "Cannot use address");
-  assertEquals(await onBoth("cat /etc/hb/cluster.toml"), [config, config]);
+    // Only n2 lacks this address, and n1 must not install the file either.
+    await control.write(`${files}/cluster.toml`, config.replace(/(n2 = "[\d.]+)"/, '$19"'));
+    const refused = await play(deploy, 2);
+    assertStringIncludes(refused.output, "Cannot use address");
+    assertEquals(await onBoth("cat /etc/hb/cluster.toml"), [config, config]);
 
-  // An interrupted run has left the new file on n2, which has not loaded it.
-  const edited = config.replace("[cluster]", '[cluster]\ndeadtime = "7s"');
-  await control.write(`${files}/cluster.toml`, edited);
-  await n2.write("/etc/hb/cluster.toml", edited, 0o600);
-  assertEquals((await play(deploy)).changed, ["Copy the configuration", "Reload hb"]);
-  const isActive = async () =>
-    (await onBoth("hb config")).every((text) => text.includes('deadtime = "7s"'));
-  await until("both nodes use the new deadtime", EVENTUALLY, isActive);
+    // An interrupted run has left the new file on n2, which has not loaded it.
+    const edited = config.replace("[cluster]", '[cluster]\ndeadtime = "7s"');
+    await control.write(`${files}/cluster.toml`, edited);
+    await n2.write("/etc/hb/cluster.toml", edited, 0o600);
+    assertEquals((await play(deploy)).changed, ["Copy the configuration", "Reload hb"]);
+    const isActive = async () =>
+      (await onBoth("hb config")).every((text) => text.includes('deadtime = "7s"'));
+    await until("both nodes use the new deadtime", EVENTUALLY, isActive);
 
-  // Changing the ELF header's padding makes a different executable, which must load without a
-  // restart.
-  await control.shell(`printf x | dd of=${files}/hb bs=1 seek=15 conv=notrunc`);
-  assert((await play(deploy)).changed.includes("Reload hb"));
-  const [wanted] = (await control.shell(`sha256sum <${files}/hb`)).split(" ");
-  for (const sum of await onBoth("sha256sum /proc/$(systemctl show -P MainPID hb)/exe")) {
-    assertEquals(sum.split(" ")[0], wanted);
-  }
-  assertEquals((await play(preview)).changed, []);
-  assertEquals(await processes(), before);
-  assertEquals(probe.firstFrom("n2", 0), null);
-}, 3);
+    // Changing the ELF header's padding makes a different executable, which must load without a
+    // restart.
+    await control.shell(`printf x | dd of=${files}/hb bs=1 seek=15 conv=notrunc`);
+    assert((await play(deploy)).changed.includes("Reload hb"));
+    const [wanted] = (await control.shell(`sha256sum <${files}/hb`)).split(" ");
+    for (const sum of await onBoth("sha256sum /proc/$(systemctl show -P MainPID hb)/exe")) {
+      assertEquals(sum.split(" ")[0], wanted);
+    }
+    assertEquals((await play(preview)).changed, []);
+    assertEquals(await processes(), before);
+    assertEquals(probe.firstFrom("n2", 0), null);
+  },
+  3,
+);

@@ -1,17 +1,17 @@
 /** Converts a Heartbeat cluster with nginx, and tunes its failover with crm's commands. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { onBareHosts, serveHostName } from "./stage.ts";
+import { bareHostScenario, serveHostName } from "./stage.ts";
 
 const HEARTBEAT: Readonly<Record<string, string>> = {
   "ha.cf": "keepalive 500ms\ndeadtime 10\ninitdead 60\nbcast eth0\nauto_failback off\nnode n1 n2\n",
-  haresources: `n1 IPaddr::${ADDRESS}/24/eth0 nginx\n`,
+  haresources: `n1 IPaddr::${SERVICE_ADDRESS}/24/eth0 nginx\n`,
   authkeys: "auth 1\n1 sha1 0123456789abcdef0123456789abcdef\n",
 };
 
-onBareHosts(
+bareHostScenario(
   "crm configure sets migration-threshold and failure-timeout, which move a failed nginx and expire its failure",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
@@ -29,7 +29,7 @@ onBareHosts(
     for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
       await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
     }
-    const probe = lab.probe(ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS);
     await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
     await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
 

@@ -1,9 +1,9 @@
 /** Under systemd, a failed reload, restart or start never leaves resources running without a daemon. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
+import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { bothSee, type Hosts, onHosts } from "./stage.ts";
+import { awaitBothReportActive, type BootedCluster, hostScenario } from "./stage.ts";
 
 const HB = "/usr/local/bin/hb";
 const FILE = "/etc/hb/cluster.toml";
@@ -13,33 +13,37 @@ const CLUSTER = { deadtime: "3s" };
 /** Longer than the unit's stop timeouts, but shorter than the back-off of 30 s. */
 const NGINX_STOP_LIMIT = 15_000;
 
-onHosts("a refused reload fails, and the daemon still survives a kill", CLUSTER, async (hosts) => {
-  const { n1, probe, holding } = hosts;
-  await n1.shell(`cp ${FILE} /root/good && echo 'monitr = "5s"' >>${FILE}`);
-  await assertReloadFails(n1, "Configuration file refused");
-  await restartsAfter(hosts, KILL);
-  await restartsAfter(hosts, "systemctl restart hb");
-  await n1.shell(`cp /root/good ${FILE} && systemctl reload hb`);
-  assertEquals((await n1.status())?.rejected, []);
+hostScenario(
+  "a refused reload fails, and the daemon still survives a kill",
+  CLUSTER,
+  async (hosts) => {
+    const { n1, probe, holding } = hosts;
+    await n1.shell(`cp ${FILE} /root/good && echo 'monitr = "5s"' >>${FILE}`);
+    await assertReloadFails(n1, "Configuration file refused");
+    await restartsAfter(hosts, KILL);
+    await restartsAfter(hosts, "systemctl restart hb");
+    await n1.shell(`cp /root/good ${FILE} && systemctl reload hb`);
+    assertEquals((await n1.status())?.rejected, []);
 
-  // This executable runs but rejects the file, like an older version.
-  await n1.shell(`mv ${HB} /root/hb`);
-  await n1.write(HB, '#!/bin/sh\n[ "$1" = version ] || exit 78\n', 0o755);
-  await assertReloadFails(n1, "New executable not loaded", "/root/hb");
-  await restartsAfter(hosts, `rm ${HB} && cp /root/hb ${HB} && systemctl reload hb`);
-  assertEquals((await n1.status())?.rejected, []);
+    // This executable runs but rejects the file, like an older version.
+    await n1.shell(`mv ${HB} /root/hb`);
+    await n1.write(HB, '#!/bin/sh\n[ "$1" = version ] || exit 78\n', 0o755);
+    await assertReloadFails(n1, "New executable not loaded", "/root/hb");
+    await restartsAfter(hosts, `rm ${HB} && cp /root/hb ${HB} && systemctl reload hb`);
+    assertEquals((await n1.status())?.rejected, []);
 
-  // Opening a FIFO for writing blocks, like a write to a stalled disk.
-  await n1.shell(`mkfifo /root/log && printf '[log]\\nfile = "/root/log"\\n' >>${FILE}`);
-  await n1.shell(`systemctl reload hb && mv /root/hb ${HB}`);
-  await assertReloadFails(n1, "New executable not loaded");
+    // Opening a FIFO for writing blocks, like a write to a stalled disk.
+    await n1.shell(`mkfifo /root/log && printf '[log]\\nfile = "/root/log"\\n' >>${FILE}`);
+    await n1.shell(`systemctl reload hb && mv /root/hb ${HB}`);
+    await assertReloadFails(n1, "New executable not loaded");
 
-  await n1.shell(`cp /root/good ${FILE} && mount -o remount,size=32m /run`);
-  assertStringIncludes((await n1.run("cp", "/dev/zero", "/run/filler")).output, "No space left");
-  await restartsAfter(hosts, KILL);
-  assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+    await n1.shell(`cp /root/good ${FILE} && mount -o remount,size=32m /run`);
+    assertStringIncludes((await n1.run("cp", "/dev/zero", "/run/filler")).output, "No space left");
+    await restartsAfter(hosts, KILL);
+    assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
 const override = (setting: string): string =>
   `mkdir -p /run/systemd/system/hb.service.d &&
@@ -63,14 +67,14 @@ const FAULTS: Readonly<Record<string, string>> = {
   "a restart without keys": `rm /etc/hb/keys; ${KILL}`,
 };
 
-onHosts("resources stop if the daemon does not come back", CLUSTER, async (hosts) => {
+hostScenario("resources stop if the daemon does not come back", CLUSTER, async (hosts) => {
   const { n1, n2, holding } = hosts;
   for (const host of [n1, n2]) await host.shell("cp -p /etc/hb/keys /root/keys");
   let [active, standby] = [n1, n2];
   for (const [fault, command] of Object.entries(FAULTS)) {
     await active.shell(command);
-    await standby.sees(UNIT, standby.name, EVENTUALLY);
-    assert(!(await active.shell("ip -o address")).includes(` ${ADDRESS}/`), fault);
+    await standby.sees(GROUP_NAME, standby.name, EVENTUALLY);
+    assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
     // If the removal of the virtual IP interrupts a request, nginx's stop takes longer than deadtime.
     await until(
       `nginx has stopped after ${fault}`,
@@ -80,10 +84,10 @@ onHosts("resources stop if the daemon does not come back", CLUSTER, async (hosts
     await active.shell(
       `cp -p /root/keys /etc/hb/keys; ${override("RestartSec=0")}; systemctl restart hb`,
     );
-    await bothSee(hosts, standby.name);
+    await awaitBothReportActive(hosts, standby.name);
     [active, standby] = [standby, active];
   }
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
 async function assertReloadFails(host: BootedHost, warning: string, hb = HB): Promise<void> {
@@ -93,7 +97,7 @@ async function assertReloadFails(host: BootedHost, warning: string, hb = HB): Pr
   assertStringIncludes(output, warning);
 }
 
-async function restartsAfter(hosts: Hosts, command: string): Promise<void> {
+async function restartsAfter(hosts: BootedCluster, command: string): Promise<void> {
   const generation = async () => (await hosts.n1.status())?.snapshot.generation;
   const before = await generation();
   await hosts.n1.shell(command);
@@ -102,5 +106,5 @@ async function restartsAfter(hosts: Hosts, command: string): Promise<void> {
     EVENTUALLY,
     async () => (await generation() ?? before) !== before,
   );
-  await bothSee(hosts, "n1");
+  await awaitBothReportActive(hosts, "n1");
 }

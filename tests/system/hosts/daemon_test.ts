@@ -1,10 +1,10 @@
 /** Restarts the daemon under systemd in several ways. The service must not be disturbed. */
 import { assertEquals, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
-import { bothSee, type Hosts, onHosts, tellGap } from "./stage.ts";
+import { EVENTUALLY, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { awaitBothReportActive, type BootedCluster, hostScenario, printDowntime } from "./stage.ts";
 
-onHosts("systemd restarts a killed daemon before deadtime", {}, async (hosts) => {
+hostScenario("systemd restarts a killed daemon before deadtime", {}, async (hosts) => {
   await staysWhile(
     hosts,
     "kill -9 of the daemon",
@@ -12,7 +12,7 @@ onHosts("systemd restarts a killed daemon before deadtime", {}, async (hosts) =>
   );
 });
 
-onHosts(
+hostScenario(
   "systemctl reload runs an updated executable in the same process, without downtime",
   {},
   async (hosts) => {
@@ -32,11 +32,11 @@ onHosts(
 /** The timers that `hb setup` writes. */
 const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
 
-onHosts("systemctl restart of hb does not move the service", SETUP_TIMERS, async (hosts) => {
+hostScenario("systemctl restart of hb does not move the service", SETUP_TIMERS, async (hosts) => {
   await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
 });
 
-onHosts("the last node keeps the service across a restart and a crash", {}, async (hosts) => {
+hostScenario("the last node keeps the service across a restart and a crash", {}, async (hosts) => {
   const { n1, n2, probe } = hosts;
   await n2.shell("systemctl stop hb");
   const began = labNow();
@@ -45,11 +45,14 @@ onHosts("the last node keeps the service across a restart and a crash", {}, asyn
   // Wait longer than a lease, after which a node with a running peer would stop its resources.
   await pause(2500);
   await n2.shell("systemctl start hb");
-  await bothSee(hosts, "n1");
-  assertLess(tellGap(probe, began, "restart and kill -9 on the last node"), UNDISTURBED);
+  await awaitBothReportActive(hosts, "n1");
+  assertLess(
+    printDowntime(probe, began, "restart and kill -9 on the last node"),
+    MAX_UNDISTURBED_GAP,
+  );
 });
 
-async function staysWhile(hosts: Hosts, what: string, command: string): Promise<void> {
+async function staysWhile(hosts: BootedCluster, what: string, command: string): Promise<void> {
   const { n1, probe, holding } = hosts;
   const generation = (await n1.status())?.snapshot.generation;
   const began = labNow();
@@ -58,8 +61,8 @@ async function staysWhile(hosts: Hosts, what: string, command: string): Promise<
     const status = await n1.status();
     return status !== null && status.snapshot.generation !== generation;
   });
-  await bothSee(hosts, "n1");
-  assertLess(tellGap(probe, began, what), UNDISTURBED);
+  await awaitBothReportActive(hosts, "n1");
+  assertLess(printDowntime(probe, began, what), MAX_UNDISTURBED_GAP);
   assertEquals(probe.firstFrom("n2", began), null, "it moved");
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 }

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
 
-export async function expect(
+export async function expectExit(
   running: Promise<CommandResult>,
   status: number,
   ...patterns: readonly RegExp[]

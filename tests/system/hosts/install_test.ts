@@ -3,9 +3,9 @@
  * removes them.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { bothSee, onHosts } from "./stage.ts";
+import { awaitBothReportActive, hostScenario } from "./stage.ts";
 
-onHosts(
+hostScenario(
   "hb install is idempotent, its files work, and --uninstall is refused while hb runs",
   {},
   async ({ n1 }) => {
@@ -32,7 +32,7 @@ onHosts(
   },
 );
 
-onHosts(
+hostScenario(
   "hb install backs up a modified unit, and --uninstall keeps the configuration and keys",
   {},
   async ({ n2 }) => {
@@ -60,7 +60,7 @@ onHosts(
   },
 );
 
-onHosts(
+hostScenario(
   "hb install opens the link's firewalld zone and keeps runtime rules; uninstall closes it",
   {},
   async (hosts) => {
@@ -76,7 +76,7 @@ onHosts(
     assertMatch((await n1.hb("install")).output, /^already open: firewalld/m);
     assertNotMatch((await n1.hb("check")).output, /firewall/i);
     await n1.shell("systemctl start hb");
-    await bothSee(hosts, "n2");
+    await awaitBothReportActive(hosts, "n2");
     await n1.shell("systemctl disable --now hb && hb install --uninstall");
     assertEquals(await ports(), "8080/tcp\n\n");
 

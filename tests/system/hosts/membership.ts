@@ -1,12 +1,12 @@
 /** `deno task membership-test`: replaces nodes of a running cluster. It is too slow for CI. */
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
-import { expect } from "./expect_exit.ts";
+import { expectExit } from "./expect_exit.ts";
 import { enableSsh, labAddress } from "./ssh_access.ts";
-import { onBareHosts, serveHostName } from "./stage.ts";
+import { bareHostScenario, serveHostName } from "./stage.ts";
 
 type Trio = readonly [BootedHost, BootedHost, BootedHost];
 
@@ -19,7 +19,7 @@ async function hb(
 ): Promise<void> {
   const running = host.run("sh", "-c", `/opt/hb ${args} 2>&1`);
   console.log(`${host.name}# hb ${args}\n${(await running).output}`);
-  await expect(running, status, ...patterns);
+  await expectExit(running, status, ...patterns);
 }
 
 /**
@@ -34,7 +34,7 @@ function scenario(
     lab: BootedLab,
   ) => Promise<void>,
 ): void {
-  onBareHosts(name, async (lab) => {
+  bareHostScenario(name, async (lab) => {
     const hosts = lab.hosts as Trio;
     await enableSsh(hosts);
     await Promise.all(hosts.map(async (host) => {
@@ -43,17 +43,18 @@ function scenario(
       await host.shell(`ip route replace default via ${labAddress(100)}`);
     }));
     const holding = lab.watchHolding();
-    await hb(hosts[0], `setup n1 n2 --vip ${ADDRESS} --service nginx --yes`);
+    await hb(hosts[0], `setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --yes`);
     const serves = ({ name }: BootedHost): Promise<unknown> =>
       until(
         `${name} serves`,
         EVENTUALLY,
         async () =>
-          (await lab.runOnClient(`curl -s --noproxy '*' -m 1 http://${ADDRESS}/`)).output ===
+          (await lab.runOnClient(`curl -s --noproxy '*' -m 1 http://${SERVICE_ADDRESS}/`))
+            .output ===
             `${name}\n`,
       );
     await play(hosts, serves, lab);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   }, 3);
 }
 
@@ -68,7 +69,7 @@ scenario(
     await serves(n1);
     const nginx = (): Promise<string> => n1.shell("systemctl show -p MainPID nginx");
     const before = await nginx();
-    await expect(n1.run("sh", "-c", INTERRUPT), 130);
+    await expectExit(n1.run("sh", "-c", INTERRUPT), 130);
     await until(
       "ssh has ended",
       EVENTUALLY,

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabCluster, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
+import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import {
@@ -12,7 +12,7 @@ import {
   NM_PROFILE,
   rebootSwitch,
 } from "../../support/lab/nmcli.ts";
-import { bothSee, onBareHosts, setUp } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./stage.ts";
 
 /** NetworkManager removes the addresses after 6 s without a carrier. */
 const SWITCH_REBOOT = 8500;
@@ -23,9 +23,9 @@ const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
 async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableNetworkManager(lab.hosts);
-  await moveClientBehindRouter(lab, ADDRESS);
-  const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
-  await setUp(lab.hosts, { keepalive: "250ms", deadtime: "2s", ...cluster });
+  await moveClientBehindRouter(lab, SERVICE_ADDRESS);
+  const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+  await setUpWebCluster(lab.hosts, { keepalive: "250ms", deadtime: "2s", ...cluster });
 
   const statuses = () => Promise.all(lab.hosts.map((host) => host.status()));
   const serves = async (...hosts: readonly BootedHost[]): Promise<void> => {
@@ -42,7 +42,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
       "the cluster is healthy",
       EVENTUALLY,
       async () =>
-        holding.holders(ADDRESS).length === 1 &&
+        holding.holders(SERVICE_ADDRESS).length === 1 &&
         lab.hosts.every(({ cables }) => holding.holders(cables[0]!.address).length === 1) &&
         (await statuses()).every((status) =>
           status?.snapshot.nodes.every(({ standing, attributes }) =>
@@ -53,40 +53,43 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
     const events = (await statuses()).flatMap((status) => status!.events);
     assertEquals(events.filter(({ event }) => event.kind === "failures"), []);
   };
-  await bothSee({ n1, n2 }, "n1");
+  await awaitBothReportActive({ n1, n2 }, "n1");
   await serves(n1);
   return { n1, n2, probe, holding, serves, recovered };
 }
 
-onBareHosts("a node that loses its own address or route hands the service over", async (lab) => {
-  const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
+bareHostScenario(
+  "a node that loses its own address or route hands the service over",
+  async (lab) => {
+    const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
 
-  console.log("a reactivated profile moves nothing");
-  await n1.shell(`nmcli connection up ${NM_PROFILE}`);
-  await serves(n1);
-  await pause(1500);
-  assertEquals(probe.firstFrom("n2", 0), null);
+    console.log("a reactivated profile moves nothing");
+    await n1.shell(`nmcli connection up ${NM_PROFILE}`);
+    await serves(n1);
+    await pause(1500);
+    assertEquals(probe.firstFrom("n2", 0), null);
 
-  console.log("the profile is deactivated");
-  await n1.shell(`nmcli connection down ${NM_PROFILE}`);
-  await serves(n2);
-  await n1.shell(`nmcli connection up ${NM_PROFILE}`);
-  await recovered();
+    console.log("the profile is deactivated");
+    await n1.shell(`nmcli connection down ${NM_PROFILE}`);
+    await serves(n2);
+    await n1.shell(`nmcli connection up ${NM_PROFILE}`);
+    await recovered();
 
-  console.log("the default route is lost");
-  await n2.shell("ip route del default");
-  await serves(n1);
-  await n2.shell(`nmcli connection up ${NM_PROFILE}`);
-  await recovered();
+    console.log("the default route is lost");
+    await n2.shell("ip route del default");
+    await serves(n1);
+    await n2.shell(`nmcli connection up ${NM_PROFILE}`);
+    await recovered();
 
-  console.log("the host's address expires, and the virtual IP remains");
-  await runOrThrow(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
-  await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
-  await serves(n2);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+    console.log("the host's address expires, and the virtual IP remains");
+    await runOrThrow(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
+    await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
+    await serves(n2);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
-onBareHosts(
+bareHostScenario(
   "every host regains its address after a switch reboot, and no resource fails",
   async (lab) => {
     const [first, second] = lab.hosts as [BootedHost, BootedHost];

@@ -4,18 +4,18 @@
  */
 import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
+import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   assertRemoved,
   assertRunsPackage,
   DEB,
   RPM,
   runCleanly,
-  upload,
+  uploadPackage,
 } from "../packages/rpm_and_dpkg.ts";
-import { bothSee, onHosts } from "./stage.ts";
+import { awaitBothReportActive, hostScenario } from "./stage.ts";
 
-onHosts(
+hostScenario(
   "the RPM and the deb replace a running hb install, and removal hands the service over",
   { deadtime: "10s", initdead: "20s" },
   async (hosts) => {
@@ -23,10 +23,10 @@ onHosts(
     const pids = () => n1.shell("systemctl show -P MainPID hb nginx");
     const before = await pids();
     for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
-      await upload(host, manager, 1);
+      await uploadPackage(host, manager, 1);
       await runCleanly(host, manager.install);
       await assertRunsPackage(host);
-      await bothSee(hosts, "n1");
+      await awaitBothReportActive(hosts, "n1");
     }
     assertEquals(await pids(), before);
 
@@ -34,6 +34,6 @@ onHosts(
     await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
     await runCleanly(n2, DEB.remove);
     for (const host of [n1, n2]) await assertRemoved(host);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );

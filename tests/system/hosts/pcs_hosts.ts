@@ -1,11 +1,11 @@
 /** Prepares booted hosts as a pcs guide expects them: hb is installed, and there is no cluster. */
 import { HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { expect } from "./expect_exit.ts";
+import { expectExit } from "./expect_exit.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { serveHostName } from "./stage.ts";
 
-export async function prepareHosts(hosts: readonly BootedHost[]): Promise<void> {
+export async function prepareHostsForPcs(hosts: readonly BootedHost[]): Promise<void> {
   await enableSsh(hosts);
   await Promise.all(hosts.map(async (host) => {
     await serveHostName(host);
@@ -15,5 +15,5 @@ export async function prepareHosts(hosts: readonly BootedHost[]): Promise<void> 
 }
 
 /** Runs a pcs command that must succeed. */
-export const pcs = (host: BootedHost, line: string, ...output: readonly RegExp[]) =>
-  expect(host.run("pcs", ...line.split(" ")), 0, ...output);
+export const runPcs = (host: BootedHost, line: string, ...output: readonly RegExp[]) =>
+  expectExit(host.run("pcs", ...line.split(" ")), 0, ...output);

@@ -2,16 +2,16 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
-import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
 
 const script = (commands: string): string => `set -e; cd /root\n${commands}`;
 
-onBareHosts("pcs commands build a web cluster that survives a power loss", async (lab) => {
+bareHostScenario("pcs commands build a web cluster that survives a power loss", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+  const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
   const serves = (host: BootedHost): Promise<unknown> => {
     const since = labNow();
     return until(
@@ -42,8 +42,8 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
   await n1.shell(script(`
     pcs property set stonith-enabled=false
     pcs resource defaults update resource-stickiness=100
-    pcs resource create VirtualIP IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web --wait=60
-    ip address | grep -F ${ADDRESS}/24
+    pcs resource create VirtualIP IPaddr2 ip=${SERVICE_ADDRESS} cidr_netmask=24 --group web --wait=60
+    ip address | grep -F ${SERVICE_ADDRESS}/24
     pcs property set maintenance-mode=true --wait=60
     pcs property set maintenance-mode=false --wait=60
     pcs cluster cib stale.xml
@@ -59,14 +59,14 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
   await serves(n1);
   assertMatch(await n1.shell(script("! pcs cluster cib-push stale.xml 2>&1")), /has changed since/);
 
-  await bothSee({ n1, n2 }, "n1");
+  await awaitBothReportActive({ n1, n2 }, "n1");
   await n2.shell(script("pcs resource ban web n1 --wait=60"));
   await serves(n2);
   assertMatch(await n2.shell(script("pcs constraint --full")), /id:cli-ban-web-on-n1/);
   await n2.shell(script("pcs constraint remove cli-ban-web-on-n1 --wait=60"));
-  await bothSee({ n1, n2 }, "n2");
+  await awaitBothReportActive({ n1, n2 }, "n2");
 
   await n2.powerOff();
   await serves(n1);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });

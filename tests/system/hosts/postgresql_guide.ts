@@ -5,14 +5,14 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
-import { Writer } from "../e2e/postgres.ts";
-import { ADDRESS, HB } from "../e2e/scenario.ts";
+import { RowWriter } from "../e2e/postgres.ts";
+import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { forLab } from "./readme_steps.ts";
+import { withLabNames } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
-import { onBareHosts } from "./stage.ts";
+import { bareHostScenario } from "./stage.ts";
 
-const GUIDE = forLab(readPage("docs/operate/postgresql.md"));
+const GUIDE = withLabNames(readPage("docs/operate/postgresql.md"));
 const stepsOf = (heading: string) => codeBlocks(sectionText(GUIDE, `## ${heading}`), "sh");
 const [variables, configure, createUser, copy, share, start] = stepsOf("Set-up");
 const [switchover] = stepsOf("Planned switchover");
@@ -21,7 +21,7 @@ const [unlock] = stepsOf("No node is promoted");
 
 const PROTECTED = /^(?![^]*(Former primary|Failover not possible))[^]*HS:sync/;
 const WITHIN = 240_000;
-const CLIENT_ACCESS = forLab("host postgres postgres 192.168.1.0/24 trust");
+const CLIENT_ACCESS = withLabNames("host postgres postgres 192.168.1.0/24 trust");
 
 function follow(host: BootedHost, step: string | undefined): Promise<string> {
   assert(step !== undefined, "the guide lacks a step");
@@ -34,7 +34,7 @@ async function awaitStatus(host: BootedHost, pattern: RegExp): Promise<void> {
   await until(`the status matches ${pattern}`, WITHIN, matches, () => output, 2000);
 }
 
-onBareHosts("the PostgreSQL guide loses no committed row", async (lab) => {
+bareHostScenario("the PostgreSQL guide loses no committed row", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   const power = await lab.powerSwitch(lab.hosts.map((host) => ({
     name: host.name,
@@ -66,14 +66,14 @@ onBareHosts("the PostgreSQL guide loses no committed row", async (lab) => {
     assertEquals(output.match(/warning: [^:]*/g), ["warning: No redundant link"]);
   }
   await awaitStatus(n1, /HS:sync/);
-  const isFirst = (await n1.shell("ip address")).includes(`${ADDRESS}/`);
+  const isFirst = (await n1.shell("ip address")).includes(`${SERVICE_ADDRESS}/`);
   const [first, second] = isFirst ? [n1, n2] : [n2, n1];
 
-  const writer = new Writer(lab, 200);
+  const writer = new RowWriter(lab, 200);
   async function assertServes(primary: BootedHost): Promise<void> {
     const wanted = writer.committed.length + 10;
     await until("the client commits", WITHIN, () => writer.committed.length >= wanted);
-    assertStringIncludes(await primary.shell("ip address"), `${ADDRESS}/`);
+    assertStringIncludes(await primary.shell("ip address"), `${SERVICE_ADDRESS}/`);
     assertEquals(await writer.lost(), []);
     console.log(`${primary.name} has all ${writer.committed.length} committed rows`);
   }

@@ -1,8 +1,8 @@
 /** Tests reboots and power loss of hosts that run systemd. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS } from "../e2e/scenario.ts";
-import { bothSee, onHosts, tellGap } from "./stage.ts";
+import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { awaitBothReportActive, hostScenario, printDowntime } from "./stage.ts";
 
 const STORAGE = `[Unit]
 Before=resource-agents-deps.target
@@ -10,7 +10,7 @@ Before=resource-agents-deps.target
 ExecStart=/bin/sleep infinity
 `;
 
-onHosts(
+hostScenario(
   "systemctl reboot hands the resources over first, and the host rejoins",
   {},
   async (hosts) => {
@@ -20,9 +20,9 @@ onHosts(
     const began = labNow();
     await n1.run("systemctl", "reboot");
     await n2.sees("web", "n2", 60_000);
-    tellGap(probe, began, "reboot of the active host");
+    printDowntime(probe, began, "reboot of the active host");
     await n1.booted();
-    await bothSee(hosts, "n2");
+    await awaitBothReportActive(hosts, "n2");
     assertEquals(probe.last?.from, "n2");
     const journal = await n1.shell("journalctl --boot=-1 --identifier=systemd --output=cat");
     assertMatch(journal, /Stopping hb\.service[^]*Stopping nginx\.service/);
@@ -32,21 +32,21 @@ onHosts(
       (await n1.hb("history")).output,
       /hb left the cluster: handover complete[^]*hb started/,
     );
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-onHosts(
+hostScenario(
   "the standby takes over after a power loss, and the host rejoins when it boots",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;
     const began = await n1.powerOff();
     await n2.sees("web", "n2", 60_000);
-    tellGap(probe, began, "power loss of the active host");
+    printDowntime(probe, began, "power loss of the active host");
     await n1.powerOn();
-    await bothSee(hosts, "n2");
+    await awaitBothReportActive(hosts, "n2");
     assertEquals(probe.firstFrom("n1", began + 50), null);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -9,11 +9,11 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks } from "../../contracts/docs/markdown.ts";
 import { EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { forLab, readmeSteps } from "./readme_steps.ts";
-import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
+import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
 
 /** The example's resources, on a port that nginx does not use. */
-const BALANCERS = forLab(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))
+const BALANCERS = withLabNames(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))
   .replaceAll(":80", ":8080")
   .replace('agent = "systemd:haproxy"', "$&\nmigration_threshold = 1");
 
@@ -37,10 +37,10 @@ function outputOf(
   return until(`the output matches ${pattern}`, 2 * EVENTUALLY, match, () => output, 500);
 }
 
-onBareHosts(
+bareHostScenario(
   "the manual's set-up serves a client, and detects faults that systemd does not notice",
   async (lab) => {
-    const steps = readmeSteps();
+    const steps = manualSetupSteps();
     const [, install, createKey, start, request] = codeBlocks(steps, "sh");
     const [config] = codeBlocks(steps, "toml");
     assert(install && createKey && start && request && config, "the manual lacks a step");
@@ -68,16 +68,17 @@ onBareHosts(
       await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
     }
     await Promise.all(lab.hosts.map((host) => follow(host, start)));
-    await bothSee({ n1, n2 }, "n1");
+    await awaitBothReportActive({ n1, n2 }, "n1");
     assertEquals(await curl(), { code: 0, output: "n1\n" });
 
     // Only permanent rules survive a reload, as after a reboot.
     await n2.shell("firewall-cmd --reload && hb move web n2");
-    await bothSee({ n1, n2 }, "n2");
+    await awaitBothReportActive({ n1, n2 }, "n2");
     assertEquals(await curl(), { code: 0, output: "n2\n" });
 
     const nagios = () => n1.hb("status", "--nagios");
-    const get = (url: string) => () => lab.runOnClient(`curl -s --noproxy '*' -m 1 ${forLab(url)}`);
+    const get = (url: string) => () =>
+      lab.runOnClient(`curl -s --noproxy '*' -m 1 ${withLabNames(url)}`);
 
     console.log("firewalld blocks the port on the active node");
     await n2.shell("firewall-cmd --permanent --remove-service=http");

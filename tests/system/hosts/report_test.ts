@@ -2,11 +2,11 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
-import { onHosts } from "./stage.ts";
+import { hostScenario } from "./stage.ts";
 
 const FRESH_SSH = "rm -rf ~/.ssh; mkdir -m 700 ~/.ssh";
 
-onHosts(
+hostScenario(
   "hb report collects the other host's data over SSH, and names a host that it cannot reach",
   {},
   async ({ n1, n2 }) => {
@@ -30,7 +30,7 @@ onHosts(
   },
 );
 
-onHosts(
+hostScenario(
   "hb reload reloads nginx, which keeps running if its new configuration is invalid",
   {},
   async ({ n1 }) => {

@@ -1,10 +1,10 @@
 /** Imitates the peculiarities of RHEL on booted hosts. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
+import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { expect } from "./expect_exit.ts";
-import { bothSee, onBareHosts, setUp } from "./stage.ts";
+import { expectExit } from "./expect_exit.ts";
+import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./stage.ts";
 
 /** Sets up HTTPS with a certificate that is trusted only through the CA bundle path of RHEL 10. */
 const HTTPS = String
@@ -35,18 +35,18 @@ async function crashDaemon(host: BootedHost): Promise<void> {
   await until("the daemon has restarted", EVENTUALLY, isBack, () => host.diagnostics(), 100);
 }
 
-onBareHosts("hb copes with RHEL's paths, units and host names", async (lab) => {
+bareHostScenario("hb copes with RHEL's paths, units and host names", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await Promise.all(lab.hosts.map((host) => host.shell(HTTPS)));
   const group = {
-    name: UNIT,
-    address: ADDRESS,
+    name: GROUP_NAME,
+    address: SERVICE_ADDRESS,
     agent: "systemd:nginx",
     prefer: ["n1"],
     more: SERVICE,
   };
-  await setUp(lab.hosts, { groups: [group], deadtime: "5s", initdead: "10s" });
-  await bothSee({ n1, n2 }, "n1");
+  await setUpWebCluster(lab.hosts, { groups: [group], deadtime: "5s", initdead: "10s" });
+  await awaitBothReportActive({ n1, n2 }, "n1");
 
   console.log("an HTTPS check finds the CA bundle");
   const status = async () => (await n1.hb("status")).output;
@@ -71,7 +71,7 @@ onBareHosts("hb copes with RHEL's paths, units and host names", async (lab) => {
   await n2.shell(`mkdir /etc/systemd/system/nginx.service.d; cd /etc/systemd/system/nginx.service.d
     printf '[Service]\\nExecStop=\\nKillSignal=SIGWINCH\\nTimeoutStopSec=90\\n' >httpd.conf
     systemctl daemon-reload`);
-  await expect(
+  await expectExit(
     n2.hb("check"),
     0,
     /\d:\d+: warning: Slow stop: nginx.service waits up to (90s|1m ?30s)/,
@@ -88,11 +88,11 @@ onBareHosts("hb copes with RHEL's paths, units and host names", async (lab) => {
   await n1.shell("hostname n1.example.com");
   const warning = /Host name changed: n1 is now called n1\.example\.com/;
   assertMatch((await n1.hb("status", "--nagios")).output, warning);
-  await expect(n1.hb("check"), 0, warning);
+  await expectExit(n1.hb("check"), 0, warning);
   await crashDaemon(n1);
-  await bothSee({ n1, n2 }, "n1");
+  await awaitBothReportActive({ n1, n2 }, "n1");
   assertMatch((await n1.hb("status", "--nagios")).output, warning);
-  assertEquals(await n2.shell(`ip address show to ${ADDRESS}`), "");
+  assertEquals(await n2.shell(`ip address show to ${SERVICE_ADDRESS}`), "");
 
   console.log("haclient gets RHEL's group ID");
   await n2.shell("sed -i /^haclient:/d /etc/group /etc/gshadow; hb install");

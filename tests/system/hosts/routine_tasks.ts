@@ -2,19 +2,19 @@
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { expect } from "./expect_exit.ts";
-import { forLab } from "./readme_steps.ts";
-import { enableSsh, onTerminal, PASSWORD } from "./ssh_access.ts";
-import { onBareHosts, serveHostName, tellGap } from "./stage.ts";
+import { expectExit } from "./expect_exit.ts";
+import { withLabNames } from "./readme_steps.ts";
+import { enableSsh, runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
+import { bareHostScenario, printDowntime, serveHostName } from "./stage.ts";
 
 /** Types Ctrl-C during the second round of a key rotation. */
 const INTERRUPT =
   `(until grep -qs '] n2: sign with' /tmp/screen; do sleep 0.02; done; printf '\\003') |
   SHELL=/bin/sh timeout 100 script -qfec 'hb key rotate --yes' /tmp/screen`;
 
-onBareHosts(
+bareHostScenario(
   "a deployed example survives key rotations and is restored from a backup",
   async (lab) => {
     const [n1, n2, workstation] = lab.hosts as [BootedHost, BootedHost, BootedHost];
@@ -30,36 +30,45 @@ onBareHosts(
     await enableSsh(lab.hosts);
     await Promise.all(nodes.map(serveHostName));
     await workstation.copy(HB[0], "/usr/local/bin/hb", 0o755);
-    await workstation.write("/root/web.toml", forLab(readPage("config/minimal.toml")));
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    await workstation.write("/root/web.toml", withLabNames(readPage("config/minimal.toml")));
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
 
     console.log("an example is deployed, although n1 has a neighbor entry for its address");
     await n1.shell(
-      `ip neighbor replace ${ADDRESS} lladdr 02:00:00:00:00:01 dev eth0 nud reachable`,
+      `ip neighbor replace ${SERVICE_ADDRESS} lladdr 02:00:00:00:00:01 dev eth0 nud reachable`,
     );
     const setup = "hb setup --config /root/web.toml n1 alice-n2 --yes";
-    await expect(onTerminal(workstation, setup, "wrong", PASSWORD), 0, /try again/, /status 200/);
-    await expect(sh(workstation, "hb setup --config web.toml n1 n2"), 0, /No changes are needed/);
-    await expect(sh(n1, "hb set cluster.deadtime 3s"), 0);
+    await expectExit(
+      runOnTerminal(workstation, setup, "wrong", SUDO_PASSWORD),
+      0,
+      /try again/,
+      /status 200/,
+    );
+    await expectExit(
+      sh(workstation, "hb setup --config web.toml n1 n2"),
+      0,
+      /No changes are needed/,
+    );
+    await expectExit(sh(n1, "hb set cluster.deadtime 3s"), 0);
     await until("a node serves", EVENTUALLY, () => probe.last !== null);
 
     console.log("an interrupted rotation is resumed on the other node");
     const [before, began] = [await keys(), probe.last!.at];
-    await expect(sh(n1, INTERRUPT), 130, /repeat the command to resume/);
+    await expectExit(sh(n1, INTERRUPT), 130, /repeat the command to resume/);
     await n2.shell("systemctl restart hb");
     await until(
       "n2 is back",
       EVENTUALLY,
       async () => (await sh(n2, "hb key rotate --dry-run")).code === 0,
     );
-    await expect(sh(n2, "hb key rotate --yes"), 0, /Resuming/);
+    await expectExit(sh(n2, "hb key rotate --yes"), 0, /Resuming/);
     const resumed = await keys();
-    await expect(sh(workstation, "hb key rotate n1 deploy@n2 --yes"), 0, /The new key is/);
+    await expectExit(sh(workstation, "hb key rotate n1 deploy@n2 --yes"), 0, /The new key is/);
     const after = await keys();
     const secrets = [before, resumed, after].flatMap((text) => text.match(/[0-9a-f]{64}/g) ?? []);
     assertEquals([secrets.length, new Set(secrets).size], [3, 3]);
-    await expect(sh(n2, "hb config rollback"), 0);
-    assert(tellGap(probe, began, "key rotations") < 500);
+    await expectExit(sh(n2, "hb config rollback"), 0);
+    assert(printDowntime(probe, began, "key rotations") < 500);
     assertEquals(
       new Set(probe.answers.filter(({ at }) => at > began).map(({ from }) => from)).size,
       1,
@@ -71,19 +80,19 @@ onBareHosts(
 
     console.log("the manual's backup is restored on wiped hosts");
     const [backup = "", restore = ""] = codeBlocks(
-      forLab(sectionText(readPage("docs/operate/operations.md"), "## Backup and restore")),
+      withLabNames(sectionText(readPage("docs/operate/operations.md"), "## Backup and restore")),
       "sh",
     );
-    await expect(sh(workstation, backup), 0);
+    await expectExit(sh(workstation, backup), 0);
     for (const host of nodes) {
       await host.shell(`systemctl disable --now hb; hb install --uninstall
       rm -rf /etc/hb /var/lib/hb /run/hb /usr/local/bin/hb`);
     }
     const lost = probe.last;
-    await expect(sh(workstation, `${restore.trim()} --yes`), 0, /status 200/);
+    await expectExit(sh(workstation, `${restore.trim()} --yes`), 0, /status 200/);
     assertEquals(await keys(), after);
     await until("a node serves again", EVENTUALLY, () => probe.last?.at !== lost?.at);
-    assertEquals(holding.overlaps(ADDRESS), []);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
   3,
 );

@@ -1,14 +1,14 @@
 /** Real nginx under systemd recovers from failing checks, failing starts and wrong definitions. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
+import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { onHosts, serveHostName } from "./stage.ts";
+import { hostScenario, serveHostName } from "./stage.ts";
 
 const SITE = "/etc/nginx/sites-available/default";
 const GROUP = {
-  name: UNIT,
-  address: ADDRESS,
+  name: GROUP_NAME,
+  address: SERVICE_ADDRESS,
   agent: "systemd:nginx",
   prefer: ["n1"],
   more: 'check = { http = "http://127.0.0.1/", interval = "500ms" }',
@@ -17,7 +17,7 @@ const CLUSTER = { deadtime: "3s", initdead: "6s", groups: [GROUP] };
 
 const mainPid = (host: BootedHost) => host.shell("systemctl show -p MainPID --value nginx");
 
-onHosts("nginx recovers from its faults without a cleanup", CLUSTER, async (hosts) => {
+hostScenario("nginx recovers from its faults without a cleanup", CLUSTER, async (hosts) => {
   const { n1, n2, probe, holding } = hosts;
   const serves = (...names: readonly string[]) => {
     const before = probe.last;
@@ -79,7 +79,7 @@ onHosts("nginx recovers from its faults without a cleanup", CLUSTER, async (host
   );
   await reports(/^CLUSTER OK/);
   assertEquals(await Promise.all([n1, n2].map(mainPid)), pids);
-  assertMatch((await n1.hb("move", UNIT)).output, /runs on/);
+  assertMatch((await n1.hb("move", GROUP_NAME)).output, /runs on/);
   await serves(pids[0] === "0\n" ? "n1" : "n2");
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });

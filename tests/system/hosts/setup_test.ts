@@ -2,14 +2,20 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { expect } from "./expect_exit.ts";
-import { enableSsh, labAddress, onTerminal, PASSWORD, PROMPTS } from "./ssh_access.ts";
-import { onBareHosts, serveHostName } from "./stage.ts";
+import { expectExit } from "./expect_exit.ts";
+import {
+  enableSsh,
+  labAddress,
+  runOnTerminal,
+  SSH_PROMPT_LOG,
+  SUDO_PASSWORD,
+} from "./ssh_access.ts";
+import { bareHostScenario, serveHostName } from "./stage.ts";
 
 const CLIENT = labAddress(100);
-const WEB = `--vip ${ADDRESS} --service nginx`;
+const WEB = `--vip ${SERVICE_ADDRESS} --service nginx`;
 
 const hb = (host: BootedHost, args: string): Promise<CommandResult> =>
   host.run("/opt/hb", ...args.split(" "));
@@ -18,11 +24,11 @@ const FINGERPRINT =
   `find /etc/hb /etc/firewalld /etc/systemd/system /usr/local/bin -printf '%p %C@\\n' 2>&1
 systemctl show -p MainPID hb nginx`;
 
-onBareHosts("hb setup creates a cluster, and hb node changes its members", async (lab) => {
+bareHostScenario("hb setup creates a cluster, and hb node changes its members", async (lab) => {
   const [n1, n2, n3] = lab.hosts as [BootedHost, BootedHost, BootedHost];
   const fingerprints = () => Promise.all(lab.hosts.map((host) => host.shell(FINGERPRINT)));
   const page = async () =>
-    (await lab.runOnClient(`curl -s --noproxy '*' -m 10 http://${ADDRESS}/`)).output;
+    (await lab.runOnClient(`curl -s --noproxy '*' -m 10 http://${SERVICE_ADDRESS}/`)).output;
   await enableSsh(lab.hosts);
   await n2.shell("ip link set eth0 down && ip link set eth0 name ens192 up");
   await Promise.all(lab.hosts.map(async (host) => {
@@ -47,7 +53,7 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
   console.log("a refusal changes nothing");
   const bare = await fingerprints();
   await lab.runOnClient("echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
-  await expect(
+  await expectExit(
     hb(n3, `setup n1 deploy@n2 --vip ${CLIENT} --service absent --port 25 --yes`),
     1,
     /gateway \S+ does not answer/,
@@ -56,13 +62,13 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
   );
   await lab.runOnClient("echo 0 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
   await n2.shell("hostname dhcp-17");
-  await expect(hb(n1, `setup n1 n2 ${WEB} --yes`), 1, /the host name dhcp-17 is not static/);
+  await expectExit(hb(n1, `setup n1 n2 ${WEB} --yes`), 1, /the host name dhcp-17 is not static/);
   await n2.shell("hostname n2");
   assertEquals(await fingerprints(), bare);
 
   console.log("a full disk interrupts the set-up before any service stops");
   await n3.shell("mount -t tmpfs -o size=1m tmpfs /usr/local/bin");
-  await expect(
+  await expectExit(
     hb(n1, `setup n1 n2 --witness n3 ${WEB} --yes`),
     1,
     /n3: .*No space left/,
@@ -74,14 +80,14 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
 
   console.log("the set-up resumes with passwords and sudo");
   await n2.shell("rm /etc/hb/keys");
-  await expect(
-    onTerminal(n1, `/opt/hb setup n1 alice-n2 --witness deploy@n3 ${WEB} --yes`, PASSWORD),
+  await expectExit(
+    runOnTerminal(n1, `/opt/hb setup n1 alice-n2 --witness deploy@n3 ${WEB} --yes`, SUDO_PASSWORD),
     0,
     /returns status 200 to a request from n[12]/,
     /Split-brain protection/,
   );
   assertMatch(await page(), /^n[12]\n$/);
-  assertEquals(await n1.shell(`cat ${PROMPTS}; find /tmp -name 'hb-ssh-*'`), "\n");
+  assertEquals(await n1.shell(`cat ${SSH_PROMPT_LOG}; find /tmp -name 'hb-ssh-*'`), "\n");
   assertEquals(
     await n2.shell("stat -c '%U %a' /etc/hb/keys; cat /etc/hb/keys"),
     `root 600\n${keys}`,
@@ -101,29 +107,29 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
   );
 
   console.log("the witness is removed");
-  await expect(hb(n1, "node remove n2 --yes --host n3"), 1, /this host is not n2/);
-  await expect(hb(n1, "node remove n3 --yes"), 0, /the network is partitioned/);
+  await expectExit(hb(n1, "node remove n2 --yes --host n3"), 1, /this host is not n2/);
+  await expectExit(hb(n1, "node remove n3 --yes"), 0, /the network is partitioned/);
   await n3.shell("! systemctl is-enabled hb && ! test -e /etc/hb/keys -o -e /etc/hb/cluster.toml");
 
   console.log("a second run, from a workstation, changes nothing");
   const complete = await fingerprints();
-  await expect(
+  await expectExit(
     hb(n3, `setup n1 n2 ${WEB}`),
     0,
     /No changes are needed/,
     /hb node add HOST --witness/,
   );
-  await expect(hb(n3, `setup n3 n2 ${WEB} --yes`), 1, /n2: existing cluster found/);
+  await expectExit(hb(n3, `setup n3 n2 ${WEB} --yes`), 1, /n2: existing cluster found/);
   assertEquals(await fingerprints(), complete);
 
   console.log("a new node replaces the active node");
-  await expect(hb(n2, "move web n1"), 0);
-  await expect(hb(n2, "node add deploy@n3 --yes"), 0, /n3 is a member/);
-  await expect(hb(n2, "node remove n1 --yes"), 0, /n1 was removed/);
-  assert(!(await n1.shell("ip address")).includes(ADDRESS));
+  await expectExit(hb(n2, "move web n1"), 0);
+  await expectExit(hb(n2, "node add deploy@n3 --yes"), 0, /n3 is a member/);
+  await expectExit(hb(n2, "node remove n1 --yes"), 0, /n1 was removed/);
+  assert(!(await n1.shell("ip address")).includes(SERVICE_ADDRESS));
   assert(!(await n3.shell("cat /etc/hb/cluster.toml")).includes("n1"));
   for (const name of ["n2", "n3"]) {
-    await expect(hb(n2, `move web ${name}`), 0);
+    await expectExit(hb(n2, `move web ${name}`), 0);
     await until(`${name} serves`, EVENTUALLY, async () => await page() === `${name}\n`);
   }
 }, 3);

@@ -1,14 +1,14 @@
 /** Gives booted hosts SSH access to each other, with keys and accounts that exist only on them. */
-import { ADDRESS } from "../e2e/scenario.ts";
+import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 
-export const labAddress = (octet: number): string => ADDRESS.replace(/\d+$/, String(octet));
+export const labAddress = (octet: number): string => SERVICE_ADDRESS.replace(/\d+$/, String(octet));
 
 /** The SSH and sudo password of the user `alice`. The user `deploy` and root use a key. */
-export const PASSWORD = `it's a "$ecret" \\`;
+export const SUDO_PASSWORD = `it's a "$ecret" \\`;
 
 /** A log file with one line for each password prompt of ssh. */
-export const PROMPTS = "/run/ssh-prompts";
+export const SSH_PROMPT_LOG = "/run/ssh-prompts";
 
 const KEY = "/etc/ssh/lab_key";
 
@@ -41,10 +41,10 @@ export async function enableSsh(hosts: readonly BootedHost[]): Promise<void> {
     await host.write("/etc/hosts", `127.0.0.1 localhost\n${names}`);
     await host.write("/etc/ssh/sshd_config", SERVER);
     await host.write("/etc/ssh/ssh_config", CLIENT);
-    await host.write("/etc/ssh/password", `${PASSWORD}\n`);
+    await host.write("/etc/ssh/password", `${SUDO_PASSWORD}\n`);
     await host.write(
       "/etc/ssh/askpass",
-      `#!/bin/sh\necho >>${PROMPTS}; cat /etc/ssh/password`,
+      `#!/bin/sh\necho >>${SSH_PROMPT_LOG}; cat /etc/ssh/password`,
       0o755,
     );
     await host.write(
@@ -65,7 +65,7 @@ export async function enableSsh(hosts: readonly BootedHost[]): Promise<void> {
 }
 
 /** Runs a command on a pseudo-terminal, and types the lines. */
-export const onTerminal = (
+export const runOnTerminal = (
   host: BootedHost,
   command: string,
   ...lines: readonly string[]

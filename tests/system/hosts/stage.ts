@@ -8,39 +8,39 @@ import {
   labClusterToml,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
+import { EVENTUALLY, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
-import type { Holding } from "../../support/lab/holding.ts";
+import type { AddressMonitor } from "../../support/lab/holding.ts";
 
-export interface Hosts {
+export interface BootedCluster {
   readonly n1: BootedHost;
   readonly n2: BootedHost;
   readonly probe: HttpProbe;
-  readonly holding: Holding;
+  readonly holding: AddressMonitor;
 }
 
-const problem = await problemOfAll();
+const problem = await generalSkipReason();
 
 /** Registers a test that begins once n1 serves the client with nginx as a systemd unit. */
-export function onHosts(
+export function hostScenario(
   name: string,
   cluster: Partial<LabCluster>,
-  play: (hosts: Hosts) => Promise<void>,
+  play: (hosts: BootedCluster) => Promise<void>,
 ): void {
-  onBareHosts(name, async (lab) => {
+  bareHostScenario(name, async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
-    await setUp([n1, n2], cluster);
+    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+    await setUpWebCluster([n1, n2], cluster);
     await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.diagnostics());
-    await bothSee({ n1, n2 }, "n1");
+    await awaitBothReportActive({ n1, n2 }, "n1");
     await play({ n1, n2, probe, holding });
   });
 }
 
 /** Registers a test on booted hosts that do not have hb yet. */
-export function onBareHosts(
+export function bareHostScenario(
   name: string,
   play: (lab: BootedLab) => Promise<void>,
   count = 2,
@@ -63,8 +63,11 @@ export function onBareHosts(
 }
 
 /** Waits until both hosts report the group as active on `activeNode`. */
-export async function bothSee({ n1, n2 }: Pick<Hosts, "n1" | "n2">, holder: string): Promise<void> {
-  await Promise.all([n1, n2].map((host) => host.sees(UNIT, holder, EVENTUALLY)));
+export async function awaitBothReportActive(
+  { n1, n2 }: Pick<BootedCluster, "n1" | "n2">,
+  activeNode: string,
+): Promise<void> {
+  await Promise.all([n1, n2].map((host) => host.sees(GROUP_NAME, activeNode, EVENTUALLY)));
 }
 
 /**
@@ -74,24 +77,25 @@ export async function bothSee({ n1, n2 }: Pick<Hosts, "n1" | "n2">, holder: stri
 export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
 
 /** Prints and returns the client's longest downtime since `began`. */
-export function tellGap(probe: HttpProbe, began: number, what: string): number {
+export function printDowntime(probe: HttpProbe, began: number, what: string): number {
   const gap = Math.round(probe.longestGap(began));
   console.log(`${what}: the client waited ${gap} ms`);
   return gap;
 }
 
 /** Returns the state of the nginx resource on n1, as reported by n2. */
-export async function serviceOn1({ n2 }: Pick<Hosts, "n2">) {
-  const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
+export async function serviceStateOnN1({ n2 }: Pick<BootedCluster, "n2">) {
+  const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === GROUP_NAME);
   const service = unit?.resources.find(({ id }) => id === "web-service");
   return service?.on.find(({ node }) => node === "n1");
 }
 
-export const failuresOf = async (hosts: Pick<Hosts, "n2">): Promise<number | undefined> =>
-  (await serviceOn1(hosts))?.failcount;
+export const failCountOnN1 = async (
+  hosts: Pick<BootedCluster, "n2">,
+): Promise<number | undefined> => (await serviceStateOnN1(hosts))?.failcount;
 
 /** Follows the README's steps to create a cluster on hosts that have only nginx. */
-export async function setUp(
+export async function setUpWebCluster(
   hosts: readonly BootedHost[],
   cluster: Partial<LabCluster>,
   executable: string = HB[0],
@@ -99,7 +103,12 @@ export async function setUp(
   const file = labClusterToml({
     nodes: hosts.map(({ name }) => name),
     room: "/etc/hb",
-    groups: [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }],
+    groups: [{
+      name: GROUP_NAME,
+      address: SERVICE_ADDRESS,
+      agent: "systemd:nginx",
+      prefer: ["n1"],
+    }],
     ...cluster,
   });
   for (const host of hosts) await serveHostName(host);
@@ -116,7 +125,7 @@ const pageOf = (name: string): string =>
   location / { return 200 "${name}\\n"; } }
 `;
 
-async function problemOfAll(): Promise<string | null> {
-  const told = Deno.env.get("HB_NO_BINARY");
-  return told ?? await bootProblem();
+async function generalSkipReason(): Promise<string | null> {
+  const reason = Deno.env.get("HB_NO_BINARY");
+  return reason ?? await bootProblem();
 }

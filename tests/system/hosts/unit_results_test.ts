@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { onHosts } from "./stage.ts";
+import { hostScenario } from "./stage.ts";
 
 const SERVICES: Readonly<Record<string, string>> = {
   "slow@": "ExecStart=/bin/sleep 1001\nExecStop=/bin/sleep 21\nRestart=always",
@@ -27,7 +27,7 @@ const RESOURCES = resource("slow", "slow@example.com") + resource("missing", "mi
 const runs = async (host: BootedHost, mark: number): Promise<boolean> =>
   (await host.run("pgrep", "-f", `^[a-z/]+ ${mark}$`)).code === 0;
 
-onHosts(
+hostScenario(
   "a unit gets its own timeouts, and fails over if it cannot start",
   {},
   async ({ n1, n2 }) => {

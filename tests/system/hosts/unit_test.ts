@@ -4,13 +4,19 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
-import { failuresOf, killNginx, onHosts, serviceOn1, tellGap } from "./stage.ts";
+import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  failCountOnN1,
+  hostScenario,
+  killNginx,
+  printDowntime,
+  serviceStateOnN1,
+} from "./stage.ts";
 
 /** A monitor interval so long that no test can depend on the next monitor. */
 const SELDOM = { defaults: 'monitor = "1h"' };
 
-onHosts(
+hostScenario(
   "a killed unit is restarted, and a manual restart does not count as a failure",
   SELDOM,
   async (hosts) => {
@@ -20,17 +26,21 @@ onHosts(
       await until(
         "it runs",
         EVENTUALLY,
-        async () => (await serviceOn1(hosts))?.state === "started",
+        async () => (await serviceStateOnN1(hosts))?.state === "started",
       );
       const before = labNow();
       await killNginx(n1);
       const died = labNow();
-      await until("that is known", EVENTUALLY, async () => await failuresOf(hosts) !== deaths - 1);
-      assertEquals(await failuresOf(hosts), deaths);
+      await until(
+        "that is known",
+        EVENTUALLY,
+        async () => await failCountOnN1(hosts) !== deaths - 1,
+      );
+      assertEquals(await failCountOnN1(hosts), deaths);
       await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > died + 500);
-      tellGap(probe, before, "nginx killed, monitor every hour");
+      printDowntime(probe, before, "nginx killed, monitor every hour");
     }
-    assertEquals([probe.last?.from, holding.overlaps(ADDRESS)], ["n1", []]);
+    assertEquals([probe.last?.from, holding.overlaps(SERVICE_ADDRESS)], ["n1", []]);
   },
 );
 
@@ -46,17 +56,17 @@ fi
 exit 0
 `;
 
-onHosts("a unit that dies during a monitor is started again", SELDOM, async (hosts) => {
+hostScenario("a unit that dies during a monitor is started again", SELDOM, async (hosts) => {
   const { n1, probe } = hosts;
   await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
   await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
-  await until("the failure is counted", EVENTUALLY, async () => await failuresOf(hosts) === 1);
+  await until("the failure is counted", EVENTUALLY, async () => await failCountOnN1(hosts) === 1);
   const counted = labNow();
   await until("nginx responds again", EVENTUALLY, () => (probe.last?.at ?? 0) > counted);
   assertEquals(probe.last?.from, "n1");
 });
 
-onHosts(
+hostScenario(
   "a manually stopped unit is restarted, but stays stopped after hb stop",
   SELDOM,
   async (hosts) => {
@@ -64,7 +74,7 @@ onHosts(
     await n1.shell("systemctl stop nginx");
     const stopped = labNow();
     await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > stopped + 500);
-    tellGap(probe, stopped, "systemctl stop nginx");
+    printDowntime(probe, stopped, "systemctl stop nginx");
     assertEquals((await n1.hb("stop", "web-service")).code, 0);
     assertMatch((await n1.run("systemctl", "is-active", "nginx")).output, /^inactive/);
   },

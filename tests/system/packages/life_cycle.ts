@@ -8,18 +8,24 @@ import { type HttpProbe, labClusterToml, labNow, until } from "../../../src/cli/
 import { exitWithError } from "../../../tools/command.ts";
 import { inTemporaryDirectory } from "../../../tools/package/contents.ts";
 import { requireBinary, ROOT } from "../../../tools/suite.ts";
-import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
-import { bothSee, onBareHosts, serveHostName, setUp, tellGap } from "../hosts/stage.ts";
+import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  awaitBothReportActive,
+  bareHostScenario,
+  printDowntime,
+  serveHostName,
+  setUpWebCluster,
+} from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { buildRelease } from "../upgrade/release.ts";
 import {
   assertRemoved,
   assertRunsPackage,
   DEB,
-  PACKAGE,
+  PACKAGE_PATH,
   RPM,
   runCleanly,
-  upload,
+  uploadPackage,
 } from "./rpm_and_dpkg.ts";
 
 const problem = await bootProblem();
@@ -40,37 +46,37 @@ printf '[status]\\nlisten = "off"\\n' >>/etc/hb/two.toml
 systemctl enable --now hb@two`;
 
 for (const manager of [RPM, DEB]) {
-  onBareHosts(
+  bareHostScenario(
     `${manager.name}: the package replaces the last release, upgrades, downgrades and is removed`,
     async (lab) => {
       const [n1, n2] = lab.hosts as Pair;
-      const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
-      await setUp([n1, n2], TIMERS, OLD);
+      const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+      await setUpWebCluster([n1, n2], TIMERS, OLD);
       await serves(probe, "n1");
       await n1.shell(`${SECOND_CLUSTER}; echo '# local' >>/etc/systemd/system/hb.service`);
       const state = () => n1.shell("systemctl show -P MainPID hb hb@two nginx; cat /etc/hb/*.toml");
       const [before, began] = [await state(), labNow()];
       const assertUndisturbed = async (): Promise<void> => {
         for (const unit of ["hb", "hb@two"]) await assertRunsPackage(n1, unit);
-        await bothSee({ n1, n2 }, "n1");
+        await awaitBothReportActive({ n1, n2 }, "n1");
         assertEquals(await state(), before);
         assertEquals(probe.firstFrom("n2", began), null);
       };
 
       // The first package replaces the release, and the second is an upgrade.
       for (const release of [1, 2]) {
-        await upload(n1, manager, release);
+        await uploadPackage(n1, manager, release);
         await runCleanly(n1, manager.install);
         await assertUndisturbed();
       }
-      tellGap(probe, began, "two upgrades of the active node");
+      printDowntime(probe, began, "two upgrades of the active node");
       assertMatch(await n1.shell("cat /etc/systemd/system/hb.service.old"), /# local\n$/);
       assertMatch(await n1.shell("man hb 2>&1"), /--from-package/);
       await assertInstallDefersToPackage(n1);
       assertEquals(await n1.shell(manager.verify), "");
 
       // A downgrade with an invalid configuration leaves that daemon running.
-      await upload(n1, manager, 1);
+      await uploadPackage(n1, manager, 1);
       await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
       const output = await n1.shell(manager.install);
       assertMatch(output, /cluster\.toml:\d+:\d+: error[^]*Reload failed: hb\.service/);
@@ -82,14 +88,14 @@ for (const manager of [RPM, DEB]) {
       await serves(probe, "n2");
       await assertRemoved(n1);
       await n1.shell("firewall-cmd --reload");
-      assertEquals(holding.overlaps(ADDRESS), []);
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
       if (manager === DEB) {
         await runCleanly(n1, "dpkg --purge hb");
         assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
       }
 
       // The script imitates a build that does not support rolling upgrades.
-      await upload(n2, manager, 1);
+      await uploadPackage(n2, manager, 1);
       await n2.shell("rm /usr/local/bin/hb");
       await n2.write("/usr/local/bin/hb", "#!/bin/sh\necho 'hb 0.1.0 (0f512df)'\n", 0o755);
       assertMatch(await n2.shell(`! ${manager.install} && test ! -e /usr/bin/hb`), /split brain/);
@@ -108,7 +114,7 @@ async function assertInstallDefersToPackage(host: BootedHost): Promise<void> {
 
 /** Checks that the RPM uses only features of rpm 4.14, the version in RHEL 8. */
 async function assertFitsRhel8(host: BootedHost): Promise<void> {
-  const query = (format: string) => host.shell(`rpm -qp --qf '${format}' ${PACKAGE}`);
+  const query = (format: string) => host.shell(`rpm -qp --qf '${format}' ${PACKAGE_PATH}`);
   assertEquals(
     await query("%{PAYLOADCOMPRESSOR} %{FILEDIGESTALGO} %{PAYLOADDIGESTALGO}"),
     "gzip 8 8",
@@ -132,18 +138,23 @@ function uploadFromClone([n1, n2]: Pair): Promise<void> {
     ]);
     const [, rpm, deb] = /^hb: OK\n(.*\.rpm): OK\n(.*\.deb): OK\n$/.exec(checked) ?? [];
     assert(rpm !== undefined, checked);
-    await n1.copy(`${clone}/dist/${rpm}`, PACKAGE);
-    await n2.copy(`${clone}/dist/${deb}`, PACKAGE);
+    await n1.copy(`${clone}/dist/${rpm}`, PACKAGE_PATH);
+    await n2.copy(`${clone}/dist/${deb}`, PACKAGE_PATH);
     for (const host of [n1, n2]) await host.copy(`${clone}/dist/hb`, "/root/hb", 0o755);
   });
 }
 
-onBareHosts("the packages and the executable from a fresh clone fail over", async (lab) => {
+bareHostScenario("the packages and the executable from a fresh clone fail over", async (lab) => {
   const [n1, n2] = lab.hosts as Pair;
   await uploadFromClone([n1, n2]);
   await assertFitsRhel8(n1);
   const keys = await n1.shell("/root/hb keygen");
-  const groups = [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }];
+  const groups = [{
+    name: GROUP_NAME,
+    address: SERVICE_ADDRESS,
+    agent: "systemd:nginx",
+    prefer: ["n1"],
+  }];
   const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
   for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
     await runCleanly(host, manager.install);
@@ -155,7 +166,7 @@ onBareHosts("the packages and the executable from a fresh clone fail over", asyn
     await host.write("/etc/hb/cluster.toml", file, 0o640);
     assertMatch(await host.shell("hb install"), /^opened: firewalld: 694/m);
   }
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(SERVICE_ADDRESS);
   for (const host of [n1, n2]) {
     await host.shell("systemctl enable --now hb");
     await assertRunsPackage(host);
@@ -166,13 +177,13 @@ onBareHosts("the packages and the executable from a fresh clone fail over", asyn
   // configuration.
   await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
   await n2.shell("systemctl enable --now hb");
-  await bothSee({ n1, n2 }, "n1");
+  await awaitBothReportActive({ n1, n2 }, "n1");
   await n1.powerOff();
   await serves(probe, "n2");
 
   await n1.powerOn();
   await assertRunsPackage(n1);
-  await n1.sees(UNIT, "n2", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
   await n2.powerOff();
   await serves(probe, "n1");
 });

@@ -16,7 +16,7 @@ export interface PackageManager {
   readonly verify: string;
 }
 
-export const PACKAGE = "/root/package";
+export const PACKAGE_PATH = "/root/package";
 
 /** Only Debian 12's rpm has this option, and it warns without it. */
 const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
@@ -28,7 +28,7 @@ const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-de
 export const RPM: PackageManager = {
   name: "rpm",
   build: buildRpm,
-  install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE}`,
+  install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE_PATH}`,
   remove: `rpm --erase ${FORCE} hb`,
   verify: "rpm --verify --nodeps hb",
 };
@@ -37,13 +37,13 @@ export const RPM: PackageManager = {
 export const DEB: PackageManager = {
   name: "deb",
   build: buildDeb,
-  install: `dpkg --no-triggers --path-include='*' --install ${PACKAGE}`,
+  install: `dpkg --no-triggers --path-include='*' --install ${PACKAGE_PATH}`,
   remove: "dpkg --no-triggers --remove hb",
   verify: "dpkg --verify hb",
 };
 
 /** Packages dist/hb without compression, and copies the package to `PACKAGE_PATH` on the host. */
-export function upload(
+export function uploadPackage(
   host: BootedHost,
   { build }: PackageManager,
   release: number,
@@ -56,7 +56,7 @@ export function upload(
       gzipLevel: 0,
       directory,
     };
-    await host.copy(await build(options), PACKAGE);
+    await host.copy(await build(options), PACKAGE_PATH);
   });
 }
 

@@ -9,8 +9,15 @@ import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { requireBinary } from "../../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
-import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNDISTURBED, UNIT } from "../e2e/scenario.ts";
-import { setUp } from "../hosts/stage.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUALLY,
+  GROUP_NAME,
+  HB,
+  MAX_UNDISTURBED_GAP,
+  SERVICE_ADDRESS,
+} from "../e2e/scenario.ts";
+import { setUpWebCluster } from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
@@ -98,7 +105,7 @@ class Administrator {
   async verify(): Promise<void> {
     for (const host of this.online) {
       await eventually(`${host.name} has the runtime settings`, () => this.#lostState(host));
-      await host.sees(UNIT, "n1", EVENTUALLY);
+      await host.sees(GROUP_NAME, "n1", EVENTUALLY);
     }
     await eventually("the files converge", () => this.ledger.divergence(this.online, fileOf));
   }
@@ -131,15 +138,19 @@ function fromRelease(
     const [n1] = hosts;
     try {
       const holding = lab.watchHolding();
-      await setUp(hosts, { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' }, OLD);
-      await n1.sees(UNIT, "n1", EVENTUALLY);
+      await setUpWebCluster(
+        hosts,
+        { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' },
+        OLD,
+      );
+      await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
       await n1.shell("hb attribute n2 site north && hb standby n3");
       const admin = new Administrator(hosts);
       await admin.verify();
       const pid = await nginxPid(n1);
       // With the client's priority, nginx also responds in time on a busy machine.
       await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
-      const client = lab.probe(ADDRESS);
+      const client = lab.probe(SERVICE_ADDRESS);
       await until("the client gets a response", EVENTUALLY, () => client.last !== null);
       const began = labNow();
       await play(admin, hosts);
@@ -147,10 +158,10 @@ function fromRelease(
       await until("n1 still responds", EVENTUALLY, () => client.firstFrom("n1", ended) !== null);
       const gap = Math.round(client.longestGap(began));
       console.log(`The longest gap between two responses was ${gap} ms`);
-      assertLess(gap, UNDISTURBED);
+      assertLess(gap, MAX_UNDISTURBED_GAP);
       assertEquals(await nginxPid(n1), pid, "nginx was restarted");
-      await holdsAlone(holding, "n1", EVENTUALLY);
-      assertEquals(holding.overlaps(ADDRESS), []);
+      await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
     } catch (cause) {
       for (const host of hosts) console.error(await host.diagnostics());
       throw cause;
@@ -196,7 +207,7 @@ fromRelease("with mixed versions, a command works or names the old node", async 
   await admin.replace(NEW, n1, n2);
   await showMixedVersions(hosts, true);
 
-  const ban = await n1.hb("ban", UNIT, "n2");
+  const ban = await n1.hb("ban", GROUP_NAME, "n2");
   assert(ban.code !== 0, ban.output);
   assertMatch(ban.output, namesOldNode);
   const change = await admin.ledger.set(n2);
@@ -209,8 +220,8 @@ fromRelease("with mixed versions, a command works or names the old node", async 
   await admin.replace(NEW, n3);
   await showMixedVersions(hosts, false);
   await admin.apply(n2);
-  await n1.shell(`hb ban ${UNIT} n2`);
-  assertStringIncludes(await n3.shell("hb status"), `hb clear ${UNIT}`);
+  await n1.shell(`hb ban ${GROUP_NAME} n2`);
+  assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
 }, "0.1.0");
 
 const JOB = `[[resource]]
@@ -258,7 +269,7 @@ fromRelease(
   async (admin, hosts) => {
     const [n1, n2, n3] = hosts;
     await admin.apply(n2);
-    await n1.shell(`hb ban ${UNIT} n2 && hb maintenance on`);
+    await n1.shell(`hb ban ${GROUP_NAME} n2 && hb maintenance on`);
     const revisions = await n1.shell("hb config history");
     const assertKept = async () => {
       for (const host of hosts) {
@@ -274,7 +285,7 @@ fromRelease(
       await assertKept();
       // Each version must accept the other's acknowledgement.
       for (const host of [n1, n2]) {
-        await host.shell(`hb clear ${UNIT} && hb ban ${UNIT} n2`);
+        await host.shell(`hb clear ${GROUP_NAME} && hb ban ${GROUP_NAME} n2`);
         await host.shell("hb maintenance off && hb maintenance on");
       }
       await admin.replace(executable, n3, n1);

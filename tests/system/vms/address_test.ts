@@ -1,11 +1,11 @@
 /** Examples whose service runs on both hosts, so that only virtual IPs move. */
 import { assertEquals } from "@std/assert";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -13,13 +13,13 @@ import {
 scenario("address.toml survives a power failure", {}, async (lab) => {
   await nameWebPages(lab.guests);
   await Promise.all(lab.guests.map((guest) => guest.sh("systemctl start nginx")));
-  await installHb(lab.guests, await example("address"));
+  await installHb(lab.guests, await readExampleConfig("address"));
   await startHb(lab.guests);
-  const active = await servedBy(lab, lab.guests);
+  const active = await awaitServingGuest(lab, lab.guests);
   const standby = lab.guest(3 - active.number);
   assertEquals(await standby.hasAddress(VIP), false);
   await active.powerOff();
-  await servedBy(lab, [standby]);
+  await awaitServingGuest(lab, [standby]);
 });
 
 scenario("haproxy.toml survives a power failure", {}, async (lab) => {
@@ -31,11 +31,11 @@ scenario("haproxy.toml survives a power failure", {}, async (lab) => {
         ` http-request return content-type text/plain string ${guest.name}\n`,
     );
   }
-  await installHb(lab.guests, await example("haproxy"));
+  await installHb(lab.guests, await readExampleConfig("haproxy"));
   await startHb(lab.guests);
-  await servedBy(lab, [node1], "192.168.1.101");
-  await servedBy(lab, [node2], "192.168.1.102");
+  await awaitServingGuest(lab, [node1], "192.168.1.101");
+  await awaitServingGuest(lab, [node2], "192.168.1.102");
   await node1.powerOff();
-  await servedBy(lab, [node2], "192.168.1.101");
-  await servedBy(lab, [node2], "192.168.1.102");
+  await awaitServingGuest(lab, [node2], "192.168.1.101");
+  await awaitServingGuest(lab, [node2], "192.168.1.102");
 });

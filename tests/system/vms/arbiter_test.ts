@@ -1,11 +1,11 @@
 /** The arbiter example, with a real etcd on the gateway that requires TLS. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -21,15 +21,15 @@ env -i etcd --cert-file etcd.pem --key-file etcd.key --listen-client-urls https:
 scenario("arbiter.toml survives a power failure", {}, async (lab) => {
   await lab.sh(`ip address add 203.0.113.1/32 dev lo; cd '${lab.room}'${START_ETCD}`);
   await nameWebPages(lab.guests);
-  await installHb(lab.guests, await example("arbiter"));
+  await installHb(lab.guests, await readExampleConfig("arbiter"));
   const authority = await Deno.readTextFile(`${lab.room}/ca.pem`);
   for (const guest of lab.guests) await guest.write("/etc/hb/etcd-ca.pem", authority);
   await startHb(lab.guests);
-  const active = await servedBy(lab, lab.guests);
+  const active = await awaitServingGuest(lab, lab.guests);
   const standby = lab.guest(3 - active.number);
   assertEquals(await standby.hasAddress(VIP), false);
   await active.powerOff();
-  await servedBy(lab, [standby]);
+  await awaitServingGuest(lab, [standby]);
   const vote = await standby.sh(`curl -s --cacert /etc/hb/etcd-ca.pem \\
     -d '{"key":"${btoa("/hb/shop")}"}' https://etcd1:2379/v3/kv/range`);
   assertStringIncludes(atob(JSON.parse(vote).kvs[0].value), standby.name);

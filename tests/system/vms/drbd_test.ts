@@ -3,7 +3,7 @@ import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { EVENTUALLY, type Guest } from "./lab/guest.ts";
-import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
+import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";
 
 const CLIENT = `timeout 30 mariadb --no-defaults --connect-timeout=3 -h ${VIP} -u client -N test`;
@@ -84,7 +84,7 @@ const reaches = (
 /** Returns the primary and the secondary. */
 async function startCluster(lab: VmLab): Promise<readonly [Guest, Guest]> {
   const [node1, node2] = [lab.guest(1), lab.guest(2)];
-  const config = (await example("mariadb-drbd"))
+  const config = (await readExampleConfig("mariadb-drbd"))
     .replace("[cluster]", SLOW_TIMERS)
     .replaceAll("[[fence]]", '[[fence]]\nmonitor = "off"\ntimeout = "3m"');
   await Promise.all([installHb(lab.guests, config), createDatabase(node1, node2, config)]);

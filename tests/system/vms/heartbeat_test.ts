@@ -1,11 +1,11 @@
 /** The migration example: hb on node2 takes over from the real Heartbeat 3 on node1. */
 import { assertEquals } from "@std/assert";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -24,12 +24,12 @@ scenario("heartbeat.toml survives a power failure", {}, async (lab) => {
     for (const guest of lab.guests) await guest.write(`/etc/ha.d/${name}`, text, "600");
   }
   await node1.sh("systemctl start heartbeat");
-  await installHb([node2], await example("heartbeat"));
-  await servedBy(lab, [node1]);
+  await installHb([node2], await readExampleConfig("heartbeat"));
+  await awaitServingGuest(lab, [node1]);
   await startHb([node2]);
   await node1.until("cl_status nodestatus node2 | grep -x active");
   await node2.until("curl -fs localhost:7694/health");
   assertEquals(await node2.hasAddress(VIP), false);
   await node1.powerOff();
-  await servedBy(lab, [node2]);
+  await awaitServingGuest(lab, [node2]);
 });

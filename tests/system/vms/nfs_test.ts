@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
-import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
+import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 
 /**
  * A script that locks a file, and prints each record that fsync acknowledges. It exits on any
@@ -36,7 +36,7 @@ scenario("nfs.toml keeps locks and acknowledged writes in a power failure", {
   ));
   await active.sh(`mkfs.xfs /dev/vdc; mount /dev/vdc /srv/files
     install -d -o nobody /srv/files/data; umount /srv/files`);
-  const config = await example("nfs", { "/dev/mapper/files": "/dev/vdc" });
+  const config = await readExampleConfig("nfs", { "/dev/mapper/files": "/dev/vdc" });
   await installHb(servers, withLongerTimeouts(config));
   await startHb(servers);
   await active.until(`ip -o address show to ${VIP} | grep .`);

@@ -1,8 +1,8 @@
 /** postgresql.toml with streaming replication on three nodes. */
 import { assert } from "@std/assert";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
-import { CLIENT_ACCESS, PostgresqlClient } from "./lab/postgresql_client.ts";
-import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
+import { PG_HBA_CLIENT_LINE, PostgresqlClient } from "./lab/postgresql_client.ts";
+import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 
 const PGDATA = "/var/lib/postgresql/15/main";
 
@@ -15,7 +15,7 @@ restart_after_crash = off
 END
 cat >>pg_hba.conf <<END
 host replication replication 192.168.1.0/24 scram-sha-256
-${CLIENT_ACCESS}
+${PG_HBA_CLIENT_LINE}
 END
 echo '*:*:replication:replication:secret' | install -o postgres -m 600 /dev/stdin ~postgres/.pgpass`;
 
@@ -32,7 +32,7 @@ scenario("postgresql.toml keeps acknowledged commits in a power failure", {
     runuser -u postgres -- psql -c "create user replication replication password 'secret'"`);
   await Promise.all(lab.guests.slice(1).map((guest) => guest.sh(copyFrom("node1"))));
   await primary.sh("systemctl stop postgresql@15-main");
-  await installHb(lab.guests, withLongerTimeouts(await example("postgresql")));
+  await installHb(lab.guests, withLongerTimeouts(await readExampleConfig("postgresql")));
   await startHb(lab.guests);
 
   const client = new PostgresqlClient(lab, VIP);

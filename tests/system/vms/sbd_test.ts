@@ -2,11 +2,11 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -26,7 +26,10 @@ scenario(
   {},
   async (lab) => {
     await nameWebPages(lab.guests);
-    await installHb(lab.guests, await example("sbd", { "/dev/disk/by-id/scsi-SBD": DISK }));
+    await installHb(
+      lab.guests,
+      await readExampleConfig("sbd", { "/dev/disk/by-id/scsi-SBD": DISK }),
+    );
     await lab.guest(1).sh(`sbd -d ${DISK} -1 15 -4 30 create`);
     assertStringIncludes(await lab.guest(1).sh("hb check"), "sbd is not running");
     for (const guest of lab.guests) {
@@ -41,7 +44,7 @@ scenario(
       /SBD not ready/,
     );
     await startHb(lab.guests);
-    const first = await servedBy(lab, lab.guests);
+    const first = await awaitServingGuest(lab, lab.guests);
     const second = lab.guest(3 - first.number);
 
     console.log("sbd outlives hb, and refuses a manual stop");
@@ -64,7 +67,7 @@ scenario(
     await second.until(IS_READY);
 
     console.log("The loser of a network partition is reset, and sbd starts again at boot");
-    const active = await servedBy(lab, lab.guests);
+    const active = await awaitServingGuest(lab, lab.guests);
     const victim = lab.guest(3 - active.number);
     const [activeBoot, victimBoot] = [
       await active.sh(BOOT_ID),
@@ -81,7 +84,7 @@ scenario(
     console.log("The service survives a power failure");
     assertEquals([await active.hasAddress(VIP), await victim.hasAddress(VIP)], [true, false]);
     await active.powerOff();
-    await servedBy(lab, [victim]);
+    await awaitServingGuest(lab, [victim]);
     assertStringIncludes(await victim.sh(`sbd -d ${DISK} list`), `${active.name}\treset`);
   },
 );

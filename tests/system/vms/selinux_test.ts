@@ -1,6 +1,13 @@
 /** The web example and a mail alert under Debian's SELinux policy, in enforcing mode. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { example, installHb, nameWebPages, scenario, servedBy, startHb } from "./lab/scenario.ts";
+import {
+  awaitServingGuest,
+  installHb,
+  nameWebPages,
+  readExampleConfig,
+  scenario,
+  startHb,
+} from "./lab/scenario.ts";
 
 const ALERT = '\n[[alert]]\nname = "ops"\nmail = ["root@localhost"]\ntimeout = "2m"\n';
 
@@ -21,9 +28,9 @@ scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
 }, async (lab) => {
   await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE)));
   await nameWebPages(lab.guests);
-  await installHb(lab.guests, await example("cluster") + ALERT);
+  await installHb(lab.guests, await readExampleConfig("cluster") + ALERT);
   await startHb(lab.guests);
-  const active = await servedBy(lab, lab.guests);
+  const active = await awaitServingGuest(lab, lab.guests);
   const standby = lab.guest(3 - active.number);
   // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong label.
   await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
@@ -32,7 +39,7 @@ scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
     /nginx\.pid|Preflight not isolated/,
   );
   await active.powerOff();
-  await servedBy(lab, [standby]);
+  await awaitServingGuest(lab, [standby]);
   await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);
 
   assertEquals(await standby.sh("getenforce"), "Enforcing");

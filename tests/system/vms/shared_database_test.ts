@@ -2,8 +2,15 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
-import { CLIENT_ACCESS, PostgresqlClient } from "./lab/postgresql_client.ts";
-import { example, installHb, nameWebPages, scenario, servedBy, startHb } from "./lab/scenario.ts";
+import { PG_HBA_CLIENT_LINE, PostgresqlClient } from "./lab/postgresql_client.ts";
+import {
+  awaitServingGuest,
+  installHb,
+  nameWebPages,
+  readExampleConfig,
+  scenario,
+  startHb,
+} from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";
 
 const BIN = "/usr/lib/postgresql/15/bin";
@@ -18,9 +25,12 @@ async function startExample(lab: VmLab, name: string): Promise<PostgresqlClient>
     mount /dev/vdc /srv/postgresql; cd /srv/postgresql; chown postgres: .
     runuser -u postgres -- ${BIN}/initdb --auth-local=peer --auth-host=scram-sha-256 data
     printf '%s\\n' "listen_addresses = '*'" 'logging_collector = on' >>data/postgresql.conf
-    echo ${CLIENT_ACCESS} >>data/pg_hba.conf
+    echo ${PG_HBA_CLIENT_LINE} >>data/pg_hba.conf
     cd /; umount /srv/postgresql`);
-  const config = await example(name, { "/dev/mapper/database": "/dev/vdc", "/usr/bin": BIN });
+  const config = await readExampleConfig(name, {
+    "/dev/mapper/database": "/dev/vdc",
+    "/usr/bin": BIN,
+  });
   await installHb(lab.guests, withLongerTimeouts(config));
   await startHb(lab.guests);
   const client = new PostgresqlClient(lab, DATABASE);
@@ -37,10 +47,10 @@ async function powerOffDatabase(active: Guest, client: PostgresqlClient): Promis
 
 scenario("three-nodes.toml survives a power failure", THREE_NODES, async (lab) => {
   const client = await startExample(lab, "three-nodes");
-  await servedBy(lab, [lab.guest(1)]);
+  await awaitServingGuest(lab, [lab.guest(1)]);
   await powerOffDatabase(lab.guest(2), client);
   assert(await lab.guest(3).hasAddress(DATABASE));
-  await servedBy(lab, [lab.guest(1)]);
+  await awaitServingGuest(lab, [lab.guest(1)]);
 });
 
 const PORTS = { shop: 80, admin: 81 };

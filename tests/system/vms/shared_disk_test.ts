@@ -1,7 +1,7 @@
 /** fence_scsi and fence_mpath against an LIO iSCSI target, which runs on the third guest. */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
-import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
+import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 
 const TARGET = `
 modprobe -a target_core_file iscsi_target_mod
@@ -56,7 +56,7 @@ for (const { agent, disk, networks } of SET_UPS) {
   scenario(`shared-disk.toml with ${agent} keeps one writer`, { guests }, async (lab) => {
     const nodes = lab.guests.slice(0, 2);
     const isMultipath = networks.length > 1;
-    const config = await example("shared-disk", {
+    const config = await readExampleConfig("shared-disk", {
       "/dev/disk/by-id/wwn-0x6001405abcdef": disk,
       ...isMultipath
         ? { '"fence_scsi"': '"fence_mpath"\nnodes = { node1 = "1", node2 = "2" }' }

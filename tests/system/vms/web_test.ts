@@ -1,11 +1,11 @@
 /** The web server examples survive the power failure of their active node. */
 import { assertEquals } from "@std/assert";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -13,12 +13,12 @@ import {
 for (const name of ["minimal", "cluster", "fencing", "nginx-on-both"]) {
   scenario(`${name}.toml survives a power failure`, {}, async (lab) => {
     await nameWebPages(lab.guests);
-    await installHb(lab.guests, await example(name));
+    await installHb(lab.guests, await readExampleConfig(name));
     await startHb(lab.guests);
-    const active = await servedBy(lab, lab.guests);
+    const active = await awaitServingGuest(lab, lab.guests);
     const standby = lab.guest(3 - active.number);
     assertEquals(await standby.hasAddress(VIP), false);
     await active.powerOff();
-    await servedBy(lab, [standby]);
+    await awaitServingGuest(lab, [standby]);
   });
 }

@@ -1,11 +1,11 @@
 /** A witness and the kernel's watchdog driver. */
 import { assert, assertEquals } from "@std/assert";
 import {
-  example,
+  awaitServingGuest,
   installHb,
   nameWebPages,
+  readExampleConfig,
   scenario,
-  servedBy,
   startHb,
   VIP,
 } from "./lab/scenario.ts";
@@ -17,13 +17,13 @@ scenario(
   { guests },
   async (lab) => {
     const nodes = [lab.guest(1), lab.guest(2)];
-    const config = (await example("witness"))
+    const config = (await readExampleConfig("witness"))
       .replace('deadtime = "10s"', 'deadtime = "30s"').replace('timeout = "7s"', 'timeout = "21s"');
     await nameWebPages(nodes);
     await installHb(lab.guests, config);
     await startHb(lab.guests);
     await lab.guest(3).until("hb status | grep 'Watchdog: armed on node1, node2 and witness'");
-    const hung = await servedBy(lab, nodes);
+    const hung = await awaitServingGuest(lab, nodes);
     const peer = lab.guest(3 - hung.number);
 
     console.log("The watchdog resets the host before the takeover");
@@ -31,7 +31,7 @@ scenario(
     await lab.sh(`while curl -s --noproxy '*' -m 3 http://192.168.1.${hung.number}/; do
     test $SECONDS -lt 120; sleep 0.5; done`);
     assertEquals(await peer.hasAddress(VIP), false);
-    await servedBy(lab, [peer]);
+    await awaitServingGuest(lab, [peer]);
 
     console.log("The node reports the reset after its boot");
     await hung.until("journalctl -b -u hb | grep 'Watchdog reset: /dev/watchdog0'");
@@ -39,10 +39,10 @@ scenario(
     await hung.sh("hb history | grep 'Watchdog reset'; hb why | grep 'Watchdog reset'");
 
     console.log("The service survives a power failure");
-    const active = await servedBy(lab, nodes);
+    const active = await awaitServingGuest(lab, nodes);
     const standby = lab.guest(3 - active.number);
     await active.powerOff();
-    await servedBy(lab, [standby]);
+    await awaitServingGuest(lab, [standby]);
     assert(await standby.hasAddress(VIP));
   },
 );

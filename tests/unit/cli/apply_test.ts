@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -15,7 +15,7 @@ deadtime = "10s"
 ${TWO_NODES}`;
 
 async function hb(args: readonly string[], scene: FakeWorldSetup = {}) {
-  const world = fakeWorld({ documents: [documentOf()], inForce: BEFORE, ...scene });
+  const world = fakeWorld({ documents: [statusDocumentOf()], inForce: BEFORE, ...scene });
   const code = await main(args, world);
   const { complaints, printed, requests } = world;
   return { code, said: [...printed, ...complaints].join("\n"), requests };

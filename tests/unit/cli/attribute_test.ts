@@ -1,11 +1,11 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { documentOf, ownView, peerView } from "../views/status/documents.ts";
+import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-const DOCUMENT = documentOf({
+const DOCUMENT = statusDocumentOf({
   nodes: [
-    ownView({
+    localNodeView({
       attributes: {
         transient: { pingd: "100" },
         permanent: { site: "north" },

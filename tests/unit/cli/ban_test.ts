@@ -6,7 +6,7 @@ import { bansIn } from "../../../src/engine/settings/mod.ts";
 import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
 import { nodes } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { activeOn, engineOf, hb, submit } from "./simulated_cluster.ts";
+import { activeOn, engineOf, hb, submitRequest } from "./simulated_cluster.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 const FENCE_PEER = {
@@ -96,7 +96,7 @@ Deno.test("a ban of the promoted role demotes, and an agent's ban stops the inst
 
 Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --id lifts it", async () => {
   const rig = database();
-  assertEquals(submit(rig, N2, FENCE_PEER), null);
+  assertEquals(submitRequest(rig, N2, FENCE_PEER), null);
   assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length, 1);
   assertEquals(engineOf(rig, dcOf(rig)).lastPlan?.input.bans?.length, 1);
   assertStringIncludes(
@@ -111,12 +111,15 @@ Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --
   rig.run(1000);
   assertEquals(promoted(rig).length, 1);
   for (const name of [N2, N3]) rig.host(name).disk.writeError = "disk full";
-  assertMatch(submit(rig, N2, FENCE_PEER) ?? "", /has not saved it.*n2: disk full; n3: disk full/);
+  assertMatch(
+    submitRequest(rig, N2, FENCE_PEER) ?? "",
+    /has not saved it.*n2: disk full; n3: disk full/,
+  );
 });
 
 Deno.test("an older node prevents new bans and causes a warning about existing ones", () => {
   const rig = database();
-  submit(rig, N1, FENCE_PEER);
+  submitRequest(rig, N1, FENCE_PEER);
   const current = engineOf(rig, N1).snapshot(rig.now);
   const mixed = {
     ...current,

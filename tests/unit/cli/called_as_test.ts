@@ -4,16 +4,16 @@ import { main } from "../../../src/cli/mod.ts";
 import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
-import { CONFIG } from "../interop/tools/desk.ts";
-import { documentOf, n2 } from "../views/status/documents.ts";
+import { TOOL_CONFIG } from "../interop/tools/desk.ts";
+import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import { type FakeWorld, fakeWorld } from "./fake_world.ts";
 
 async function called(
   as: string,
   args: string,
-  documents: readonly StatusDocument[] = [documentOf()],
+  documents: readonly StatusDocument[] = [statusDocumentOf()],
 ): Promise<FakeWorld & { readonly status: number }> {
-  const world = fakeWorld({ documents, inForce: CONFIG, changes: { calledAs: as } });
+  const world = fakeWorld({ documents, inForce: TOOL_CONFIG, changes: { calledAs: as } });
   const status = await main(args === "" ? [] : args.split(" "), world);
   return { ...world, status };
 }

@@ -6,7 +6,7 @@ import { hashOfText } from "../../../src/config/mod.ts";
 import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { RevisionsView } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { documentOf, n2 } from "../views/status/documents.ts";
+import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
@@ -21,7 +21,7 @@ async function run(
   args: readonly string[],
   states: readonly RevisionsView["changes"][number]["state"][],
   install: RevisionsView["installs"][number]["state"] = "installed",
-  document = documentOf(),
+  document = statusDocumentOf(),
 ) {
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
   const scene = { documents: [document], inForce: BEFORE, files };
@@ -76,7 +76,7 @@ Deno.test('a failed change prints "Nothing was changed" only if the cluster refu
 
 Deno.test("a change on one node of two warns unless the peer has shut down cleanly", async () => {
   for (const because of ["silent", "left"] as const) {
-    const { snapshot: before, ...rest } = documentOf();
+    const { snapshot: before, ...rest } = statusDocumentOf();
     const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
     const snapshot = { ...before, nodes, quorum: { ...before.quorum, votes: 1, of: 2 } };
     const { code, errors } = await run(SET, ["committed"], "installed", { ...rest, snapshot });
@@ -94,7 +94,11 @@ Deno.test("a revision that a reload has replaced is not reported as active", asy
 Deno.test("the --without-quorum preview accepts the removal of lost nodes, but no rename", async () => {
   const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
     const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
-    const world = fakeWorld({ documents: [documentOf()], inForce, files: { "/new.toml": text } });
+    const world = fakeWorld({
+      documents: [statusDocumentOf()],
+      inForce,
+      files: { "/new.toml": text },
+    });
     const code = await main(["apply", "/new.toml", "--dry-run", ...flags], world);
     assertMatch(world.printed.join(), /n3 is removed/);
     return [code, world.printed.join().includes("NOT safe")];
@@ -106,7 +110,7 @@ Deno.test("the --without-quorum preview accepts the removal of lost nodes, but n
 });
 
 Deno.test("hb set and hb check warn if a peer still has the two-node configuration", async () => {
-  const plain = documentOf();
+  const plain = statusDocumentOf();
   const loaded = { number: 1, digest: "0", parent: null, who: null, node: n2, when: 0, what: "" };
   const revisions = { loaded, installs: [], changes: [], discarded: null, twoNodePeer: n2 };
   const document = { ...plain, snapshot: { ...plain.snapshot, revisions } };

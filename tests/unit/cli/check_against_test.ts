@@ -5,7 +5,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
-import { documentOf, n2, n3, ownView, peerView } from "../views/status/documents.ts";
+import { localNodeView, n2, n3, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
@@ -73,7 +73,7 @@ Deno.test("hb check --against reports no difference for an identical file", asyn
 
 Deno.test("a change of keepalive and deadtime is safe, applies cluster-wide and stops no resource", async () => {
   const after = toml().replace('deadtime = "10s"', 'deadtime = "5s"\nkeepalive = "500ms"');
-  const { code, compared } = await check(toml(), after, running(documentOf()));
+  const { code, compared } = await check(toml(), after, running(statusDocumentOf()));
   assertEquals(code, 0);
   assertStringIncludes(
     compared,
@@ -99,14 +99,16 @@ Deno.test("changes that each node applies on its own reload are listed under the
 
 Deno.test("adding a node is always safe, but removing one is safe only after hb has stopped on it", async () => {
   const three = toml({ nodes: ["n1", "n2", "n3"] });
-  const added = await check(toml(), three, running(documentOf()));
+  const added = await check(toml(), three, running(statusDocumentOf()));
   assertEquals(added.code, 0);
   assertMatch(
     added.compared,
     /^ {4}n3 is added: start hb on it at any time; it joins after the other nodes have reloaded$/m,
   );
   const views = (third: Parameters<typeof peerView>[0]) =>
-    running(documentOf({ nodes: [ownView(), peerView(), peerView({ name: n3, ...third })] }));
+    running(
+      statusDocumentOf({ nodes: [localNodeView(), peerView(), peerView({ name: n3, ...third })] }),
+    );
   const there = await check(three, toml(), views({}));
   assertEquals(there.code, 75);
   assertStringIncludes(
@@ -135,7 +137,7 @@ Deno.test("renaming the cluster or changing a link's port is reported as unsafe 
 });
 
 Deno.test("the preview lists the resource actions that the change causes in the current state", async () => {
-  const scene = () => running(documentOf());
+  const scene = () => running(statusDocumentOf());
   const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());
   assertEquals(vip.code, 0);
   assertMatch(
@@ -200,7 +202,7 @@ Deno.test("removing a fence device lists the weakened guarantees with their reas
 Deno.test("hb check --against fails if the daemon is stopped or either configuration is invalid", async () => {
   const none = await check(toml(), toml(), { documents: [] });
   assertEquals([none.code, none.complaints], [69, "Cannot talk to the daemon on /run/hb/hb.sock"]);
-  const strange = await check("[clutser]\n", toml(), running(documentOf()));
+  const strange = await check("[clutser]\n", toml(), running(statusDocumentOf()));
   assertEquals(strange.code, 1);
   assertMatch(
     strange.complaints,
@@ -211,8 +213,8 @@ Deno.test("hb check --against fails if the daemon is stopped or either configura
 });
 
 Deno.test("the preview predicts no resource action merely because a node is offline", async () => {
-  const down = documentOf({
-    nodes: [ownView(), peerView({ name: n2, standing: "offline", because: "silent" })],
+  const down = statusDocumentOf({
+    nodes: [localNodeView(), peerView({ name: n2, standing: "offline", because: "silent" })],
   });
   const { compared } = await check(toml(), toml({ cluster: 'initdead = "70s"' }), running(down));
   assertEquals(/Resource actions/.test(compared), false, compared);
@@ -220,7 +222,7 @@ Deno.test("the preview predicts no resource action merely because a node is offl
 
 Deno.test("the preview lists a change that is already pending", async () => {
   const next = { changes: ["nodes", "deadtime"], awaited: [] };
-  const waiting = documentOf({ config: { outdated: false, next, keyless: [] } });
+  const waiting = statusDocumentOf({ config: { outdated: false, next, keyless: [] } });
   const { compared } = await check(toml(), toml(), running(waiting));
   assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
 });

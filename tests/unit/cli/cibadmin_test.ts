@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { nodes } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { engineOf, hb, isolate } from "./simulated_cluster.ts";
+import { engineOf, hb, isolateNode } from "./simulated_cluster.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 const cluster = (): Rig => Rig.settled({ nodes: 3, ...WEB });
@@ -50,7 +50,7 @@ Deno.test("cibadmin waits for a new DC, and retries until its timeout", async ()
   const rig = cluster();
   const dc = engineOf(rig, N2).snapshot(rig.now).coordinator!;
   const member = dc === N2 ? N3 : N2;
-  isolate(rig, dc);
+  isolateNode(rig, dc);
   assertEquals(await cibadmin(rig, member, "-C", onlyOn(member)), "[0] ");
   assertMatch(await cibadmin(rig, dc, "-C -t 2", onlyOn(dc)), /^\[124\].*no quorum/);
   assertMatch(await hb(rig, dc, "tool cibadmin -Q -t 1"), /^\[124\].*no DC/);
@@ -62,7 +62,7 @@ Deno.test("cibadmin waits for a new DC, and retries until its timeout", async ()
 Deno.test("an unreachable node fails crmadmin -S, and is not expected down until it is fenced", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, N2, "tool crmadmin -t 3600ms -S n3"), /^\[0\].*: ok$/);
-  isolate(rig, N3);
+  isolateNode(rig, N3);
   rig.run(20);
   assertMatch(await hb(rig, N2, "tool crmadmin -t 200ms -S n3"), /^\[124\]/);
   rig.run(5000);

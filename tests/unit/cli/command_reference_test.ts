@@ -2,10 +2,10 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import type { ListedCommand } from "../../../src/cli/command.ts";
-import { EXIT_STATUS, groupByHeading, helpOn } from "../../../src/cli/help/help.ts";
+import { commandHelp, EXIT_STATUS_HELP, groupByHeading } from "../../../src/cli/help/help.ts";
 import { manPage } from "../../../src/cli/help/man_page.ts";
 import { allCommands, main } from "../../../src/cli/mod.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const PAGE = new URL("../../../docs/reference/commands.md", import.meta.url);
@@ -19,7 +19,7 @@ const referenceOf = (commands: readonly ListedCommand[]): string =>
     "",
     "`hb help COMMAND` and `man hb` show the same text as this page.",
     "",
-    ...EXIT_STATUS,
+    ...EXIT_STATUS_HELP,
     "",
     ...groupByHeading(commands).flatMap(([heading, group]) => [
       `| ${heading} | Purpose |`,
@@ -36,7 +36,7 @@ const referenceOf = (commands: readonly ListedCommand[]): string =>
         `### hb ${command.name}`,
         "",
         "```text",
-        ...helpOn(command),
+        ...commandHelp(command),
         "```",
         "",
       ]),
@@ -70,7 +70,11 @@ Deno.test("every example in the help is a valid command line", async () => {
       const line = [command.name, ...words];
       if (command.verbatim) {
         // The emulated tool parses these arguments itself.
-        assertEquals(await main(line, fakeWorld({ documents: [documentOf()] })), 0, line.join(" "));
+        assertEquals(
+          await main(line, fakeWorld({ documents: [statusDocumentOf()] })),
+          0,
+          line.join(" "),
+        );
       } else {
         const parsed = parseArguments(command, words);
         assertEquals(parsed.ok ? null : parsed.problem, null, line.join(" "));
@@ -81,7 +85,7 @@ Deno.test("every example in the help is a valid command line", async () => {
 
 Deno.test("the help and the man page show every example", async () => {
   for (const command of await allCommands()) {
-    const texts = [helpOn(command).join("\n"), manPage([command], "1").replaceAll("\\-", "-")];
+    const texts = [commandHelp(command).join("\n"), manPage([command], "1").replaceAll("\\-", "-")];
     for (const { args } of command.examples) {
       for (const text of texts) assertStringIncludes(text, `\n  hb ${command.name} ${args}`);
     }

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { createDraft, type EditorDraft, readPackedText } from "../../../src/host/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
@@ -16,7 +16,12 @@ async function edit(
   answers: boolean[] = [],
   activeLater = BEFORE,
 ) {
-  const scene = { documents: [documentOf()], inForce: BEFORE, environment, refusal: "no quorum" };
+  const scene = {
+    documents: [statusDocumentOf()],
+    inForce: BEFORE,
+    environment,
+    refusal: "no quorum",
+  };
   const world = fakeWorld(scene);
   const drafts: EditorDraft[] = [];
   const code = await main(["config", "edit"], {

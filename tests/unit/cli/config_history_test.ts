@@ -2,10 +2,10 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { Revision } from "../../../src/model/mod.ts";
-import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import { addRevisionRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 const textOf = (seconds: number): string =>
@@ -23,10 +23,10 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   const history = rig.open();
   for (const [revision, text] of revisions) history.record(revision, text);
   await history.idle();
-  const app = statusApp(() => documentOf());
-  addHistoryRoutes(app, history, 0);
+  const app = statusApp(() => statusDocumentOf());
+  addRevisionRoutes(app, history, 0);
   const world = fakeWorld({
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     inForce: revisions.at(-1)?.[1],
     files: { "/c.toml": file },
   });

@@ -1,7 +1,7 @@
 /** `hb config`: prints the active configuration as a cluster.toml, with its secrets redacted. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -40,7 +40,7 @@ const METADATA = `<resource-agent name="Dummy"><parameters>
 
 async function config(...more: readonly string[]) {
   const world = fakeWorld({
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     inForce: IN_FORCE,
     changes: { runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)) },
   });
@@ -74,7 +74,10 @@ Deno.test("hb config --secrets prints a file that is equivalent to the active co
 });
 
 Deno.test("hb config prints nothing if the active configuration has an unknown key", async () => {
-  const world = fakeWorld({ documents: [documentOf()], inForce: `${IN_FORCE}tomorrow = 1\n` });
+  const world = fakeWorld({
+    documents: [statusDocumentOf()],
+    inForce: `${IN_FORCE}tomorrow = 1\n`,
+  });
   assertEquals(await main(["config"], world), 1);
   assertEquals(world.printed, []);
   assertStringIncludes(

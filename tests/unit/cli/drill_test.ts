@@ -3,18 +3,18 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { Outside } from "../../../src/cli/world.ts";
+import type { SystemIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
-  documentOf,
+  localNodeView,
   n1,
   n2,
-  on,
-  ownView,
   peerView,
+  reportOnNode,
+  statusDocumentOf,
   unit,
-  webOn,
+  webResourcesOn,
 } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
@@ -34,19 +34,25 @@ agent = "lsb:nginx"
 `;
 
 const CALM = { worstSilence: 0 } as const;
-const NODES = { nodes: [ownView(), peerView(CALM)] };
-const ON_N1 = documentOf({ ...NODES });
-const ON_N2 = documentOf({
+const NODES = { nodes: [localNodeView(), peerView(CALM)] };
+const ON_N1 = statusDocumentOf({ ...NODES });
+const ON_N2 = statusDocumentOf({
   ...NODES,
-  units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })],
+  units: [
+    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+  ],
 });
-const NOWHERE = documentOf({
+const NOWHERE = statusDocumentOf({
   ...NODES,
-  units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), { holder: null })],
+  units: [
+    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
+      holder: null,
+    }),
+  ],
 });
 
 /** A cluster that takes 200 ms for a move. */
-function rehearsal(changes: Partial<Outside> = {}, first: StatusDocument = ON_N1) {
+function rehearsal(changes: Partial<SystemIo> = {}, first: StatusDocument = ON_N1) {
   const moves: string[] = [];
   const clock = fakeWorld();
   const state = { there: first, next: first, at: 0 };
@@ -117,14 +123,16 @@ Deno.test("hb drill moves the group back before it exits on Ctrl-C", async () =>
 });
 
 Deno.test("hb drill refuses an unsafe drill with the reason, and moves nothing", async () => {
-  const alone = { nodes: [ownView(), peerView({ ...CALM, standing: "standby", standby: true })] };
+  const alone = {
+    nodes: [localNodeView(), peerView({ ...CALM, standing: "standby", standby: true })],
+  };
   const cases: readonly (readonly [StatusDocument, RegExp])[] = [
-    [documentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],
+    [statusDocumentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],
     [
-      documentOf({ ...NODES, warnings: ["the disk is full"] }),
+      statusDocumentOf({ ...NODES, warnings: ["the disk is full"] }),
       /the cluster is not healthy: the disk is full$/,
     ],
-    [documentOf(alone), /no other node can run web/],
+    [statusDocumentOf(alone), /no other node can run web/],
     [NOWHERE, /the cluster is not healthy: web is not fully running on any node/],
   ];
   for (const [document, reason] of cases) {

@@ -1,9 +1,9 @@
 /** The text of cluster.toml that hb's editing commands send to the daemon. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { listConfigObjects, parseConfig, readValue } from "../../../src/config/mod.ts";
+import { listConfigObjects, parseConfig, readTomlValue } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const EMPTY = `# The shop.\n[cluster]\nname = "shop"\n${TWO_NODES}`;
@@ -18,7 +18,7 @@ interface Outcome {
 }
 
 async function hb(inForce: string, args: readonly string[]): Promise<Outcome> {
-  const world = fakeWorld({ documents: [documentOf()], inForce });
+  const world = fakeWorld({ documents: [statusDocumentOf()], inForce });
   const code = await main(args, world);
   const [sent] = world.requests.flatMap((request) => "text" in request ? String(request.text) : []);
   return { code, output: [...world.printed, ...world.complaints].join("\n"), sent };
@@ -97,9 +97,9 @@ Deno.test("adding and removing groups and clones keeps their resources", async (
     "group add g a b",
     "group add g c --before b",
   );
-  assertEquals(readValue(grouped, ["group"]), [{ name: "g", members: ["a", "c", "b"] }]);
+  assertEquals(readTomlValue(grouped, ["group"]), [{ name: "g", members: ["a", "c", "b"] }]);
   const moved = await after(grouped, "group add g a --after b", "group remove g c", "clone add g");
-  assertEquals(readValue(moved, ["group", "g", "members"]), ["b", "a"]);
+  assertEquals(readTomlValue(moved, ["group", "g", "members"]), ["b", "a"]);
   assertStringIncludes(
     (await hb(moved, ["group", "remove", "g"])).output,
     "remove the clone g-clone first",
@@ -117,7 +117,7 @@ ${ABC}`,
     "resource remove a",
   );
   assertEquals(namesIn(text), "b c two order-a-to-c");
-  assertEquals(readValue(text, ["order", 0, "sets"]), [{ resources: ["b", "c"] }]);
+  assertEquals(readTomlValue(text, ["order", 0, "sets"]), [{ resources: ["b", "c"] }]);
   assertEquals(namesIn(await after(text, "resource remove b")), "c");
 });
 
@@ -168,8 +168,8 @@ Deno.test("values with quotes, newlines or TOML syntax stay text", async () => {
 
 Deno.test("hb set finds tables by number, and accepts lists", async () => {
   const text = await after(ABC, "set resource.2.priority 700", 'set resource.a.prefer ["n2"]');
-  assertEquals(readValue(text, ["resource", "b", "priority"]), 700);
-  assertEquals(readValue(text, ["resource", "a", "prefer"]), ["n2"]);
+  assertEquals(readTomlValue(text, ["resource", "b", "priority"]), 700);
+  assertEquals(readTomlValue(text, ["resource", "a", "prefer"]), ["n2"]);
 });
 
 Deno.test("an invalid edit command reports the cause, sends nothing and prints no password", async () => {
@@ -206,8 +206,8 @@ Deno.test("constraints and preferred nodes move to a clone and back", async () =
     "clone add a all --promotable",
     "constraint add colocation c all:promoted",
   );
-  assertEquals(readValue(cloned, ["order", 0, "first"]), "all:start");
-  assertEquals(readValue(cloned, ["clone", 0, "prefer"]), ["n2"]);
+  assertEquals(readTomlValue(cloned, ["order", 0, "first"]), "all:start");
+  assertEquals(readTomlValue(cloned, ["clone", 0, "prefer"]), ["n2"]);
   assertEquals(await after(cloned, "clone remove all"), plain);
 });
 
@@ -245,7 +245,7 @@ promotable = true
 `,
     "clone remove dbs",
   );
-  assertEquals(readValue(text, ["resource", "db", "operation"]), [
+  assertEquals(readTomlValue(text, ["resource", "db", "operation"]), [
     { name: "monitor", interval: "11s" },
   ]);
 });

@@ -6,12 +6,12 @@ import { type Outcome, parseMetadata } from "../../../src/engine/executor/mod.ts
 import type { NewFile } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
-import type { Outside } from "../../../src/cli/world.ts";
+import type { SystemIo } from "../../../src/cli/world.ts";
 import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { controlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 
-export interface FakeWorld extends Outside {
+export interface FakeWorld extends SystemIo {
   readonly printed: string[];
   readonly complaints: string[];
   /** The requests that reached the engine. */
@@ -40,7 +40,7 @@ export interface FakeWorldSetup {
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
-  readonly changes?: Partial<Outside>;
+  readonly changes?: Partial<SystemIo>;
 }
 
 export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
@@ -59,7 +59,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
     },
     { config: () => scene.inForce ?? "", picture: () => scene.picture ?? null, uid: null },
   );
-  const readFile: Outside["readFile"] = (path) => {
+  const readFile: SystemIo["readFile"] = (path) => {
     const text = Object.hasOwn(files, path) ? files[path] : undefined;
     return Promise.resolve(text === undefined ? refuse("there is no such file") : ok(text));
   };

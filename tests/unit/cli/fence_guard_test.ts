@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
@@ -11,7 +11,11 @@ const withPlugs = (second: number): string =>
 const ADD = "fence add pdu fence_apc --set nodes.n1=7 --set nodes.n2=7";
 
 async function hb(inForce: string, command: string) {
-  const world = fakeWorld({ documents: [documentOf()], inForce, files: { shared: withPlugs(7) } });
+  const world = fakeWorld({
+    documents: [statusDocumentOf()],
+    inForce,
+    files: { shared: withPlugs(7) },
+  });
   const code = await main(command.split(" "), world);
   const sent = world.requests.filter((request) => "text" in request);
   return { code, sent, output: [...world.printed, ...world.complaints].join("\n") };

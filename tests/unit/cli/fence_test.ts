@@ -5,17 +5,17 @@ import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { FencingView, NodeView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
-  documentOf,
+  FIXTURE_TIME,
+  localNodeView,
   n2,
-  on,
-  ownView,
   peerView,
+  reportOnNode,
+  statusDocumentOf,
   unit,
-  WALL,
-  webOn,
+  webResourcesOn,
 } from "../views/status/documents.ts";
 import { n1 } from "../views/status/documents.ts";
-import { attempt, FENCING } from "../views/status/fencing.ts";
+import { fenceAttemptOf, FENCING } from "../views/status/fencing.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -28,8 +28,8 @@ async function type(typed: string, scene: FakeWorldSetup) {
 const PENDING = FENCING.pending.map((one) => ({ ...one, problem: null }));
 
 function fencing(changes: Partial<FencingView>, age = 0): StatusDocument {
-  const view = { ...FENCING, pending: [], history: [attempt(1)], ...changes };
-  return documentOf({ fencing: view }, { madeAt: WALL + age });
+  const view = { ...FENCING, pending: [], history: [fenceAttemptOf(1)], ...changes };
+  return statusDocumentOf({ fencing: view }, { madeAt: FIXTURE_TIME + age });
 }
 
 const before = fencing({});
@@ -40,9 +40,17 @@ Deno.test("hb fence succeeds once the last attempt has succeeded and no request 
       before,
       before,
       fencing({ pending: PENDING }),
-      fencing({ pending: PENDING, history: [attempt(2, { state: "underWay" }), attempt(1)] }),
-      fencing({ pending: PENDING, history: [attempt(2, { state: "failed" }), attempt(1)] }),
-      fencing({ history: [attempt(4, { action: "status" }), attempt(3, { action: "off" })] }),
+      fencing({
+        pending: PENDING,
+        history: [fenceAttemptOf(2, { state: "underWay" }), fenceAttemptOf(1)],
+      }),
+      fencing({
+        pending: PENDING,
+        history: [fenceAttemptOf(2, { state: "failed" }), fenceAttemptOf(1)],
+      }),
+      fencing({
+        history: [fenceAttemptOf(4, { action: "status" }), fenceAttemptOf(3, { action: "off" })],
+      }),
     ],
   });
   assertEquals(requests, [{ kind: "fence", node: n2, action: "off" }]);
@@ -59,9 +67,9 @@ Deno.test("hb fence does not mistake an earlier successful attempt for its own",
 });
 
 Deno.test("hb fence reports why the fence device failed", async () => {
-  const failed = attempt(2, { state: "failed", why: "no route" });
+  const failed = fenceAttemptOf(2, { state: "failed", why: "no route" });
   const { code, complaints } = await type("fence n2", {
-    documents: [before, fencing({ history: [failed, attempt(1)] })],
+    documents: [before, fencing({ history: [failed, fenceAttemptOf(1)] })],
   });
   assertEquals([code, complaints], [1, [
     "Cannot fence n2: fence device ipmi-n2 failed on n1: no route",
@@ -100,9 +108,9 @@ Deno.test("hb fence fails immediately if the node's only fence device is manual"
 });
 
 const unclean = (changes: Partial<NodeView> = {}): StatusDocument =>
-  documentOf({
+  statusDocumentOf({
     nodes: [
-      ownView(),
+      localNodeView(),
       peerView({
         standing: "unclean",
         because: "silent",
@@ -111,7 +119,11 @@ const unclean = (changes: Partial<NodeView> = {}): StatusDocument =>
         ...changes,
       }),
     ],
-    units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: null })],
+    units: [
+      unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+        holder: null,
+      }),
+    ],
   });
 const offline = (changes: Partial<NodeView> = {}) =>
   unclean({ standing: "offline", state: "offline", unclean: null, ...changes });
@@ -157,7 +169,7 @@ Deno.test("a confirmation that the cluster discards is not reported as a success
 
 Deno.test("a confirmation fails if the node returns before it takes effect", async () => {
   const { code, complaints } = await type("fence confirm n2 --yes", {
-    documents: [unclean(), unclean(), documentOf()],
+    documents: [unclean(), unclean(), statusDocumentOf()],
   });
   assertEquals(code, 1);
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
@@ -171,7 +183,7 @@ Deno.test("a confirmation succeeds with a daemon that reports no stop evidence",
 Deno.test("hb fence confirm fails for a node that is sending heartbeats", async () => {
   const refusal = "n2 is not off: it is heard at this moment";
   const { code, complaints } = await type("fence confirm n2 --yes", {
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     refusal,
   });
   assertEquals(code, 1);
@@ -179,7 +191,7 @@ Deno.test("hb fence confirm fails for a node that is sending heartbeats", async 
 });
 
 Deno.test("hb fence list shows the devices and attempts of one node or of all nodes", async () => {
-  const documents = [documentOf({ fencing: FENCING })];
+  const documents = [statusDocumentOf({ fencing: FENCING })];
   const all = (await type("fence list", { documents })).said.join();
   const own = (await type("fence list n1", { documents })).said.join();
   for (const part of ["ipmi-n2", "reboot of n2", "off of n3"]) assertStringIncludes(all, part);

@@ -6,7 +6,7 @@ import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../model/foreign_text.ts";
-import { documentOf, ownView, peerView } from "../views/status/documents.ts";
+import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 async function linesOf(args: readonly string[], scene: FakeWorldSetup): Promise<readonly string[]> {
@@ -29,7 +29,7 @@ const COMMANDS = [
 Deno.test("error messages escape control characters in command-line arguments", () => {
   return fc.assert(
     fc.asyncProperty(fc.constantFrom(...COMMANDS), hostileText, async (command, text) => {
-      const scene = { documents: [documentOf()], files: { "/etc/hb/cluster.toml": text } };
+      const scene = { documents: [statusDocumentOf()], files: { "/etc/hb/cluster.toml": text } };
       assertPlain(await linesOf([...command.split(" "), text], scene));
       assertPlain(await linesOf([text, command], scene));
     }),
@@ -40,8 +40,8 @@ Deno.test("error messages escape control characters in command-line arguments", 
 Deno.test("an attribute value is printed on one line with its control characters escaped", () => {
   return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const attributes = { transient: { x: text }, permanent: { x: text, [text]: text } };
-    const own = ownView({ attributes: { ...attributes, utilization: {} } });
-    const scene = { documents: [documentOf({ nodes: [own, peerView()] })] };
+    const own = localNodeView({ attributes: { ...attributes, utilization: {} } });
+    const scene = { documents: [statusDocumentOf({ nodes: [own, peerView()] })] };
     const one = await linesOf(["attribute", "n1", "x"], scene);
     assertPlain(one);
     assertEquals(one.length, 1);
@@ -56,8 +56,8 @@ Deno.test("an attribute value is printed on one line with its control characters
 
 Deno.test("hb prints its own colours on a terminal, but escapes the sequences in attribute values", async () => {
   const attributes = { transient: { x: "\x1b[31mred\x1b[2J" }, permanent: {}, utilization: {} };
-  const nodes = [ownView({ attributes }), peerView()];
-  const world = fakeWorld({ documents: [documentOf({ nodes })], changes: { colour: true } });
+  const nodes = [localNodeView({ attributes }), peerView()];
+  const world = fakeWorld({ documents: [statusDocumentOf({ nodes })], changes: { colour: true } });
   await main(["status", "-A"], world);
   const screen = world.printed.join("\n");
   assert(screen.includes("\x1b[1mNode Attributes:\x1b[0m"));

@@ -3,11 +3,11 @@ import { assert, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const CONFIG = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
-const STATE = documentOf();
+const STATE = statusDocumentOf();
 
 async function run(args: readonly string[], files: Readonly<Record<string, string>>) {
   const world = fakeWorld({ files });

@@ -1,8 +1,8 @@
 /** The symlinks that `hb install` creates and removes. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { createLinks, removeLinks } from "../../../src/cli/install/links.ts";
-import { STANDALONE } from "../../../src/cli/install/installed_files.ts";
-import { withPrintableWords } from "../../../src/cli/world.ts";
+import { STANDALONE_LAYOUT } from "../../../src/cli/install/installed_files.ts";
+import { withEscapedOutput } from "../../../src/cli/world.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const HB = "/usr/local/bin/hb";
@@ -26,8 +26,8 @@ function host(failure: string | null = null) {
     links,
     world,
     job: {
-      world: withPrintableWords(world),
-      layout: STANDALONE,
+      world: withEscapedOutput(world),
+      layout: STANDALONE_LAYOUT,
       isTrial: false,
       changed: [],
       hasChanges: false,

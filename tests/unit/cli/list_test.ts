@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { documentOf, ownView, peerView } from "../views/status/documents.ts";
+import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-async function hb(line: string, document = documentOf()): Promise<readonly string[]> {
+async function hb(line: string, document = statusDocumentOf()): Promise<readonly string[]> {
   const world = fakeWorld({ documents: [document] });
   assertEquals(await main(line.split(" "), world), 0);
   return world.printed.join("\n").split("\n");
@@ -25,7 +25,7 @@ Deno.test("hb resource list prints each resource with its agent, group and node"
 
 Deno.test("hb node list prints each node with its state and votes", async () => {
   const peer = peerView({ standing: "unclean", state: "unclean", votes: 0, witness: true });
-  assertEquals(await hb("node list", documentOf({ nodes: [ownView(), peer] })), [
+  assertEquals(await hb("node list", statusDocumentOf({ nodes: [localNodeView(), peer] })), [
     "NAME  STATE    VOTES  WITNESS",
     "n1    online   1      no",
     "n2    unclean  0      yes",

@@ -3,16 +3,16 @@ import { main } from "../../../src/cli/mod.ts";
 import type { NodeView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
-  documentOf,
   FAILED_MONITOR,
+  localNodeView,
   n1,
   n2,
-  on,
-  ownView,
   peerView,
+  reportOnNode,
+  statusDocumentOf,
   unit,
   web,
-  webOn,
+  webResourcesOn,
 } from "../views/status/documents.ts";
 import { resourceId } from "../../../src/model/mod.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
@@ -25,12 +25,19 @@ async function order(typed: string, scene: FakeWorldSetup) {
 
 const set: Partial<NodeView> = { standing: "standby", standby: true };
 
-const onN1 = documentOf();
-const moving = documentOf({
-  units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped", { busy: "start" })), { holder: null })],
+const onN1 = statusDocumentOf();
+const moving = statusDocumentOf({
+  units: [
+    unit(
+      webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped", { busy: "start" })),
+      { holder: null },
+    ),
+  ],
 });
-const onN2 = documentOf({
-  units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })],
+const onN2 = statusDocumentOf({
+  units: [
+    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+  ],
 });
 const withNodes = (document: StatusDocument, nodes: readonly NodeView[]): StatusDocument => ({
   ...document,
@@ -38,7 +45,7 @@ const withNodes = (document: StatusDocument, nodes: readonly NodeView[]): Status
 });
 
 Deno.test("hb standby defaults to the local node and waits until its resources have moved", async () => {
-  const nodes = [ownView(set), peerView()];
+  const nodes = [localNodeView(set), peerView()];
   const documents = [
     onN1,
     onN1,
@@ -55,9 +62,14 @@ Deno.test("hb standby defaults to the local node and waits until its resources h
 Deno.test("hb standby reports the resources that can no longer run on any node", async () => {
   const documents = [
     onN1,
-    documentOf({
-      nodes: [ownView(set), peerView({ standing: "offline", because: "silent" })],
-      units: [unit(webOn(on(n1, "stopped")), { holder: null, blocked: "no node may run it" })],
+    statusDocumentOf({
+      nodes: [localNodeView(set), peerView({ standing: "offline", because: "silent" })],
+      units: [
+        unit(webResourcesOn(reportOnNode(n1, "stopped")), {
+          holder: null,
+          blocked: "no node may run it",
+        }),
+      ],
     }),
   ];
   const { code, said } = await order("standby n1", { documents });
@@ -66,7 +78,7 @@ Deno.test("hb standby reports the resources that can no longer run on any node",
 });
 
 Deno.test("hb online waits until the node has left standby", async () => {
-  const documents = [withNodes(onN2, [ownView(set), peerView()]), onN2];
+  const documents = [withNodes(onN2, [localNodeView(set), peerView()]), onN2];
   const { code, said, requests } = await order("online n1", { documents });
   assertEquals([code, said], [0, ["n1 is online and may run resources again after 0 ms"]]);
   assertEquals(requests, [{ kind: "standby", node: n1, on: false }]);
@@ -82,7 +94,9 @@ Deno.test("hb move of a resource moves its group and prints the new node", async
 });
 
 Deno.test("hb move fails immediately if a stop fails and no fencing can follow", async () => {
-  const stuck = documentOf({ units: [unit(webOn(on(n1, "stopFailed")), { holder: null })] });
+  const stuck = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "stopFailed")), { holder: null })],
+  });
   const { code, complaints } = await order("move web n2", { documents: [onN1, stuck] });
   assertEquals(code, 1);
   assertMatch(complaints.join(), /^Cannot move web to n2: Stop failed: vip .* hb cleanup vip$/);
@@ -94,8 +108,10 @@ Deno.test("hb move succeeds without a request if the resource already runs on th
 });
 
 Deno.test("hb move reports that the resource moved back, and why", async () => {
-  const failed = on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
-  const back = documentOf({ units: [unit(webOn(on(n1, "started"), failed))] });
+  const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
+  const back = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "started"), failed))],
+  });
   const { code, complaints } = await order("move web", { documents: [onN1, moving, back] });
   assertEquals(code, 1);
   assertEquals(complaints, [
@@ -105,8 +121,12 @@ Deno.test("hb move reports that the resource moved back, and why", async () => {
 });
 
 Deno.test("hb move ignores the leftover state of a previous move", async () => {
-  const late = documentOf({
-    units: [unit(webOn(on(n1, "started"), on(n2, "started", { busy: "stop" })))],
+  const late = statusDocumentOf({
+    units: [
+      unit(
+        webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started", { busy: "stop" })),
+      ),
+    ],
   });
   const documents = [late, late, onN1, moving, onN2];
   const { code, said } = await order("move web n2", { documents });
@@ -138,8 +158,8 @@ Deno.test("hb standby reports an unknown node and lists the known nodes", async 
 });
 
 Deno.test("hb move reports what blocks it if it times out", async () => {
-  const blocked = documentOf({
-    units: [unit(webOn(on(n1, "started")), { blocked: "n2 is late" })],
+  const blocked = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "started")), { blocked: "n2 is late" })],
   });
   const { code, complaints } = await order("move web --timeout 500ms", { documents: [blocked] });
   assertEquals(code, 1);
@@ -154,8 +174,10 @@ Deno.test("hb move --no-wait returns immediately", async () => {
 });
 
 Deno.test("hb cleanup waits until the failures are cleared, and names them", async () => {
-  const failed = on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
-  const before = documentOf({ units: [unit(webOn(on(n1, "started"), failed))] });
+  const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
+  const before = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "started"), failed))],
+  });
   const { code, said, requests } = await order("cleanup nginx --node n2", {
     documents: [before, before, onN1],
   });

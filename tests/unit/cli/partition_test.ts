@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { nodes } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { activeOn, engineOf, hb, isolate } from "./simulated_cluster.ts";
+import { activeOn, engineOf, hb, isolateNode } from "./simulated_cluster.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 
@@ -36,7 +36,7 @@ function heal(rig: Rig): void {
 Deno.test("an isolated node refuses commands before and after it detects the partition", async () => {
   for (const line of COMMANDS) {
     const rig = Rig.settled({ nodes: 3, ...WEB });
-    isolate(rig, N1);
+    isolateNode(rig, N1);
     assertMatch(await hb(rig, N1, line), /^\[1\].*n1 has no quorum; nothing was changed/, line);
     assertMatch(await hb(rig, N1, line), /^\[1\].*(no quorum|unreachable)/, line);
     heal(rig);
@@ -46,7 +46,7 @@ Deno.test("an isolated node refuses commands before and after it detects the par
 
 Deno.test("an isolated node accepts commands for itself and warns that the others' state is unknown", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
-  isolate(rig, N1);
+  isolateNode(rig, N1);
   for (const line of ["standby", "online", "cleanup --node n1", "tool crm_standby -v on"]) {
     assertMatch(await hb(rig, N1, line), /^\[0\].*the state of the other nodes is unknown/, line);
   }
@@ -57,7 +57,7 @@ Deno.test("a command reports an unknown result if a partition precedes its ackno
   const rig = Rig.settled({ nodes: 3, ...WEB });
   rig.afterStep = () => {
     if (engineOf(rig, N3).snapshot(rig.now).wishes.targetRoles["web"] === undefined) return;
-    isolate(rig, N3);
+    isolateNode(rig, N3);
     rig.afterStep = () => {};
   };
   assertMatch(await hb(rig, N3, "stop web"), /^\[1\].*the result is unknown/);
@@ -80,7 +80,7 @@ Deno.test("the later command wins after the partition of two nodes heals", async
     ]] as const
   ) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
-    isolate(rig, N2);
+    isolateNode(rig, N2);
     assertMatch(await hb(rig, N2, earlier), /^\[0\].*(n1 is unknown|requested)/);
     rig.run(3000);
     assertMatch(await hb(rig, N1, later), /^\[0\]/);
@@ -93,6 +93,6 @@ Deno.test("the later command wins after the partition of two nodes heals", async
 
 Deno.test('a minority accepts commands with no_quorum = "ignore"', async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB, cluster: ['no_quorum = "ignore"'] });
-  isolate(rig, N1);
+  isolateNode(rig, N1);
   assertMatch(await hb(rig, N1, "stop web"), /^\[0\].*n2 and n3 is unknown/);
 });

@@ -6,11 +6,11 @@ import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, printConfig, redactConfig, redactToml } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import { addRevisionRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
-import { documentOf, n1 } from "../views/status/documents.ts";
+import { n1, statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
@@ -77,7 +77,7 @@ function parsed(text: string): ClusterConfig {
 
 async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   const world = fakeWorld({
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     inForce: TOML,
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
     changes: {
@@ -92,8 +92,8 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   history.record(revisionOf(1), EMPTY);
   history.record(revisionOf(2), TOML);
   await history.idle();
-  const app = statusApp(() => documentOf());
-  addHistoryRoutes(app, history, 0);
+  const app = statusApp(() => statusDocumentOf());
+  addRevisionRoutes(app, history, 0);
   const request: FakeWorld["request"] = async (socket, method, path, body) => {
     if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
     const response = await app.request(path, {}, { by: null, uid: 0 });
@@ -158,7 +158,7 @@ Deno.test("the status, the history and the HTTP API contain no secret", async ()
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
   const events = rig.reports(n1).map((event) => ({ wall: 0, event }));
-  const document = documentOf(rig.daemons.get(n1)?.node.snapshot(rig.now), { events });
+  const document = statusDocumentOf(rig.daemons.get(n1)?.node.snapshot(rig.now), { events });
   for (
     const line of [
       "status",
@@ -207,7 +207,7 @@ Deno.test("a redacted secret is reported if redacted output is used as input", a
     problems.map(({ message }) => message).join(),
     "Redacted secret: **** occurs in",
   );
-  const world = fakeWorld({ documents: [documentOf()], inForce: TOML });
+  const world = fakeWorld({ documents: [statusDocumentOf()], inForce: TOML });
   for (
     const line of ["pcs resource update db", "crm configure primitive new ocf:heartbeat:Dummy"]
   ) {

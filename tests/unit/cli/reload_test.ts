@@ -1,7 +1,14 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { World } from "../../../src/cli/world.ts";
-import { documentOf, n1, n2, on, resource, unit } from "../views/status/documents.ts";
+import {
+  n1,
+  n2,
+  reportOnNode,
+  resource,
+  statusDocumentOf,
+  unit,
+} from "../views/status/documents.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
@@ -22,13 +29,13 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
     begun.push(`${action} ${id}`);
     return Promise.resolve(exitedOutcome(status, "nginx: bad file"));
   };
-  const places = nodes.map((node) => on(node, "started"));
+  const places = nodes.map((node) => reportOnNode(node, "started"));
   const resources = [
     resource("vip", "hb:vip", places),
     resource(`nginx${number}`, "lsb:nginx", places),
   ];
   const world = fakeWorld({
-    documents: [documentOf({ units: [unit(resources)] })],
+    documents: [statusDocumentOf({ units: [unit(resources)] })],
     inForce: IN_FORCE,
     changes: { runOperation },
   });

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { gunzipSync } from "node:zlib";
 import { main } from "../../../src/cli/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { documentOf, n2 } from "../views/status/documents.ts";
+import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import type { World } from "../../../src/cli/world.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
@@ -55,7 +55,7 @@ function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
 
 async function report(scene: FakeWorldSetup = {}) {
   const world = fakeWorld({
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     inForce: TOML,
     files: {
       "/etc/hb/cluster.toml": TOML,
@@ -77,7 +77,7 @@ async function report(scene: FakeWorldSetup = {}) {
       getText: (url) =>
         Promise.resolve(
           url.startsWith("http://n2:7694/api/v1/status")
-            ? ok(JSON.stringify({ ...documentOf(), madeBy: "n2" }))
+            ? ok(JSON.stringify({ ...statusDocumentOf(), madeBy: "n2" }))
             : refuse("no answer"),
         ),
       ...scene.changes,
@@ -158,7 +158,7 @@ for (
 }
 
 Deno.test("hb report fetches another node's data by SSH, even if its daemon is stopped", async () => {
-  for (const documents of [[documentOf({}, { madeBy: n2 })], []]) {
+  for (const documents of [[statusDocumentOf({}, { madeBy: n2 })], []]) {
     const asked: string[] = [];
     const runTool: World["runTool"] = async ([name, ...args]) => {
       if (name !== "ssh") return { status: 0, output: `${name} on n1` };

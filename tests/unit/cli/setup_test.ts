@@ -1,9 +1,9 @@
 /** The checks and the plan of `hb setup`. tests/system/hosts/setup_test.ts executes plans on real hosts. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../../src/cli/build_info.ts";
-import { exampleAt } from "../../../src/cli/install/installed_files.ts";
+import { exampleConfigFile } from "../../../src/cli/install/installed_files.ts";
 import { main } from "../../../src/cli/mod.ts";
-import { firstConfig, type Member } from "../../../src/cli/setup/first_config.ts";
+import { generateInitialConfig, type SetupNode } from "../../../src/cli/setup/first_config.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -77,7 +77,7 @@ Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
     ["setup node1 node2 --vip fd00::99", '"node2.example.com" = "fd00::2"'],
     [WEB, "node2.example.com: use the installed hb", {
       ...PACKAGED,
-      "cat /etc/hb/cluster.toml": exampleAt("").text ?? "",
+      "cat /etc/hb/cluster.toml": exampleConfigFile("").text ?? "",
     }],
     ["setup node1 node3 --witness node2 --vip 192.168.1.100", "dynamic address 10.1.0.2", {
       "ip -o address": "2: ens3    inet 10.1.0.2/24 scope global dynamic ens3\n",
@@ -88,7 +88,7 @@ Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
 });
 
 Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", () => {
-  const members = [1, 2, 3].map((number): Member => ({
+  const members = [1, 2, 3].map((number): SetupNode => ({
     name: `node${number}`,
     interface: "eth0",
     address: `192.168.1.${number}`,
@@ -105,7 +105,11 @@ Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", 
   for (const nodes of [members.slice(0, 2), members, withWitness]) {
     for (const kind of ["http", "tcp"] as const) {
       const request = { name: "web", vip: "192.168.1.100", prefix: null, service: "nginx" };
-      const text = firstConfig({ ...request, check: { kind, port: 80 } }, nodes, "192.168.1.254");
+      const text = generateInitialConfig(
+        { ...request, check: { kind, port: 80 } },
+        nodes,
+        "192.168.1.254",
+      );
       const written = assess(text);
       const builtIn = assess(text.replaceAll(/^(keepalive|deadtime) = .*/gm, ""));
       assertEquals(written.guarantees, builtIn.guarantees);

@@ -1,19 +1,19 @@
 /** Runs hb's commands against the real engines of a simulated cluster. */
 import { main } from "../../../src/cli/mod.ts";
-import type { Outside } from "../../../src/cli/world.ts";
+import type { SystemIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
 import { controlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/given_file.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 
 /** Submits a request as the control socket does, and advances the time until the reply. */
-export function submit(rig: Rig, name: NodeName, request: Request): string | null {
+export function submitRequest(rig: Rig, name: NodeName, request: Request): string | null {
   const replies: (string | null)[] = [];
   rig.onEffect = (_name, effect) => {
     if (effect.kind === "reply" && effect.id === 7) replies.push(effect.problem);
@@ -30,18 +30,18 @@ export async function hb(
   rig: Rig,
   name: NodeName,
   line: string,
-  changes: Partial<Outside> = {},
+  changes: Partial<SystemIo> = {},
 ): Promise<string> {
   const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
   const tracker = new FailoverTracker();
   const app = controlApp(
     () => ({
-      ...documentOf(),
+      ...statusDocumentOf(),
       madeBy: name,
       ...tracker.view && { failover: tracker.view },
       snapshot: engineOf(rig, name).snapshot(rig.now),
     }),
-    (request) => Promise.resolve(submit(rig, name, request)),
+    (request) => Promise.resolve(submitRequest(rig, name, request)),
     {
       config: text,
       loaded: text,
@@ -68,7 +68,7 @@ export async function hb(
   return `[${code}] ${[...world.printed, ...world.complaints].join("\n")}`;
 }
 
-export function isolate(rig: Rig, name: NodeName): void {
+export function isolateNode(rig: Rig, name: NodeName): void {
   for (const peer of rig.names) {
     rig.network.cut(name, peer);
     rig.network.cut(peer, name);

@@ -1,9 +1,9 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-async function show(typed: string, scene: FakeWorldSetup = { documents: [documentOf()] }) {
+async function show(typed: string, scene: FakeWorldSetup = { documents: [statusDocumentOf()] }) {
   const world = fakeWorld(scene);
   const code = await main(["status", ...typed.split(" ").filter((word) => word !== "")], world);
   return { code, text: world.printed.join("\n"), world };
@@ -34,7 +34,7 @@ Deno.test("hb status --nagios prints one line and a Nagios exit status, even wit
 });
 
 Deno.test("hb status shows the last saved status with its age if the daemon is stopped", async () => {
-  const last = documentOf();
+  const last = statusDocumentOf();
   const files = { "/run/hb/status.json": JSON.stringify(last) };
   const wallClock = () => last.madeAt / 1000 + 240;
   const { code, text, world } = await show("-r", { files, changes: { wallClock } });
@@ -49,7 +49,7 @@ Deno.test("hb status uses colour only on a terminal", async () => {
   const escape = /\x1b\[/;
   assertNotMatch((await show("")).text, escape);
   assertMatch(
-    (await show("", { documents: [documentOf()], changes: { colour: true } })).text,
+    (await show("", { documents: [statusDocumentOf()], changes: { colour: true } })).text,
     escape,
   );
 });
@@ -57,14 +57,14 @@ Deno.test("hb status uses colour only on a terminal", async () => {
 Deno.test("hb status --watch prints the status repeatedly", async () => {
   let pauses = 0;
   const pause = () => ++pauses < 3 ? Promise.resolve() : Promise.reject(new Error("interrupted"));
-  const world = fakeWorld({ documents: [documentOf()], changes: { pause } });
+  const world = fakeWorld({ documents: [statusDocumentOf()], changes: { pause } });
   await main(["status", "--watch"], world).catch(() => {});
   assertEquals(world.printed.length, 3);
 });
 
 Deno.test("hb status fails if the response is not an hb status document", async () => {
   const { code, world } = await show("", {
-    documents: [documentOf()],
+    documents: [statusDocumentOf()],
     changes: {
       request: () => Promise.resolve({ ok: true, value: { status: 200, body: "<html>" } }),
     },

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { allCommands, main } from "../../../src/cli/mod.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 Deno.test("invalid usage exits with 64 and prints the reason", async () => {
@@ -33,7 +33,7 @@ Deno.test("invalid usage exits with 64 and prints the reason", async () => {
     ["move web --timeout 5", "Invalid timeout 5: specify a number with a unit"],
   ];
   for (const [typed, complaint] of table) {
-    const world = fakeWorld({ documents: [documentOf()] });
+    const world = fakeWorld({ documents: [statusDocumentOf()] });
     assertEquals(await main(typed.split(" "), world), 64, typed);
     assertStringIncludes(`${world.complaints.join("\n")}\n`, complaint, typed);
     assertEquals(world.printed, [], typed);
@@ -123,7 +123,7 @@ Deno.test("every command that needs the daemon exits with 69 if it is not runnin
 
 Deno.test("the control socket is chosen by --socket, then $HB_SOCKET, then the default path", async () => {
   const environment = { HB_SOCKET: "/from/environment" };
-  const documents = [documentOf()];
+  const documents = [statusDocumentOf()];
   const table: readonly (readonly [string[], Record<string, string>, string])[] = [
     [["status"], {}, "/run/hb/hb.sock"],
     [["status"], environment, "/from/environment"],

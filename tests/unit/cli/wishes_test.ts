@@ -4,21 +4,21 @@ import { main } from "../../../src/cli/mod.ts";
 import { NO_OVERRIDES } from "../../../src/model/mod.ts";
 import type { ResourceOnNode, ResourceView, UnitView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
-import { DBS, THREE } from "../views/status/clones.ts";
+import { PROMOTABLE_CLONE_VIEW, THREE_NODE_VIEWS } from "../views/status/clones.ts";
 import {
-  documentOf,
-  entry,
   FAILED_MONITOR,
+  FIXTURE_TIME,
+  localNodeView,
   n1,
   n2,
   n3,
-  on,
-  ownView,
+  operationEntry,
   peerView,
+  reportOnNode,
   resource,
+  statusDocumentOf,
   unit,
-  WALL,
-  webOn,
+  webResourcesOn,
 } from "../views/status/documents.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
@@ -38,16 +38,27 @@ function web(
 ): UnitView {
   const { targetRole = null, managed = true, maintenance = false } = changes;
   const wanted = { targetRole, managed, maintenance };
-  return unit(webOn(...places).map((one) => ({ ...one, ...wanted })), { holder: null, ...changes });
+  return unit(webResourcesOn(...places).map((one) => ({ ...one, ...wanted })), {
+    holder: null,
+    ...changes,
+  });
 }
 
 const STOPPED = { targetRole: "stopped" } as const;
-const running = documentOf({ units: [web([on(n1, "started"), on(n2, "stopped")])] });
-const stopping = documentOf({
-  units: [web([on(n1, "started", { busy: "stop" }), on(n2, "stopped")], STOPPED)],
+const running = statusDocumentOf({
+  units: [web([reportOnNode(n1, "started"), reportOnNode(n2, "stopped")])],
 });
-const stopped = documentOf({ units: [web([on(n1, "stopped"), on(n2, "stopped")], STOPPED)] });
-const idle = documentOf({ units: [web([on(n1, "stopped"), on(n2, "stopped")])] });
+const stopping = statusDocumentOf({
+  units: [
+    web([reportOnNode(n1, "started", { busy: "stop" }), reportOnNode(n2, "stopped")], STOPPED),
+  ],
+});
+const stopped = statusDocumentOf({
+  units: [web([reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")], STOPPED)],
+});
+const idle = statusDocumentOf({
+  units: [web([reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")])],
+});
 
 Deno.test("hb stop waits until all members of the group have stopped", async () => {
   const { code, said, requests } = await order("stop web", {
@@ -59,12 +70,12 @@ Deno.test("hb stop waits until all members of the group have stopped", async () 
 
 Deno.test("hb stop lists the other resources that stopped as a result", async () => {
   const app = (state: "started" | "stopped") =>
-    unit([resource("app", "lsb:app", [on(n1, state)])], {
+    unit([resource("app", "lsb:app", [reportOnNode(n1, state)])], {
       name: "app" as UnitView["name"],
       isGroup: false,
     });
   const beside = (document: StatusDocument, state: "started" | "stopped") =>
-    documentOf({ units: [...document.snapshot.units, app(state)] });
+    statusDocumentOf({ units: [...document.snapshot.units, app(state)] });
   const { said } = await order("stop web", {
     documents: [beside(running, "started"), beside(stopped, "stopped")],
   });
@@ -72,10 +83,10 @@ Deno.test("hb stop lists the other resources that stopped as a result", async ()
 });
 
 Deno.test("hb stop reports a failed stop immediately", async () => {
-  const stuck = on(n1, "stopFailed", {
-    lastFailure: entry({ action: "stop", status: 1, meaning: "error", reason: "" }),
+  const stuck = reportOnNode(n1, "stopFailed", {
+    lastFailure: operationEntry({ action: "stop", status: 1, meaning: "error", reason: "" }),
   });
-  const failed = documentOf({ units: [web([stuck], STOPPED)] });
+  const failed = statusDocumentOf({ units: [web([stuck], STOPPED)] });
   const { code, complaints } = await order("stop web", { documents: [running, failed] });
   assertEquals(code, 1);
   assertMatch(
@@ -85,12 +96,12 @@ Deno.test("hb stop reports a failed stop immediately", async () => {
 });
 
 Deno.test("hb stop returns immediately, with the reason, if the resource is unmanaged or in maintenance", async () => {
-  const places: readonly ResourceOnNode[] = [on(n1, "started")];
-  const alone = documentOf({ units: [web(places, { ...STOPPED, managed: false })] });
+  const places: readonly ResourceOnNode[] = [reportOnNode(n1, "started")];
+  const alone = statusDocumentOf({ units: [web(places, { ...STOPPED, managed: false })] });
   assertEquals((await order("stop web", { documents: [running, alone] })).said, [
     "stop requested for web after 0 ms; it is not managed (hb manage web)",
   ]);
-  const all = documentOf({
+  const all = statusDocumentOf({
     maintenance: true,
     units: [web(places, { ...STOPPED, managed: false, maintenance: true })],
   });
@@ -113,25 +124,40 @@ Deno.test("hb start sends no request if the resource is already running", async 
 });
 
 Deno.test("hb start prints the promoted node of a promotable clone", async () => {
-  const off = [{ ...DBS.resources[0] as ResourceView, on: [], ...STOPPED }];
-  const before = documentOf({ nodes: THREE, units: [{ ...DBS, ...STOPPED, resources: off }] });
+  const off = [{ ...PROMOTABLE_CLONE_VIEW.resources[0] as ResourceView, on: [], ...STOPPED }];
+  const before = statusDocumentOf({
+    nodes: THREE_NODE_VIEWS,
+    units: [{ ...PROMOTABLE_CLONE_VIEW, ...STOPPED, resources: off }],
+  });
   const busy = [{
-    ...DBS.resources[0] as ResourceView,
-    on: [on(n1, "started"), on(n2, "started", { busy: "promote" }), on(n3, "stopped")],
+    ...PROMOTABLE_CLONE_VIEW.resources[0] as ResourceView,
+    on: [
+      reportOnNode(n1, "started"),
+      reportOnNode(n2, "started", { busy: "promote" }),
+      reportOnNode(n3, "stopped"),
+    ],
   }];
-  const promoting = documentOf({ nodes: THREE, units: [{ ...DBS, resources: busy }] });
-  const after = documentOf({ nodes: THREE, units: [DBS] });
+  const promoting = statusDocumentOf({
+    nodes: THREE_NODE_VIEWS,
+    units: [{ ...PROMOTABLE_CLONE_VIEW, resources: busy }],
+  });
+  const after = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [PROMOTABLE_CLONE_VIEW] });
   const { said } = await order("start dbs", { documents: [before, promoting, after] });
   assertEquals(said, ["dbs runs on n1, n2, promoted on n2 (db) after 50 ms"]);
 });
 
 Deno.test("hb restart waits for the stop and the start", async () => {
-  const under = documentOf({
+  const under = statusDocumentOf({
     wishes: { ...NO_OVERRIDES, restarting: ["web"] },
-    units: [web([on(n1, "started", { busy: "stop" })], STOPPED)],
+    units: [web([reportOnNode(n1, "started", { busy: "stop" })], STOPPED)],
   });
-  const again = documentOf({
-    units: [web([on(n1, "started", { history: [entry({ wall: WALL })] }), on(n2, "stopped")])],
+  const again = statusDocumentOf({
+    units: [
+      web([
+        reportOnNode(n1, "started", { history: [operationEntry({ wall: FIXTURE_TIME })] }),
+        reportOnNode(n2, "stopped"),
+      ]),
+    ],
   });
   const { code, said, requests } = await order("restart web", {
     documents: [running, under, running, idle, again],
@@ -148,7 +174,7 @@ Deno.test("hb restart fails if the resource is not running", async () => {
 
 Deno.test("hb unmanage waits for running operations, and hb manage only for the setting", async () => {
   const unmanaged = (busy: "start" | null) =>
-    documentOf({ units: [web([on(n1, "started", { busy })], { managed: false })] });
+    statusDocumentOf({ units: [web([reportOnNode(n1, "started", { busy })], { managed: false })] });
   const off = await order("unmanage web", {
     documents: [running, unmanaged("start"), unmanaged(null)],
   });
@@ -161,20 +187,22 @@ Deno.test("hb unmanage waits for running operations, and hb manage only for the 
 });
 
 Deno.test("hb maintenance on applies to the cluster, and off waits for the probes", async () => {
-  const all = documentOf({ maintenance: true });
+  const all = statusDocumentOf({ maintenance: true });
   const start = await order("maintenance on", { documents: [running, all] });
   assertEquals(start.said, [
     "the cluster is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
   ]);
   assertEquals(start.requests, [{ kind: "maintenance", on: true, node: null }]);
-  const looking = documentOf({ units: [web([on(n1, "started", { busy: "probe" })])] });
+  const looking = statusDocumentOf({
+    units: [web([reportOnNode(n1, "started", { busy: "probe" })])],
+  });
   const end = await order("maintenance off", { documents: [all, looking, running] });
   assertEquals(end.said, ["the cluster is no longer in maintenance after 0.1 s"]);
 });
 
 Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
-  const set = documentOf({
-    nodes: [ownView(), peerView({ standing: "maintenance", maintenance: true })],
+  const set = statusDocumentOf({
+    nodes: [localNodeView(), peerView({ standing: "maintenance", maintenance: true })],
   });
   const { said, requests } = await order("maintenance on n2", { documents: [running, set] });
   assertEquals(said, [
@@ -184,7 +212,10 @@ Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
 });
 
 Deno.test("--for gives standby and maintenance an expiry, and rejects invalid use", async () => {
-  const set = documentOf({ maintenance: true, nodes: [ownView(), peerView({ standby: true })] });
+  const set = statusDocumentOf({
+    maintenance: true,
+    nodes: [localNodeView(), peerView({ standby: true })],
+  });
   const documents = [running, set];
   const { said, requests } = await order("maintenance on --for 1.5h", { documents });
   assertEquals(said, [
@@ -216,20 +247,20 @@ Deno.test("resource commands print the reason if the engine refuses the request"
 });
 
 const failures = (count: number) => [
-  { action: "monitor" as const, interval: 10_000, role: null, count, wall: WALL },
+  { action: "monitor" as const, interval: 10_000, role: null, count, wall: FIXTURE_TIME },
 ];
-const failed = documentOf({
+const failed = statusDocumentOf({
   units: [
     unit([
-      resource("vip", "hb:vip", [on(n1, "started")]),
+      resource("vip", "hb:vip", [reportOnNode(n1, "started")]),
       resource("nginx", "lsb:nginx", [
-        on(n1, "started", { failcount: 2, failures: failures(2) }),
-        on(n2, "stopped", {
+        reportOnNode(n1, "started", { failcount: 2, failures: failures(2) }),
+        reportOnNode(n2, "stopped", {
           failcount: 1_000_000,
           lastFailure: FAILED_MONITOR,
           failures: [
             ...failures(1),
-            { action: "start", interval: 0, role: null, count: 1_000_000, wall: WALL },
+            { action: "start", interval: 0, role: null, count: 1_000_000, wall: FIXTURE_TIME },
           ],
         }),
       ]),
@@ -277,8 +308,8 @@ Deno.test("hb failcount filters by resource, group and node, and rejects an unkn
 });
 
 Deno.test("hb start fails immediately if a dependency has the target role Stopped", async () => {
-  const lacking = documentOf({
-    units: [web([on(n1, "stopped"), on(n2, "stopped")], { lacks: "dbs" })],
+  const lacking = statusDocumentOf({
+    units: [web([reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")], { lacks: "dbs" })],
   });
   const { code, complaints } = await order("start web", { documents: [lacking] });
   assertEquals([code, complaints], [1, [

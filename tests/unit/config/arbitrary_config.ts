@@ -1,6 +1,6 @@
 /** Generates arbitrary valid configurations for property tests. */
 import fc from "fast-check";
-import { link } from "./arbitrary_link.ts";
+import { arbitraryLink } from "./arbitrary_link.ts";
 import {
   type AgentRef,
   ALERT_KINDS,
@@ -17,8 +17,13 @@ import {
   type ResourceMeta,
   unitName,
 } from "../../../src/model/mod.ts";
-import { constraints, type Subject } from "./arbitrary_constraints.ts";
-import { ARBITER, fencing, PINGS, WATCHDOG } from "./arbitrary_fencing.ts";
+import { arbitraryConstraints, type ConstraintSubject } from "./arbitrary_constraints.ts";
+import {
+  arbitraryArbiter,
+  arbitraryFencing,
+  arbitraryPings,
+  arbitraryWatchdog,
+} from "./arbitrary_fencing.ts";
 
 const OCF: AgentRef = { class: "ocf", provider: "heartbeat", type: "pgsql" };
 const AGENTS: readonly AgentRef[] = [
@@ -42,7 +47,7 @@ const paramValue = fc.string({ unit: "binary" }).filter((value) =>
 const ON_FAIL = ["ignore", "block", "restart", "fence"] as const;
 const interval = millis(100, 86_400_000);
 
-interface Watched {
+interface Monitoring {
   readonly monitors: readonly MonitorConfig[];
   readonly onFail: ResourceConfig["onFail"];
 }
@@ -51,7 +56,7 @@ interface Watched {
  * Generates a resource's monitors, each with a distinct interval: the plain one, deeper ones and,
  * if it is promotable, those for roles.
  */
-const watched = (promotable: boolean): fc.Arbitrary<Watched> =>
+const monitoring = (promotable: boolean): fc.Arbitrary<Monitoring> =>
   fc.record({
     plain: fc.option(fc.record(RECURRING, { requiredKeys: [] })),
     others: fc.array(
@@ -68,7 +73,7 @@ const watched = (promotable: boolean): fc.Arbitrary<Watched> =>
       } as const,
       { requiredKeys: [] },
     ),
-  }).map(({ plain, others, intervals: [first = 0, second = 0, ...rest], onFail }): Watched => {
+  }).map(({ plain, others, intervals: [first = 0, second = 0, ...rest], onFail }): Monitoring => {
     const { monitor, ...more } = onFail;
     const own = plain?.onFail ?? monitor;
     const failing = own === undefined ? {} : { onFail: own };
@@ -135,7 +140,7 @@ function resource(
 ): fc.Arbitrary<ResourceConfig> {
   const timeout = millis(100, 86_400_000);
   return fc.tuple(
-    watched(promotable),
+    monitoring(promotable),
     fc.record({
       id: fc.constant(resourceId(id)),
       agent: promotable ? fc.constant(OCF) : fc.constantFrom(...AGENTS),
@@ -172,7 +177,7 @@ interface Units {
   readonly clones: readonly CloneConfig[];
   /** The resources that belong to a promotable clone. */
   readonly promotable: ReadonlySet<string>;
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly ConstraintSubject[];
 }
 
 /**
@@ -210,7 +215,7 @@ const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary
       promotable: new Set(
         all.filter(isPromotable).flatMap(({ members }): readonly string[] => members),
       ),
-      subjects: all.map((unit): Subject => ({
+      subjects: all.map((unit): ConstraintSubject => ({
         name: clones.find(({ of }) => of === unit.name)?.name ?? unit.name,
         promotable: isPromotable(unit),
       })),
@@ -336,7 +341,7 @@ const whole = (
 ): fc.Arbitrary<ClusterConfig> =>
   fc.record({
     times,
-    constraints: constraints(subjects, runners, !options.symmetric),
+    constraints: arbitraryConstraints(subjects, runners, !options.symmetric),
     rest: fc.record({
       name,
       udpport: fc.constant(udpport),
@@ -347,10 +352,10 @@ const whole = (
       encrypt: fc.boolean(),
       noQuorum: fc.constantFrom("stop", "freeze", "ignore", "demote", "fence"),
       waitForAll: fc.boolean(),
-      fencing: fencing(nodes),
-      watchdog: fc.option(WATCHDOG),
-      arbiter: fc.option(ARBITER),
-      pings: PINGS,
+      fencing: arbitraryFencing(nodes),
+      watchdog: fc.option(arbitraryWatchdog),
+      arbiter: fc.option(arbitraryArbiter),
+      pings: arbitraryPings,
       alerts: ALERTS,
       // notify_test.ts covers the round trip of notify scripts.
       notifyScripts: fc.constant([]),
@@ -369,7 +374,9 @@ const whole = (
           })
         ),
       ),
-      links: fc.tuple(...Array.from({ length: links }, (_, index) => link(index, nodes, udpport))),
+      links: fc.tuple(
+        ...Array.from({ length: links }, (_, index) => arbitraryLink(index, nodes, udpport)),
+      ),
       groups: fc.constant(groups),
       clones: fc.constant(clones),
       resources: fc.tuple(...ids.map((id) => resource(id, runners, promotable.has(id)))),

@@ -15,7 +15,7 @@ import type {
 import { arbitraryRule } from "./arbitrary_rule.ts";
 
 /** A unit that a generated constraint can refer to. */
-export interface Subject {
+export interface ConstraintSubject {
   readonly name: string;
   readonly promotable: boolean;
 }
@@ -27,9 +27,9 @@ type Constraints = Pick<
 
 const finite = fc.integer({ min: -999_999, max: 999_999 });
 const maybe = fc.constantFrom(null, true, false);
-const role = ({ promotable }: Subject): fc.Arbitrary<Role | null> =>
+const role = ({ promotable }: ConstraintSubject): fc.Arbitrary<Role | null> =>
   promotable ? fc.constantFrom(null, "started", "promoted", "unpromoted") : fc.constantFrom(null);
-const action = ({ promotable }: Subject): fc.Arbitrary<OrderedAction> =>
+const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderedAction> =>
   promotable
     ? fc.constantFrom("start", "stop", "promote", "demote")
     : fc.constantFrom("start", "stop");
@@ -38,8 +38,8 @@ const action = ({ promotable }: Subject): fc.Arbitrary<OrderedAction> =>
  * @param optIn true for `symmetric_cluster = false`. Each unit then gets a location that allows it
  * on the first node.
  */
-export function constraints(
-  subjects: readonly Subject[],
+export function arbitraryConstraints(
+  subjects: readonly ConstraintSubject[],
   nodes: readonly string[],
   optIn: boolean,
 ): fc.Arbitrary<Constraints> {
@@ -82,7 +82,7 @@ export function constraints(
 }
 
 const location = (
-  subject: Subject,
+  subject: ConstraintSubject,
   nodes: readonly string[],
 ): fc.Arbitrary<LocationConstraint> =>
   fc.record({
@@ -105,11 +105,15 @@ const location = (
   });
 
 /** Picks two units in list order, so that the constraints never form a cycle. */
-const two = (subjects: readonly Subject[]): fc.Arbitrary<readonly [Subject, Subject]> =>
+const two = (
+  subjects: readonly ConstraintSubject[],
+): fc.Arbitrary<readonly [ConstraintSubject, ConstraintSubject]> =>
   fc.subarray([...subjects], { minLength: 2, maxLength: 2 })
-    .map(([one, other]) => [one, other] as [Subject, Subject]);
+    .map(([one, other]) => [one, other] as [ConstraintSubject, ConstraintSubject]);
 
-const colocation = (subjects: readonly Subject[]): fc.Arbitrary<Omit<ColocationConstraint, "id">> =>
+const colocation = (
+  subjects: readonly ConstraintSubject[],
+): fc.Arbitrary<Omit<ColocationConstraint, "id">> =>
   two(subjects).chain(([one, other]) =>
     fc.record({
       resource: fc.constant(one.name),
@@ -122,7 +126,7 @@ const colocation = (subjects: readonly Subject[]): fc.Arbitrary<Omit<ColocationC
     })
   );
 
-const order = (subjects: readonly Subject[]): fc.Arbitrary<Omit<OrderConstraint, "id">> =>
+const order = (subjects: readonly ConstraintSubject[]): fc.Arbitrary<Omit<OrderConstraint, "id">> =>
   two(subjects).chain(([one, other]) =>
     fc.oneof(
       fc.record({
@@ -148,7 +152,7 @@ const order = (subjects: readonly Subject[]): fc.Arbitrary<Omit<OrderConstraint,
 
 /** Splits the units into two resource sets. */
 const sets = (
-  subjects: readonly Subject[],
+  subjects: readonly ConstraintSubject[],
   hasScore: boolean,
 ): fc.Arbitrary<readonly Omit<ResourceSet, "id">[]> =>
   fc.integer({ min: 1, max: Math.max(1, subjects.length - 1) }).chain((at) =>

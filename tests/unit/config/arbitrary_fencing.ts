@@ -68,7 +68,7 @@ const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDe
     each.agent.kind === "manual" ? { ...each, monitor: 0, params: {} } : each
   );
 
-export const fencing = (nodes: readonly NodeName[]): fc.Arbitrary<FencingConfig> =>
+export const arbitraryFencing = (nodes: readonly NodeName[]): fc.Arbitrary<FencingConfig> =>
   fc.integer({ min: 0, max: nodes.length < 2 ? 0 : 3 }).chain((count) =>
     fc.record({
       enabled: fc.boolean(),
@@ -80,13 +80,13 @@ export const fencing = (nodes: readonly NodeName[]): fc.Arbitrary<FencingConfig>
     })
   );
 
-export const WATCHDOG: fc.Arbitrary<WatchdogConfig> = fc.record({
+export const arbitraryWatchdog: fc.Arbitrary<WatchdogConfig> = fc.record({
   device: fc.constantFrom("/dev/watchdog", "/dev/watchdog1"),
   timeout: seconds(1, 600),
   requireQuorum: fc.boolean(),
 });
 
-export const ARBITER: fc.Arbitrary<ArbiterConfig> = fc.record({
+export const arbitraryArbiter: fc.Arbitrary<ArbiterConfig> = fc.record({
   kind: fc.constant("etcd" as const),
   endpoints: fc.constantFrom(
     ["http://10.0.0.1:2379"],
@@ -104,7 +104,7 @@ export const ARBITER: fc.Arbitrary<ArbiterConfig> = fc.record({
 
 const PINGED = ["192.168.7.1", "10.0.0.254", "2001:db8::1", "fe80::1%eth0"] as const;
 
-export const PINGS: fc.Arbitrary<readonly PingConfig[]> = fc.record({
+export const arbitraryPings: fc.Arbitrary<readonly PingConfig[]> = fc.record({
   alone: fc.subarray([...PINGED]),
   interval: fc.integer({ min: 100, max: 600_000 }),
 }).map(({ alone, interval }) =>

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { type LinkConfig, linkName, type NodeName } from "../../../src/model/mod.ts";
 
-export function link(
+export function arbitraryLink(
   index: number,
   nodes: readonly NodeName[],
   udpport: number,

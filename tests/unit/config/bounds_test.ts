@@ -1,12 +1,12 @@
 /** Oversized and pathological files must be rejected quickly, with a short message. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { outline } from "../../../src/config/toml/outline.ts";
+import { scanTomlOutline } from "../../../src/config/toml/outline.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const FILE = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
 
-const told = (more: string) =>
+const messagesOf = (more: string) =>
   parseConfig(`${FILE}${more}`, "f").problems.map(({ message }) => message);
 
 const repeat = (count: number, line: (at: number) => string): string =>
@@ -24,7 +24,7 @@ Deno.test("parseConfig reports 100 problems of one kind and counts the rest", ()
 });
 
 Deno.test("a rare problem is still reported among many of another kind", () => {
-  const all = told(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
+  const all = messagesOf(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
   assertEquals(all.filter((one) => one.startsWith("Cannot define [cluster] again")).length, 1);
   assertEquals(all.filter((one) => one === "and 400 more of this kind").length, 1);
 });
@@ -44,14 +44,14 @@ Deno.test("input that would stall the parser or overflow its stack is rejected b
     [`x = ${"''".repeat(1_000_000)}`, /more than 150000 strings/],
   ];
   for (const [more, expected] of table) {
-    const all = told(more);
+    const all = messagesOf(more);
     assertEquals(all.length, 1, more.slice(0, 30));
     assertMatch(all[0] ?? "", expected);
   }
 });
 
 Deno.test("a file with too many tables gets one error and no further checks", () => {
-  assertEquals(told(repeat(1000, (at) => `[[node]]\nname = "x${at}"\n`)), [
+  assertEquals(messagesOf(repeat(1000, (at) => `[[node]]\nname = "x${at}"\n`)), [
     "Cannot use 1002 [[node]] tables: the maximum is 64",
   ]);
 });
@@ -63,7 +63,7 @@ Deno.test("each clone instance counts towards the resource limit", () => {
       `[[resource]]\nname = "c${at}"\nagent = "ocf:pacemaker:Dummy"\n` +
       `[[clone]]\nname = "all-c${at}"\nof = "c${at}"\nmax = ${4_000 + at}\n`,
   );
-  const [only] = told(clones).filter((one) => one.startsWith("Cannot run"));
+  const [only] = messagesOf(clones).filter((one) => one.startsWith("Cannot run"));
   assertMatch(
     only ?? "",
     /^Cannot run 1200\d resources, .*: the maximum is 10000; all-c2 has 4002 of them: lower its max$/,
@@ -97,7 +97,8 @@ Deno.test("a deadtime that is too short to remove all virtual IPs gets a warning
 });
 
 Deno.test("the pre-scan finds duplicate keys within a table, and ignores strings, comments and other tables", () => {
-  const again = (text: string) => outline(text).again.map(({ line, first }) => [line, first]);
+  const again = (text: string) =>
+    scanTomlOutline(text).again.map(({ line, first }) => [line, first]);
   assertEquals(again("a = 1\nb = 2\n  a = 3\n"), [[3, 1]]);
   assertEquals(again('a = """\na = 1\n"""\nb = [\n  1, # a = 2\n]\na = 4'), [[7, 1]]);
   assertEquals(again("a = 1\n[t]\na = 1\n[[u]]\na = 1\n[[u]]\na = 1\n"), []);

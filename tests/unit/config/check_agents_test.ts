@@ -104,9 +104,9 @@ Deno.test("an agent whose meta-data cannot be read causes a warning with the rea
   ]);
 });
 
-const fence = (said: ReturnType<typeof FENCE>, params: string) =>
+const fence = (metadata: ReturnType<typeof FENCE>, params: string) =>
   check(
-    new Map([["fence_x", said]]),
+    new Map([["fence_x", metadata]]),
     `[[fence]]\nname = "d"\nagent = "fence_x"\nparams = { ${params} }`,
   );
 

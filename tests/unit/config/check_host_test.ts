@@ -272,8 +272,8 @@ Deno.test("each file that non-root users can modify causes one warning", () => {
     "/usr/sbin/power",
     "/etc/hb/ca.pem",
   ];
-  const told = checkSafe(loose(...fences)).map((line) => line.replace(/; chmod.*/, ""));
-  assertEquals(told, [
+  const messages = checkSafe(loose(...fences)).map((line) => line.replace(/; chmod.*/, ""));
+  assertEquals(messages, [
     "26:10: warning: Non-root users can modify the panic command: /usr/local/sbin/end is " +
     "world-writable (mode 0777)",
     "29:9: warning: Non-root users can modify the agent of fence device ipmi: " +

@@ -71,25 +71,29 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
 };
 
 /** The warning that is unavoidable for two nodes without fencing. */
-const OF_TWO_NODES = /Two nodes without fencing/;
+const TWO_NODE_WARNING = /Two nodes without fencing/;
 /** Examples that have only one link, because redundancy is not their topic. */
-const OF_ONE_LINK = ["minimal.toml", "heartbeat.toml"];
+const SINGLE_LINK_EXAMPLES = ["minimal.toml", "heartbeat.toml"];
 
 for (const name of examples) {
   const text = Deno.readTextFileSync(new URL(name, folder));
 
   Deno.test(`config/${name} is valid and has no avoidable warning`, () => {
     const { config, problems } = parseConfig(text, name);
-    const told = problems.map(formatProblem).filter((line) =>
-      !OF_TWO_NODES.test(line) && !(OF_ONE_LINK.includes(name) && /No redundant link/.test(line))
+    const found = problems.map(formatProblem).filter((line) =>
+      !TWO_NODE_WARNING.test(line) &&
+      !(SINGLE_LINK_EXAMPLES.includes(name) && /No redundant link/.test(line))
     );
-    assertEquals(told, []);
+    assertEquals(found, []);
     assert(config !== null);
     assertEquals(parseConfig(printConfig(config), "").config, config);
   });
 
   Deno.test(`config/${name} places its resources as expected, before and after node1 fails`, async () => {
-    assertEquals([await whatRuns(text), await whatRuns(text, "--node-down", "node1")], RUNS[name]);
+    assertEquals([
+      await simulatePlacement(text),
+      await simulatePlacement(text, "--node-down", "node1"),
+    ], RUNS[name]);
   });
 }
 
@@ -97,15 +101,15 @@ for (const name of examples) {
  * Returns the placement that `hb simulate` predicts, such as `vip node1, web, Started [node1
  * node2]`.
  */
-async function whatRuns(text: string, ...supposed: readonly string[]): Promise<string> {
-  const world = fakeWorld({ files: { "/cluster.toml": withAgentsWords(text) } });
+async function simulatePlacement(text: string, ...supposed: readonly string[]): Promise<string> {
+  const world = fakeWorld({ files: { "/cluster.toml": withAgentAttributes(text) } });
   const status = await main(["simulate", "/cluster.toml", ...supposed], world);
   assertEquals([status, world.complaints], [0, []]);
   const [, after = ""] = world.printed.join("\n").split("Full List of Resources:").slice(-2);
-  const told = after.matchAll(
+  const found = after.matchAll(
     /\* ([\w-]+)\s+\(.*Started (\w+)|Clone Set: ([\w-]+)|(Promoted|Unpromoted|Started): \[ (.*) \]/g,
   );
-  return [...told].map(([, name, node, clone, role, nodes]) =>
+  return [...found].map(([, name, node, clone, role, nodes]) =>
     name === undefined ? clone ?? `${role} [${nodes}]` : `${name} ${node}`
   ).join(", ");
 }
@@ -113,7 +117,7 @@ async function whatRuns(text: string, ...supposed: readonly string[]): Promise<s
 /**
  * Adds the node attributes that agents would set at run time: promotion scores and connectivity.
  */
-const withAgentsWords = (text: string): string =>
+const withAgentAttributes = (text: string): string =>
   /promotable = true/.test(text)
     ? text.replaceAll(/^name = "node(\d)".*$/gm, (line, number) => {
       const score = 100 - Number(number);

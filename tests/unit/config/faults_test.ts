@@ -30,7 +30,7 @@ for (const { name } of Deno.readDirSync(folder)) {
   if (Deno.args.includes("--rewrite")) rewrite(file, header, cases.map(readCase));
   for (const fault of cases.map(readCase)) {
     Deno.test(`${name}: ${fault.title}`, () => {
-      assertEquals(problemsOf(bringIn(fault.change)), fault.expected);
+      assertEquals(problemsOf(applyPatch(fault.change)), fault.expected);
     });
   }
 }
@@ -46,7 +46,7 @@ function readCase(text: string): Fault {
 }
 
 /** Applies a patch to base.toml. A line `@@` separates its hunks. */
-function bringIn(change: readonly string[]): string {
+function applyPatch(change: readonly string[]): string {
   const hunks = change.join("\n").split("\n@@\n");
   return hunks.reduce((text, hunk) => replace(text, hunk.split("\n")), base);
 }
@@ -69,7 +69,7 @@ function problemsOf(text: string): readonly string[] {
 
 function rewrite(file: URL, header: string, cases: readonly Fault[]): void {
   const written = cases.map(({ title, change }) =>
-    [`== ${title}`, ...change, ...problemsOf(bringIn(change)), "", ""].join("\n")
+    [`== ${title}`, ...change, ...problemsOf(applyPatch(change)), "", ""].join("\n")
   );
   Deno.writeTextFileSync(file, (header + written.join("")).trimEnd() + "\n");
 }

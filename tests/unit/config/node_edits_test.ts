@@ -4,7 +4,7 @@ import {
   addNode,
   type ConfigEdit,
   parseConfig,
-  readValue,
+  readTomlValue,
   removeNode,
 } from "../../../src/config/mod.ts";
 
@@ -66,10 +66,13 @@ const trio = (): string =>
 
 Deno.test("a new node joins the network links but not a serial link", () => {
   const text = trio();
-  assertEquals(readValue(text, ["node", "c", "witness"]), true);
-  assertEquals(readValue(text, ["link", 0, "addresses", "c"]), "10.0.0.3");
-  assertEquals(readValue(text, ["link", 0, "interfaces", "c"]), "bond0");
-  assertEquals(Object.keys(readValue(text, ["link", 1, "devices"]) ?? {}), ["old.example", "b"]);
+  assertEquals(readTomlValue(text, ["node", "c", "witness"]), true);
+  assertEquals(readTomlValue(text, ["link", 0, "addresses", "c"]), "10.0.0.3");
+  assertEquals(readTomlValue(text, ["link", 0, "interfaces", "c"]), "bond0");
+  assertEquals(Object.keys(readTomlValue(text, ["link", 1, "devices"]) ?? {}), [
+    "old.example",
+    "b",
+  ]);
 });
 
 Deno.test("removing a node removes its references and keeps the link's name", () => {
@@ -78,7 +81,7 @@ Deno.test("removing a node removes its references and keeps the link's name", ()
   const { links, fencing } = parseConfig(text, "").config!;
   assertEquals(links.map(({ name }) => String(name)), ["ucast:eth0"]);
   assertEquals(fencing.devices.map(({ name }) => String(name)), ["pdu"]);
-  assertEquals(readValue(text, ["resource", "vip", "params", "interfaces"]), ["b=ens3"]);
+  assertEquals(readTomlValue(text, ["resource", "vip", "params", "interfaces"]), ["b=ens3"]);
 });
 
 Deno.test("removeNode refuses to remove the only node that may use a fence device", () => {
@@ -102,5 +105,5 @@ level = 9
 `;
   const ends = [{ interface: "eth0", address: "10.0.0.3" }, null];
   const added = edited(addNode("c", false, ends), text);
-  assertEquals(readValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
+  assertEquals(readTomlValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
 });

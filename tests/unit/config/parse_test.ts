@@ -220,9 +220,9 @@ Deno.test("error messages redact secrets and escape terminal control characters"
       '[resource.params]\ntoken = "a"\ntoken = "hush: b"',
     ]
   ) {
-    const told = messages(lines);
-    assert(told.includes("= ****"), told);
-    assert(!told.includes("hush"), told);
+    const reported = messages(lines);
+    assert(reported.includes("= ****"), reported);
+    assert(!reported.includes("hush"), reported);
   }
   assert(messages('agnet = "a\\u001b\\u2028"').includes("agnet"));
   const escapes = messages('stickiness = "a\u009b2J\u202e"');

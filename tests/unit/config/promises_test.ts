@@ -17,34 +17,34 @@ function cluster(shape: ClusterShape & { readonly witness?: true }): ClusterConf
   return shape.witness ? { ...config, nodes } : config;
 }
 
-function promise(config: ClusterConfig, fault: Fault) {
+function guaranteeFor(config: ClusterConfig, fault: Fault) {
   const found = guaranteesOf(config).find((each) => each.fault === fault);
   assert(found !== undefined, `${fault} can befall this cluster`);
   return found;
 }
 
-const held = (config: ClusterConfig, fault: Fault): string =>
-  summarizeGuarantee(promise(config, fault));
+const summaryOf = (config: ClusterConfig, fault: Fault): string =>
+  summarizeGuarantee(guaranteeFor(config, fault));
 
 Deno.test("two nodes without fencing fail over after a crash, but a partition can cause a split brain", () => {
   const pair = cluster({ nodes: 2 });
-  assertEquals(held(pair, "crash"), "exactly one");
-  assertEquals(held(pair, "cut"), "split brain possible");
-  assertEquals(held(pair, "oneWayCut"), "exactly one");
-  assertEquals(held(pair, "powerUp"), "split brain possible");
+  assertEquals(summaryOf(pair, "crash"), "exactly one");
+  assertEquals(summaryOf(pair, "cut"), "split brain possible");
+  assertEquals(summaryOf(pair, "oneWayCut"), "exactly one");
+  assertEquals(summaryOf(pair, "powerUp"), "split brain possible");
 });
 
 Deno.test("the guarantees state what two nodes cannot decide, with and without ping nodes", () => {
-  const plain = promise(cluster({ nodes: 2 }), "oneWayCut");
+  const plain = guaranteeFor(cluster({ nodes: 2 }), "oneWayCut");
   assertMatch(plain.because, /cannot decide.*even if clients cannot reach it/);
   assertMatch(plain.provided ?? "", /ARP keeps working.*does not boot.*split brain/);
-  const waiting = promise({ ...cluster({ nodes: 2 }), waitForAll: true }, "oneWayCut");
+  const waiting = guaranteeFor({ ...cluster({ nodes: 2 }), waitForAll: true }, "oneWayCut");
   assertEquals(waiting.provided, "ARP keeps working (otherwise split brain is possible)");
   const pinging = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
-  assertMatch(promise(pinging, "oneWayCut").because, /gives up quorum/);
-  assertMatch(promise(pinging, "crash").provided ?? "", /the survivor reaches a ping node/);
-  assertEquals(held(pinging, "cut"), "split brain possible");
-  assertEquals(promise({ ...pinging, deadtime: 400 }, "oneWayCut"), plain);
+  assertMatch(guaranteeFor(pinging, "oneWayCut").because, /gives up quorum/);
+  assertMatch(guaranteeFor(pinging, "crash").provided ?? "", /the survivor reaches a ping node/);
+  assertEquals(summaryOf(pinging, "cut"), "split brain possible");
+  assertEquals(guaranteeFor({ ...pinging, deadtime: 400 }, "oneWayCut"), plain);
 });
 
 Deno.test("fencing, a witness or an arbiter each guarantees exactly one active node in a partition", () => {
@@ -53,8 +53,8 @@ Deno.test("fencing, a witness or an arbiter each guarantees exactly one active n
     cluster({ nodes: 3, witness: true }),
     cluster({ nodes: 2, more: [ETCD] }),
   ];
-  assertEquals(enough.map((config) => held(config, "cut")), Array(3).fill("exactly one"));
-  const conditions = enough.map((config) => promise(config, "cut").provided);
+  assertEquals(enough.map((config) => summaryOf(config, "cut")), Array(3).fill("exactly one"));
+  const conditions = enough.map((config) => guaranteeFor(config, "cut").provided);
   assertEquals(conditions, [
     "the fence device confirms the fencing",
     "one partition has 2 of 3 votes",
@@ -65,11 +65,11 @@ Deno.test("fencing, a witness or an arbiter each guarantees exactly one active n
 Deno.test("fencing prevents a split brain after a hang or a VM pause, and a watchdog only after a hang", () => {
   const three = cluster({ nodes: 3 });
   const watched = cluster({ nodes: 3, more: ["[watchdog]"] });
-  assertEquals(held(three, "hang"), "split brain possible");
-  assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "hang"), "exactly one");
-  assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "vmPause"), "exactly one");
-  assertEquals(held(watched, "hang"), "exactly one");
-  assertEquals(held(watched, "vmPause"), "split brain possible");
+  assertEquals(summaryOf(three, "hang"), "split brain possible");
+  assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "hang"), "exactly one");
+  assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "vmPause"), "exactly one");
+  assertEquals(summaryOf(watched, "hang"), "exactly one");
+  assertEquals(summaryOf(watched, "vmPause"), "split brain possible");
 });
 
 Deno.test("a watchdog does not prevent a split brain if it resets the node after the takeover", () => {
@@ -78,36 +78,38 @@ Deno.test("a watchdog does not prevent a split brain if it resets the node after
     ...config,
     watchdog: { device: "/dev/watchdog", timeout: 2000, requireQuorum: false },
   };
-  assertEquals(held(late, "hang"), "split brain possible");
+  assertEquals(summaryOf(late, "hang"), "split brain possible");
 });
 
 Deno.test("an even split can cause an outage, unless an extra vote breaks the tie", () => {
   const four = cluster({ nodes: 4 });
-  assertEquals(held(four, "cut"), "at most one");
+  assertEquals(summaryOf(four, "cut"), "at most one");
   const heavy = four.nodes.map((node, index) => ({ ...node, votes: index === 0 ? 2 : 1 }));
-  assertEquals(held({ ...four, nodes: heavy }, "cut"), "exactly one");
-  assertEquals(held({ ...four, nodes: heavy }, "crash"), "exactly one");
+  assertEquals(summaryOf({ ...four, nodes: heavy }, "cut"), "exactly one");
+  assertEquals(summaryOf({ ...four, nodes: heavy }, "crash"), "exactly one");
 });
 
 Deno.test("a cluster with one node and a witness has neither split brain nor failover", () => {
   const one = cluster({ nodes: 2, witness: true });
-  assertEquals(held(one, "crash"), "at most one");
-  assertEquals(held(one, "cut"), "exactly one");
+  assertEquals(summaryOf(one, "crash"), "at most one");
+  assertEquals(summaryOf(one, "cut"), "exactly one");
 });
 
 Deno.test("no_quorum freeze and ignore permit a split brain, unless there is fencing", () => {
   const policies = ["stop", "demote", "fence", "freeze", "ignore"] as const;
   const three = cluster({ nodes: 3 });
-  const atMostOne = policies.map((noQuorum) => promise({ ...three, noQuorum }, "cut").atMostOne);
+  const atMostOne = policies.map((noQuorum) =>
+    guaranteeFor({ ...three, noQuorum }, "cut").atMostOne
+  );
   assertEquals(atMostOne, [true, true, true, false, false]);
   const fenced = cluster({ nodes: 3, more: [IPMI] });
-  const safe = policies.map((noQuorum) => promise({ ...fenced, noQuorum }, "cut").atMostOne);
+  const safe = policies.map((noQuorum) => guaranteeFor({ ...fenced, noQuorum }, "cut").atMostOne);
   assertEquals(safe, [true, true, true, true, true]);
 });
 
 Deno.test("a failed stop blocks the resource without fencing, and leads to a failover with fencing", () => {
-  assertEquals(held(cluster({ nodes: 3 }), "stopFails"), "at most one");
-  assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
+  assertEquals(summaryOf(cluster({ nodes: 3 }), "stopFails"), "at most one");
+  assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });
 
 Deno.test("fencing does not prevent a split brain for a resource that does not wait for it", () => {
@@ -116,15 +118,15 @@ Deno.test("fencing does not prevent a split brain for a resource that does not w
     more: [IPMI],
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', 'requires = "quorum"'] },
   });
-  assertEquals(held(hasty, "cut"), "split brain possible");
-  assertEquals(promise(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
+  assertEquals(summaryOf(hasty, "cut"), "split brain possible");
+  assertEquals(guaranteeFor(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
 Deno.test("fencing never weakens a guarantee of at most one active node", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
     for (const { fault, atMostOne } of guaranteesOf(without)) {
-      assert(!atMostOne || promise(config, fault).atMostOne, fault);
+      assert(!atMostOne || guaranteeFor(config, fault).atMostOne, fault);
     }
   }));
 });

@@ -3,8 +3,12 @@
  * `deno test -A tests/unit/config/reference_page_test.ts -- --rewrite`.
  */
 import { assertEquals } from "@std/assert";
-import { exampleOf, keysLike, sentencesOn } from "../../../src/cli/help/config_help.ts";
-import { inLines } from "../../../src/cli/help/help.ts";
+import {
+  configKeyExample,
+  describeConfigKey,
+  keysDocumentedElsewhere,
+} from "../../../src/cli/help/config_help.ts";
+import { wrapWords } from "../../../src/cli/help/help.ts";
 import {
   configReference,
   type KeyReference,
@@ -31,7 +35,7 @@ function paragraph(text: string, indent: string = ""): string {
     /`[^`]*`|(?:\w+ = )?(?:"[^"]*"|\[+[^\]]*\]+)|#health-\*/g,
     (code) => code.startsWith("`") ? code : `\`${code}\``,
   );
-  return inLines(marked.match(/(?:`[^`]*`|\S)+/g) ?? [], indent).join("\n");
+  return wrapWords(marked.match(/(?:`[^`]*`|\S)+/g) ?? [], indent).join("\n");
 }
 
 const link = (header: string): string => `[\`${header}\`](#${header.replace(/\W/g, "")})`;
@@ -40,9 +44,9 @@ const entry = (name: string, texts: readonly string[]): string =>
   [`- **\`${name}\`**`, ...texts.map((text) => paragraph(text, "  "))].join("\\\n");
 
 function keyEntry(key: KeyReference): string {
-  const example = exampleOf(key);
+  const example = configKeyExample(key);
   return entry(key.key, [
-    ...sentencesOn(key),
+    ...describeConfigKey(key),
     ...example === null ? [] : [`Example: \`${example}\``],
   ]);
 }
@@ -51,7 +55,7 @@ const section = (table: TableReference): readonly string[] => [
   `## \`${table.header}\``,
   paragraph(table.about),
   ...table.keys.filter(({ like }) => like === null).map(keyEntry),
-  ...keysLike(table).map(([header, keys]) =>
+  ...keysDocumentedElsewhere(table).map(([header, keys]) =>
     `Same as in ${link(header)}:\n${paragraph(keys.replace(/\w+/g, "`$&`"))}.`
   ),
 ];

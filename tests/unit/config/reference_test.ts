@@ -82,11 +82,11 @@ function errorsOf(table: TableReference, key: KeyReference, beside: Table): read
   if (table.header === "[compat]") delete file.clone;
   // Start with an empty link, because each kind of link accepts different keys.
   if (table.header === "[[link]]") file.link = [{}];
-  const own = placeOf(table, file);
+  const own = findOrCreateTable(table, file);
   const needed = table.keys.filter((each) => each.needed !== null);
   const examples = Object.fromEntries(needed.map(({ key, example }) => [key, example]));
-  const said = key.needed === null && !key.usual?.isValue ? { [key.key]: key.example } : {};
-  Object.assign(own, { ...examples, ...beside, ...own, ...said });
+  const exampleEntry = key.needed === null && !key.usual?.isValue ? { [key.key]: key.example } : {};
+  Object.assign(own, { ...examples, ...beside, ...own, ...exampleEntry });
   return parseConfig(stringify(file), key.key).problems
     .filter(({ severity }) => severity === "error").map(formatProblem);
 }
@@ -95,7 +95,7 @@ function errorsOf(table: TableReference, key: KeyReference, beside: Table): read
  * Returns the table with this header, or the last one of an array of tables. It creates the table
  * if necessary.
  */
-function placeOf({ header }: TableReference, file: Table): Table {
+function findOrCreateTable({ header }: TableReference, file: Table): Table {
   const path = header.replaceAll(/[[\]]/g, "").split(".");
   return path.reduce((place, name, depth) => {
     const isMany = depth === path.length - 1

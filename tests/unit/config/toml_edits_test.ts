@@ -12,7 +12,7 @@ import {
   unsetValue,
 } from "../../../src/config/mod.ts";
 import { isArray, isTable } from "../../../src/config/toml/document.ts";
-import type { Path } from "../../../src/config/toml/tree.ts";
+import type { TomlPath } from "../../../src/config/toml/tree.ts";
 
 const RUNS = { numRuns: 400 };
 
@@ -45,13 +45,13 @@ const valueOf = (depth: number): fc.Arbitrary<TomlValue> =>
   );
 
 const quoted = (value: TomlValue): string => JSON.stringify(value).replaceAll("\x7f", "\\u007f");
-const dotted = (path: Path): string =>
+const dotted = (path: TomlPath): string =>
   path.filter((step) => typeof step === "string").map(quoted).join(".");
 
 /** Serializes TOML with randomly chosen syntax and numbered comments. */
 class Speller {
   /** The path of the value that owns each comment, indexed by the comment's number. */
-  readonly owners: Path[] = [];
+  readonly owners: TomlPath[] = [];
 
   constructor(private readonly choices: Iterator<number>) {}
 
@@ -64,11 +64,11 @@ class Speller {
     return this.pick("", "\uFEFF") + text.replaceAll("\n", this.pick("\n", "\r\n"));
   }
 
-  comment(owner: Path): string {
+  comment(owner: TomlPath): string {
     return `# <${this.owners.push(owner) - 1}>, "]`;
   }
 
-  body(path: Path, table: TomlTable): readonly string[] {
+  body(path: TomlPath, table: TomlTable): readonly string[] {
     const [pairs, sections]: [string[], string[]] = [[], []];
     for (const [key, value] of Object.entries(table)) {
       const here = [...path, key];
@@ -88,7 +88,7 @@ class Speller {
     return [...pairs, ...sections];
   }
 
-  section(path: Path, table: TomlTable): readonly string[] {
+  section(path: TomlPath, table: TomlTable): readonly string[] {
     const isItem = typeof path.at(-1) === "number";
     const body = this.body(path, table);
     if (!isItem && body[0] === "" && this.pick(true, false)) return body;
@@ -96,13 +96,13 @@ class Speller {
     return [...above, isItem ? `[[${dotted(path)}]]` : ` [ ${dotted(path)} ]`, ...body];
   }
 
-  pairs(path: Path, depth: number, value: TomlValue): readonly (readonly [Path, string])[] {
+  pairs(path: TomlPath, depth: number, value: TomlValue): readonly (readonly [TomlPath, string])[] {
     return isTable(value) && Object.keys(value).length > 0 && this.pick(true, false)
       ? Object.entries(value).flatMap(([key, item]) => this.pairs([...path, key], depth, item))
       : [[path, dotted(path.slice(depth)) + this.pick("=", " = ") + this.inline(path, value)]];
   }
 
-  inline(path: Path, value: TomlValue): string {
+  inline(path: TomlPath, value: TomlValue): string {
     if (isTable(value)) {
       const pairs = Object.entries(value).flatMap(([key, item]) =>
         this.pairs([...path, key], path.length, item)
@@ -127,8 +127,8 @@ const entriesOf = (value: TomlValue): readonly (readonly [string | number, TomlV
 
 const placesIn = (
   value: TomlValue,
-  path: Path = [],
-): readonly (readonly [Path, TomlValue])[] => [
+  path: TomlPath = [],
+): readonly (readonly [TomlPath, TomlValue])[] => [
   [path, value],
   ...entriesOf(value).flatMap(([key, item]) => placesIn(item, [...path, key])),
 ];
@@ -136,7 +136,7 @@ const placesIn = (
 /** The reference implementation. Null removes the value. */
 function replaced(
   root: TomlValue,
-  [step, ...rest]: Path,
+  [step, ...rest]: TomlPath,
   value: TomlValue | null,
 ): TomlValue | null {
   if (step === undefined) return value;
@@ -165,7 +165,7 @@ interface Trial {
 
 function property(
   name: string,
-  make: (path: Path, old: TomlValue, value: TomlValue, speller: Speller) => Trial | false,
+  make: (path: TomlPath, old: TomlValue, value: TomlValue, speller: Speller) => Trial | false,
 ): void {
   Deno.test(name, () => {
     fc.assert(

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { describeUser } from "../../../src/host/facts/host.ts";
 import { sendControlRequest } from "../../../src/daemon/mod.ts";
-import { nagios, type StatusDocument } from "../../../src/views/status/mod.ts";
+import { nagiosResultOf, type StatusDocument } from "../../../src/views/status/mod.ts";
 import {
   daemonLogWaiter,
   daemonTest,
@@ -146,10 +146,11 @@ daemonTest(
 
 daemonTest("the status warns about a changed file until it is reloaded", async (sandbox) => {
   const child = sandbox.start();
-  const isWarned = (status: StatusDocument) => /file not loaded on n1/.test(nagios(status).line);
+  const isWarned = (status: StatusDocument) =>
+    /file not loaded on n1/.test(nagiosResultOf(status).line);
   assert(!isWarned(await sandbox.until("the resource runs", isDummyActive)));
   await sandbox.write(`${SINGLE_NODE_CONFIG}# A change.\n`);
-  assertEquals(nagios(await sandbox.until("the status warns", isWarned)).code, 1);
+  assertEquals(nagiosResultOf(await sandbox.until("the status warns", isWarned)).code, 1);
   child.kill("SIGHUP");
   await sandbox.until("the warning ends", (status) => !isWarned(status));
 });

@@ -9,10 +9,10 @@ import type { CheckResult, NodeName } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { alertOf } from "../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
-import { nagios } from "../../../src/views/status/text/nagios.ts";
+import { nagiosResultOf } from "../../../src/views/status/text/nagios.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { documentOf, n1, n2, web } from "../views/status/documents.ts";
+import { n1, n2, statusDocumentOf, web } from "../views/status/documents.ts";
 
 const PASSED: CheckResult = { verdict: "passed", cause: null, detail: "status 200" };
 const FAILED: CheckResult = { verdict: "failed", cause: "unreachable", detail: "no route" };
@@ -48,7 +48,7 @@ class Pair {
   }
 
   nagios(name: NodeName): string {
-    return nagios(documentOf(this.snapshot(name))).line;
+    return nagiosResultOf(statusDocumentOf(this.snapshot(name))).line;
   }
 
   get alerts(): readonly string[] {
@@ -77,7 +77,7 @@ Deno.test("a blocked port warns on every node, alerts once and moves nothing", a
         "fails from n2 (no route), so clients may be unable to reach it. Open 80 on n1",
     );
     assertStringIncludes(
-      renderMetrics(documentOf(pair.snapshot(name))),
+      renderMetrics(statusDocumentOf(pair.snapshot(name))),
       'hb_external_check_failed{resource="nginx",node="n1"} 1',
     );
   }

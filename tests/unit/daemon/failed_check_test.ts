@@ -2,10 +2,17 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Alerts } from "../../../src/daemon/alert/alerts.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
-import { alertOf, renderText } from "../../../src/views/status/mod.ts";
+import { alertOf, renderStatusText } from "../../../src/views/status/mod.ts";
 import { dummyResource, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
-import { documentOf, n1, on, resource, snapshotOf, unit } from "../views/status/documents.ts";
+import {
+  n1,
+  reportOnNode,
+  resource,
+  snapshotOf,
+  statusDocumentOf,
+  unit,
+} from "../views/status/documents.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** The resource's monitor has an interval of 10 s. */
@@ -24,9 +31,9 @@ async function failed(): Promise<ExecutorRig> {
 
 Deno.test("the failed action of a health check has the check's own interval", async () => {
   const { lastFailure } = (await failed()).of("a");
-  const units = [unit([resource("a", "lsb:a", [on(n1, "failed", { lastFailure })])])];
+  const units = [unit([resource("a", "lsb:a", [reportOnNode(n1, "failed", { lastFailure })])])];
   assertStringIncludes(
-    renderText(documentOf({ units }), {}).join("\n"),
+    renderStatusText(statusDocumentOf({ units }), {}).join("\n"),
     "a 2s-interval health check on n1 returned 'error'",
   );
 });

@@ -5,7 +5,14 @@ import { Notifier } from "../../../src/daemon/notify/notifier.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { resourceId, type ResourceState } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { n1, on, ownView, resource, snapshotOf, unit } from "../views/status/documents.ts";
+import {
+  localNodeView,
+  n1,
+  reportOnNode,
+  resource,
+  snapshotOf,
+  unit,
+} from "../views/status/documents.ts";
 
 const CLUSTER = `cluster = { name = "c" }
 node = [{ name = "n1" }, { name = "n2" }]
@@ -53,14 +60,14 @@ priority = { n1 = 120 }`,
       this.#snapshot = snapshotOf({
         phase,
         nodes: [
-          ownView({
+          localNodeView({
             maintenance: this.maintenance === "node",
             attributes: { transient, permanent: {}, utilization: {} },
           }),
         ],
         units: [
           unit([{
-            ...resource("web", "lsb:web", [on(n1, state)]),
+            ...resource("web", "lsb:web", [reportOnNode(n1, state)]),
             managed: this.maintenance !== "resource",
           }]),
         ],

@@ -4,8 +4,8 @@ import { AgentLog } from "../../../src/engine/executor/mod.ts";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../../src/model/mod.ts";
-import { SCENE } from "../interop/tools/desk.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { TOOL_SNAPSHOT } from "../interop/tools/desk.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 
 /** Returns the warnings that the calls cause if the engine refuses every change. */
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
@@ -13,7 +13,7 @@ async function warningsOf(resource: string, ...calls: readonly string[]): Promis
   const warnings: string[] = [];
   const handler = withToolEndpoint(
     () => Response.json({ problem: "no space" }, { status: 409 }),
-    () => documentOf(SCENE),
+    () => statusDocumentOf(TOOL_SNAPSHOT),
     (call) =>
       log.refusal(call, ["Geheim1"], 0 as Instant).filter(({ level }) => level === "warning")
         .forEach(({ text }) => warnings.push(text)),
@@ -57,7 +57,7 @@ Deno.test("only root can mark a control request as an agent's", async () => {
   const handler = withToolEndpoint((_, asker) => {
     askers.push(asker);
     return new Response();
-  }, () => documentOf(SCENE));
+  }, () => statusDocumentOf(TOOL_SNAPSHOT));
   const alice: HttpCaller = { by: "alice (uid 1001)", uid: 1001 };
   for (const asker of [{ by: "root (uid 0)", uid: 0 }, alice]) {
     await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), asker);

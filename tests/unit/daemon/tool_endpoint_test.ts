@@ -2,8 +2,8 @@
 import { assertEquals } from "@std/assert";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
-import { SCENE } from "../interop/tools/desk.ts";
-import { documentOf } from "../views/status/documents.ts";
+import { TOOL_SNAPSHOT } from "../interop/tools/desk.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**
  * Returns the callers that the control handler sees when `asker` runs attrd_updater for the
@@ -17,7 +17,7 @@ async function attributedCallers(
   const handler = withToolEndpoint((_, by) => {
     askers.push(by);
     return Response.json({ problem: null });
-  }, () => documentOf(SCENE));
+  }, () => statusDocumentOf(TOOL_SNAPSHOT));
   const call = ["attrd_updater", "n1", instance, "-n", "note", "-U", "1"].join("\0");
   const request = new Request("http://hb/tool", { method: "POST", body: call });
   assertEquals(await (await handler(request, asker)).text(), "0\n");
@@ -33,7 +33,7 @@ Deno.test("an agent's tool call is not attributed to an operator, and only root 
 });
 
 Deno.test("the daemon returns 404 for tool calls that need the whole configuration or an hb command", async () => {
-  const handler = withToolEndpoint(() => Response.error(), () => documentOf(SCENE));
+  const handler = withToolEndpoint(() => Response.error(), () => statusDocumentOf(TOOL_SNAPSHOT));
   for (
     const [typed, status] of [
       ["crm_resource -W -r vip", 200],

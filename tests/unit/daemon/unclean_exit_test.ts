@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { nagios } from "../../../src/views/status/mod.ts";
+import { nagiosResultOf } from "../../../src/views/status/mod.ts";
 import {
   type DaemonSandbox,
   daemonTest,
@@ -46,7 +46,9 @@ for (const [fault, text] of Object.entries(BAD_FILES)) {
     await startAndKill(room);
     await room.write(text);
     const daemon = room.start();
-    const { code, line } = nagios(await room.until("the resource is adopted", isDummyActive));
+    const { code, line } = nagiosResultOf(
+      await room.until("the resource is adopted", isDummyActive),
+    );
     assertEquals(code, 1);
     assertStringIncludes(line, "Configuration file refused on n1");
     await room.write(SINGLE_NODE_CONFIG);

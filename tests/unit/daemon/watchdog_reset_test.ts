@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { takeWatchdogReset } from "../../../src/daemon/fence/watchdog_reset.ts";
 import { type Event, nodeName } from "../../../src/model/mod.ts";
-import { describe, storiesOf } from "../../../src/views/status/mod.ts";
+import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
 Deno.test("a watchdog reset is reported once per boot, and begins the last incident", async () => {
   const runtime = await Deno.makeTempDir();
@@ -18,8 +18,12 @@ Deno.test("a watchdog reset is reported once per boot, and begins the last incid
     assertEquals(takeWatchdogReset(runtime, sysfs), null);
     const noQuorum: Event = { kind: "quorum", held: false, votes: 1, of: 3 };
     for (const events of [[reset], [reset, noQuorum]]) {
-      const history = events.map((event, at) => ({ wall: at * 30_000, event, ...describe(event) }));
-      const first = storiesOf(history, nodeName("n1")).at(-1)?.steps[0];
+      const history = events.map((event, at) => ({
+        wall: at * 30_000,
+        event,
+        ...describeEvent(event),
+      }));
+      const first = narrateIncidents(history, nodeName("n1")).at(-1)?.steps[0];
       assertStringIncludes(first?.text ?? "", "Watchdog reset: /dev/watchdog0 rebooted this host");
     }
   } finally {

@@ -6,7 +6,7 @@ import {
   addObject,
   type ConfigEdit,
   listConfigObjects,
-  readValue,
+  readTomlValue,
   removeObject,
   setValue,
   spansOf,
@@ -35,7 +35,7 @@ export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =
   Object.fromEntries(Object.entries(table).filter(([key]) => !keys.includes(key)));
 
 export function parseTomlRoot(text: string): TomlTable {
-  const root = readValue(text, []);
+  const root = readTomlValue(text, []);
   if (!isTable(root)) throw new CibChangeError("the configuration is not valid TOML");
   return root;
 }

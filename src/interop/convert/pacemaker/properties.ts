@@ -4,7 +4,7 @@
  */
 import { isTrue, readBoolean } from "../../../model/mod.ts";
 import { readInteger } from "../../cib/mod.ts";
-import { equivalentKeyOf, readValue, type TomlValue } from "../../../config/mod.ts";
+import { equivalentKeyOf, readTomlValue, type TomlValue } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
 import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
@@ -78,7 +78,7 @@ export function propertyPath(name: string): readonly string[] | null {
 export const configuredProperties = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.keys(CARRIED).flatMap((name) => {
-      const value = readValue(text, propertyPath(name) ?? []);
+      const value = readTomlValue(text, propertyPath(name) ?? []);
       return value === undefined || name.startsWith("fencing-") ? [] : [[name, String(value)]];
     }),
   );

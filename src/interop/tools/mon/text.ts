@@ -14,7 +14,13 @@ import {
 } from "../../../views/crm_mon/mod.ts";
 import { getOwn, plain } from "../../../base/mod.ts";
 import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
-import { bansByNode, count, isMixed, openFailures, type Place } from "../../../views/status/mod.ts";
+import {
+  bansByNode,
+  countWithNoun,
+  hasMixedVersions,
+  type ReportedResource,
+  unresolvedFenceFailures,
+} from "../../../views/status/mod.ts";
 import { operationKey } from "../operation_lines.ts";
 import type { MonSection } from "./sections.ts";
 import {
@@ -55,7 +61,7 @@ export function monText(view: MonView, options: MonTextOptions): readonly string
     titled(title, fenceHistory.filter(isListed).map((one) => fenceLine(one, options)));
   // Pacemaker shows a fencing failure until the history is cleaned up. hb shows it only while it is
   // unresolved.
-  const unresolved = openFailures(snapshot);
+  const unresolved = unresolvedFenceFailures(snapshot);
   const blocks = [
     summary(view, options),
     when("maint-mode", () => snapshot.maintenance ? MAINTENANCE_BANNER : []),
@@ -97,7 +103,7 @@ function summary({ snapshot, madeAt, counts }: MonView, options: MonTextOptions)
     : `${
       nodeLabel(coordinator, nodeId(coordinator, snapshot), options)
     } (version ${PACEMAKER_VERSION}) - ` +
-      `${isMixed(snapshot) ? "MIXED-VERSION " : ""}partition ${
+      `${hasMixedVersions(snapshot) ? "MIXED-VERSION " : ""}partition ${
         quorum.held ? "with" : "WITHOUT"
       } quorum`;
   const { time, user, client, origin } = lastChange(snapshot);
@@ -110,8 +116,8 @@ function summary({ snapshot, madeAt, counts }: MonView, options: MonTextOptions)
     ["dc", `Current DC: ${dc}`],
     ["times", `Last updated: ${ctime(madeAt)}`],
     ["times", `Last change:  ${time && `${time} by ${user} via ${client} on ${origin}`}`],
-    ["counts", `${count(nodes.length, "node")} configured`],
-    ["counts", `${count(counts.instances, "resource instance")} configured${remarks}`],
+    ["counts", `${countWithNoun(nodes.length, "node")} configured`],
+    ["counts", `${countWithNoun(counts.instances, "resource instance")} configured${remarks}`],
   ];
   return titled(
     "Cluster Summary",
@@ -201,7 +207,7 @@ const failcounts = ({ places }: MonNode): Block =>
     bulletLine(2, historyTitle(place))
   );
 
-function historyTitle({ resource, here: { failcount, lastFailure } }: Place): string {
+function historyTitle({ resource, here: { failcount, lastFailure } }: ReportedResource): string {
   return [
     `${resource.id}: migration-threshold=${Math.min(resource.migrationThreshold, INFINITY)}`,
     ...failcount === 0 ? [] : [`fail-count=${Math.min(failcount, INFINITY)}`],

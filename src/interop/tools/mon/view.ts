@@ -18,13 +18,13 @@ import {
 } from "../../../model/mod.ts";
 import type { FenceDeviceView, NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import {
+  clusterRowsOf,
   countInstances,
-  formatWall,
+  formatWallTime,
   isMember,
-  type Place,
-  placesByNode,
-  resourcesOn,
-  rowsOf,
+  type ReportedResource,
+  reportedResourcesByNode,
+  resourceRowsOnNode,
   type StatusDocument,
 } from "../../../views/status/mod.ts";
 
@@ -46,7 +46,7 @@ export interface MonNode extends NodeRow {
   /** Sorted by name. */
   readonly attributes: readonly (readonly [name: string, value: string])[];
   /** The resources that have a history or a failure on this node. */
-  readonly places: readonly Place[];
+  readonly places: readonly ReportedResource[];
 }
 
 export interface MonView {
@@ -70,13 +70,13 @@ export function monView(
   const snapshot = whole.coordinator !== null
     ? whole
     : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
-  const rows = rowsOf(snapshot);
+  const rows = clusterRowsOf(snapshot);
   const devices = snapshot.fencing.devices.map((device) => deviceRow(device, snapshot));
   const units = [...devices, ...rows.units].flatMap((unit) => selected(translated(unit), filter));
   const ids = new Set(units.flatMap(resourceRowsIn).map(({ id }) => id));
   const isSelected = ({ id }: { readonly id: string }): boolean =>
     filter.resource === undefined || ids.has(id);
-  const histories = placesByNode(
+  const histories = reportedResourcesByNode(
     snapshot,
     ({ resource, here }) =>
       isSelected(resource) &&
@@ -87,7 +87,7 @@ export function monView(
     if (row === undefined || !isSelectedNode(node.name, filter)) return [];
     const resources = [
       ...devices.filter(({ nodes }) => nodes.includes(node.name)),
-      ...resourcesOn(node.name, snapshot).map(translatedResource),
+      ...resourceRowsOnNode(node.name, snapshot).map(translatedResource),
     ];
     return [{
       ...row,
@@ -195,10 +195,10 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
   if (unit === undefined || clone.unique) return clone.instances;
   // Derives the row of a stopped instance by removing the active nodes from the snapshot. The unit
   // is then stopped, or unknown if another node may run it.
-  const active = rowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
+  const active = clusterRowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
-  const [stopped] = rowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
+  const [stopped] = clusterRowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
   if (stopped === undefined || stopped.kind === "clone") return clone.instances;
   const length = Math.max(0, clone.max - clone.instances.length);
   const more = Array.from({ length }, () => translatedInstance(stopped));
@@ -240,7 +240,7 @@ export function lastChange(
 }
 
 /** Formats a time like ctime(3), which pads the day with a space. */
-export const ctime = (wall: WallTime): string => formatWall(wall).replace(/ 0(\d) /, "  $1 ");
+export const ctime = (wall: WallTime): string => formatWallTime(wall).replace(/ 0(\d) /, "  $1 ");
 
 export const isoTime = (wall: WallTime): string =>
   new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");

@@ -7,7 +7,7 @@ import { pendingTaskLabel, ROLE_LABELS, type UnitRow } from "../../../views/crm_
 import { getOwn } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { isMixed, type Place } from "../../../views/status/mod.ts";
+import { hasMixedVersions, type ReportedResource } from "../../../views/status/mod.ts";
 import { bansXml } from "../ban_xml.ts";
 import { operationKey } from "../operation_lines.ts";
 import { element, elementUnlessEmpty } from "../xml.ts";
@@ -88,7 +88,7 @@ function currentDc(snapshot: Snapshot): Element {
       name,
       id: nodeId(name, snapshot),
       with_quorum: quorum.held,
-      mixed_version: isMixed(snapshot),
+      mixed_version: hasMixedVersions(snapshot),
     },
   );
 }
@@ -188,7 +188,7 @@ const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt
     ...state === "underWay" ? {} : { delegate: by, completed: isoTime(wall + took) },
   });
 
-function resourceHistory({ resource, here }: Place): Element {
+function resourceHistory({ resource, here }: ReportedResource): Element {
   const { failcount, lastFailure, history } = here;
   const attributes = {
     id: resource.id,
@@ -212,7 +212,9 @@ function resourceHistory({ resource, here }: Place): Element {
   return element("resource_history", attributes, operations);
 }
 
-function failure({ resource, here: { node, lastFailure: entry } }: Place): readonly Element[] {
+function failure(
+  { resource, here: { node, lastFailure: entry } }: ReportedResource,
+): readonly Element[] {
   if (entry === null) return [];
   const { code, text, execution } = operationResultOf(entry);
   return [element("failure", {

@@ -1,5 +1,5 @@
 /** Prints the configuration in the layout of pcs 0.10. */
-import { printRule, readValue } from "../../../config/mod.ts";
+import { printRule, readTomlValue } from "../../../config/mod.ts";
 import { configuredProperties, type PcsListing, throwPcsError } from "../../convert/mod.ts";
 import {
   applyOverrides,
@@ -219,7 +219,7 @@ const constraints: Listing = (source, names) =>
     : [locations, orders, colocations].flatMap((list) => list(source, []));
 
 const defaults = (...path: readonly string[]): Listing => ({ text }, names) => {
-  const pairs = Object.entries(readValue(text, path) ?? {})
+  const pairs = Object.entries(readTomlValue(text, path) ?? {})
     .filter(([, value]) => typeof value !== "object")
     .map(([key, value]) => [pacemakerName(key.replaceAll("_", "-")), String(value)] as const);
   return pairs.length === 0

@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import { doubtOn } from "../text/rows.ts";
+import { unknownStateText } from "../text/rows.ts";
 import { activeNodesOf, promotedOn } from "../queries.ts";
 
 /** The retention period of the activity history. */
@@ -62,7 +62,9 @@ export function activeOrPromotedNodes(unit: UnitView, snapshot: Snapshot): Activ
     ? promotedOn(unit, snapshot)
     : activeNodesOf(unit, snapshot);
   if (activeNodes.length > 0) return [...activeNodes];
-  return unit.resources.some((resource) => doubtOn(resource, snapshot) !== null) ? null : [];
+  return unit.resources.some((resource) => unknownStateText(resource, snapshot) !== null)
+    ? null
+    : [];
 }
 
 function withSpan(

@@ -6,8 +6,8 @@
 import { printable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { describe } from "./describe.ts";
-import { isUp, selfOf } from "../queries.ts";
+import { describeEvent } from "./describe.ts";
+import { isUp, localNodeOf } from "../queries.ts";
 
 export interface Alert {
   readonly kind: AlertConfig["on"][number];
@@ -23,7 +23,7 @@ type Facts = Pick<Alert, "kind" | "facts">;
 export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
-  const text = `[${snapshot.cluster}] ${snapshot.node}: ${describe(event).text}`;
+  const text = `[${snapshot.cluster}] ${snapshot.node}: ${describeEvent(event).text}`;
   // As in the output of crm_node, a node's ID is its position in the configuration.
   const id = snapshot.nodes.findIndex(({ name }) => name === found.facts["node"]) + 1;
   const facts = id === 0 ? found.facts : { ...found.facts, nodeid: String(id) };
@@ -31,7 +31,7 @@ export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
 }
 
 function factsOf(event: Event, snapshot: Snapshot): Facts | null {
-  const self = selfOf(snapshot)?.name ?? "";
+  const self = localNodeOf(snapshot)?.name ?? "";
   switch (event.kind) {
     case "peerAlive":
       return nodeAlert(event.node, "member", snapshot);
@@ -57,7 +57,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
     case "healthCheck": {
       const [rc, status] = event.state === "passing" ? ["0", "0"] : ["1", "4"];
       const monitor = { task: "monitor", target_rc: "0", interval: "0", exec_time: "0" };
-      const desc = describe(event).text;
+      const desc = describeEvent(event).text;
       return {
         kind: "resource",
         facts: { node: self, rsc: event.resource, desc, rc, status, ...monitor },
@@ -69,7 +69,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
       if (event.node !== self) return null;
       const rc = event.kind === "strayFound" ? "1" : "0";
       const operation = { task: "stray", target_rc: "0", interval: "0", status: "0" };
-      const desc = describe(event).text;
+      const desc = describeEvent(event).text;
       return {
         kind: "resource",
         facts: { node: self, rsc: event.stray.resource, desc, rc, ...operation },
@@ -82,7 +82,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
         node: self,
         rsc: event.resource,
         task: "external-check",
-        desc: describe(event).text,
+        desc: describeEvent(event).text,
         rc,
         target_rc: "0",
         interval: "0",
@@ -102,7 +102,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
     case "failoverPossible": {
       const rc = event.kind === "failoverImpossible" ? "1" : "0";
       const operation = { task: "failover", target_rc: "0", interval: "0", status: "0" };
-      const desc = describe(event).text;
+      const desc = describeEvent(event).text;
       return {
         kind: "resource",
         facts: { node: self, rsc: event.units[0] ?? "", desc, rc, ...operation },
@@ -137,5 +137,5 @@ const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => (
  */
 function isAlertSender(subject: NodeName, snapshot: Snapshot): boolean {
   const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);
-  return first !== undefined && first === selfOf(snapshot);
+  return first !== undefined && first === localNodeOf(snapshot);
 }

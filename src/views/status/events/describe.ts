@@ -3,41 +3,43 @@ import { getOwn } from "../../../base/mod.ts";
 import { addressHoldText, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
 import { describeUnreachable } from "../warnings/external_checks.ts";
-import { count, formatAge, listFew, listOf } from "../format.ts";
+import { countWithNoun, formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
 import { CHECK_PHRASES } from "../warnings/health_checks.ts";
-import { levelsWord, versionOf } from "../warnings/versions.ts";
+import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
 import { describeFork } from "../warnings/revisions.ts";
 import { describeStray, describeStrayCleared } from "../warnings/strays.ts";
 
 /** The log message and log level of an event. */
-export interface Description {
-  readonly level: Level;
+export interface EventDescription {
+  readonly level: EventLevel;
   /** One line, without a full stop. */
   readonly text: string;
 }
 
-export type Level = "debug" | "info" | "warning" | "error";
+export type EventLevel = "debug" | "info" | "warning" | "error";
 
-const debug = (text: string): Description => ({ level: "debug", text });
-const info = (text: string): Description => ({ level: "info", text });
-const warning = (text: string): Description => ({ level: "warning", text });
-const error = (text: string): Description => ({ level: "error", text });
+const debug = (text: string): EventDescription => ({ level: "debug", text });
+const info = (text: string): EventDescription => ({ level: "info", text });
+const warning = (text: string): EventDescription => ({ level: "warning", text });
+const error = (text: string): EventDescription => ({ level: "error", text });
 
-export function describe(event: Event): Description {
-  const sentence = getOwn(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
+export function describeEvent(event: Event): EventDescription {
+  const sentence = getOwn(SENTENCES, event.kind) as
+    | ((event: Event) => EventDescription)
+    | undefined;
   // The CLI may receive an unknown event from a newer daemon.
   return sentence?.(event) ??
     info(`Unknown event: ${event.kind} (not supported by this hb version)`);
 }
 
 /** The end of the message about a node whose quorum configuration differs from this node's. */
-export const OTHER_TERMS =
+export const QUORUM_MISMATCH_TEXT =
   "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
   "two nodes ignore each other's votes. Make the files identical, then reload hb on " +
   "both";
 
 type Sentences = {
-  readonly [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => Description;
+  readonly [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => EventDescription;
 };
 
 const SENTENCES: Sentences = {
@@ -100,7 +102,7 @@ const SENTENCES: Sentences = {
   reconfigured: () => info("Configuration applied"),
   configProposed: ({ changes }) =>
     info(
-      `Configuration change pending (${listOf(changes)}): it takes effect once all nodes ` +
+      `Configuration change pending (${joinWithAnd(changes)}): it takes effect once all nodes ` +
         "have loaded it. To see which have not, run: hb status",
     ),
   configWithdrawn: () =>
@@ -136,7 +138,8 @@ const SENTENCES: Sentences = {
       "Key rotation complete: all online nodes sign with new keys, so the old keys are no " +
         "longer accepted",
     ),
-  termsDiffer: ({ node }) => error(`Quorum configuration mismatch: ${node} ${OTHER_TERMS}`),
+  termsDiffer: ({ node }) =>
+    error(`Quorum configuration mismatch: ${node} ${QUORUM_MISMATCH_TEXT}`),
   termsAgree: ({ node }) =>
     info(`Quorum configuration mismatch resolved: the vote of ${node} counts again`),
   setting: ({ user, what, by }) =>
@@ -159,10 +162,14 @@ const SENTENCES: Sentences = {
   junk: ({ count: times, link, junk }) =>
     junk === "unknownKind"
       ? info(
-        `Unknown message type: ignored ${count(times, "message")} from a newer hb version on ` +
+        `Unknown message type: ignored ${
+          countWithNoun(times, "message")
+        } from a newer hb version on ` +
           `${link}`,
       )
-      : warning(`Packets rejected: ${count(times, "packet")} on ${link}: ${inWords(junk)}`),
+      : warning(
+        `Packets rejected: ${countWithNoun(times, "packet")} on ${link}: ${splitCamelCase(junk)}`,
+      ),
   stateNotSaved: ({ problem }) =>
     error(
       `Cannot save the state: ${problem}. Continuing without saving; check the free disk space`,
@@ -224,12 +231,12 @@ const SENTENCES: Sentences = {
     ),
   notUnderstood: ({ node, release, own }) =>
     error(
-      `Incompatible versions: ${node} runs ${versionOf(release)} (protocol ` +
-        `${levelsWord(release)}) and this node runs ${versionOf(own)} (protocol ` +
-        `${levelsWord(own)}). Upgrade the older node`,
+      `Incompatible versions: ${node} runs ${formatHbVersion(release)} (protocol ` +
+        `${formatProtocolLevels(release)}) and this node runs ${formatHbVersion(own)} (protocol ` +
+        `${formatProtocolLevels(own)}). Upgrade the older node`,
     ),
   releasing: ({ resources, why }) =>
-    error(`Stopping resources: ${listOf(resources)}, because ${why}`),
+    error(`Stopping resources: ${joinWithAnd(resources)}, because ${why}`),
   released: ({ took }) => info(`Finished stopping resources after ${formatAge(took)}`),
   operation: ({ action, resource, good, meaning, reason, took }) => {
     const why = reason === "" ? "" : ` (${reason})`;
@@ -272,7 +279,7 @@ const SENTENCES: Sentences = {
   unblocked: ({ unit }) => info(`Resource unblocked: ${unit}`),
   severalHolders: ({ unit, holders, kept, rule }) =>
     error(
-      `Split brain detected: ${unit} is active on ${listOf(holders)}. Keeping it on ` +
+      `Split brain detected: ${unit} is active on ${joinWithAnd(holders)}. Keeping it on ` +
         `${kept} (${rule}) and stopping it elsewhere`,
     ),
   oneHolder: ({ kept, unit, together }) =>
@@ -295,8 +302,8 @@ const SENTENCES: Sentences = {
     return action === "on" ? info(text) : warning(text);
   },
   fenced: ({ node, action, devices, by }) => {
-    const callers = by.length === 0 ? "" : `, executed on ${listOf(by)}`;
-    const how = `by ${listOf(devices)}${callers}`;
+    const callers = by.length === 0 ? "" : `, executed on ${joinWithAnd(by)}`;
+    const how = `by ${joinWithAnd(devices)}${callers}`;
     return action === "on"
       ? info(`Node powered on: ${node} ${how}`)
       : warning(`Node fenced: ${node} (${action}) ${how}`);
@@ -330,8 +337,10 @@ const SENTENCES: Sentences = {
       ? info(`Node ready: ${node} passed the readiness verification of ${resource}`)
       : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
   failoverImpossible: ({ units, why }) =>
-    warning(`Failover not possible: ${listFew(units)} could not fail over now, because ${why}`),
-  failoverPossible: ({ units }) => info(`Failover warning cleared: ${listFew(units)}`),
+    warning(
+      `Failover not possible: ${joinAbbreviated(units)} could not fail over now, because ${why}`,
+    ),
+  failoverPossible: ({ units }) => info(`Failover warning cleared: ${joinAbbreviated(units)}`),
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
@@ -350,5 +359,5 @@ const SENTENCES: Sentences = {
 };
 
 /** Converts camel case to words: `badSignature` becomes `bad signature`. */
-const inWords = (name: string): string =>
+const splitCamelCase = (name: string): string =>
   name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

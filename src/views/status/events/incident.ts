@@ -1,7 +1,7 @@
 /** Summarizes the latest incident for the status page, from the same analysis as `hb why`. */
 import type { NodeName, WallTime } from "../../../model/mod.ts";
 import type { IncidentSummary } from "./incident_summary.ts";
-import { storiesOf } from "./timeline.ts";
+import { narrateIncidents } from "./timeline.ts";
 import type { Timeline } from "./merge_histories.ts";
 
 export interface Incident extends IncidentSummary {
@@ -11,7 +11,7 @@ export interface Incident extends IncidentSummary {
 }
 
 export function latestIncident({ self, events, sources, missing }: Timeline): Incident | null {
-  const story = storiesOf(events, self).at(-1);
+  const story = narrateIncidents(events, self).at(-1);
   if (story === undefined) return null;
   const { from, summary } = story;
   const incomplete = [...missing, ...sources.filter(({ completeSince }) => from <= completeSince)];

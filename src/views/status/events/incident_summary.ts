@@ -1,8 +1,8 @@
 /** Condenses the events of one incident into its cause, hb's actions and the downtime. */
 import type { Event, Millis, NodeName } from "../../../model/mod.ts";
-import { describe } from "./describe.ts";
+import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
-import { formatAge, listFew } from "../format.ts";
+import { formatAge, joinAbbreviated } from "../format.ts";
 
 export interface IncidentSummary {
   /** The cause of the incident, or null if no available event shows it. */
@@ -48,7 +48,7 @@ const DONE: Readonly<Record<string, string>> = {
   demote: "Demoted",
 };
 
-export function summarize(events: readonly DescribedEvent[]): IncidentSummary {
+export function summarizeIncident(events: readonly DescribedEvent[]): IncidentSummary {
   const cause = causeOf(events);
   const scheduled = events.map(({ event }) => event).find((event) => event.kind === "action");
   return {
@@ -109,11 +109,11 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
       case "fencingFailed":
       case "severalHolders":
       case "blocked":
-        add(describe(event).text);
+        add(describeEvent(event).text);
     }
   }
   return [...lines.values()].map(({ start, node, resources }) =>
-    node === undefined ? start : `${start} ${listFew([...resources])} on ${node}`
+    node === undefined ? start : `${start} ${joinAbbreviated([...resources])} on ${node}`
   );
 }
 

@@ -15,10 +15,10 @@ import {
   type UnitName,
   type WallTime,
 } from "../../../model/mod.ts";
-import { describe } from "./describe.ts";
+import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
-import { formatAge, listFew, listOf } from "../format.ts";
-import { type IncidentSummary, type Outage, summarize } from "./incident_summary.ts";
+import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
+import { type IncidentSummary, type Outage, summarizeIncident } from "./incident_summary.ts";
 
 /** An event in the history of `node`, which is this node by default. */
 export interface NodeEvent extends RecordedEvent {
@@ -31,12 +31,12 @@ interface Entry extends RecordedEvent {
   readonly alsoOn: NodeName[];
 }
 
-export interface Story {
+export interface IncidentNarrative {
   readonly from: WallTime;
   readonly to: WallTime;
-  readonly steps: readonly Step[];
+  readonly steps: readonly NarrativeStep[];
   /** The units that were down and have recovered. */
-  readonly gaps: readonly Gap[];
+  readonly gaps: readonly UnitDowntime[];
   readonly summary: IncidentSummary;
   /** The names of all units and resources that the incident involves. */
   readonly about: readonly string[];
@@ -44,13 +44,13 @@ export interface Story {
   readonly coordinator: NodeName | null;
 }
 
-export interface Step {
+export interface NarrativeStep {
   readonly at: WallTime;
   /** A sentence without its full stop. */
   readonly text: string;
 }
 
-export interface Gap {
+export interface UnitDowntime {
   readonly unit: UnitName;
   /** The node on which the unit recovered. */
   readonly node: NodeName;
@@ -62,7 +62,7 @@ export interface Gap {
 }
 
 /** The longest pause after this event that still belongs to the same incident. */
-function patienceAfter({ kind }: Event): Millis {
+function maxPauseAfter({ kind }: Event): Millis {
   switch (kind) {
     case "fencing":
       return 120_000;
@@ -82,24 +82,27 @@ function patienceAfter({ kind }: Event): Millis {
 /**
  * How long an incident stays open for a dispatched action, which logs nothing here while it runs.
  */
-const SILENT_WORK: Millis = 30_000;
+const REMOTE_ACTION_WAIT: Millis = 30_000;
 /** The rejoin and failback within this time belong to the incident of a watchdog reset. */
 const REJOIN: Millis = 120_000;
 
 /** Returns the incidents in which something failed or moved. Input and output are oldest first. */
-export function storiesOf(events: readonly NodeEvent[], self: NodeName): readonly Story[] {
-  const holders = new Map<UnitName, NodeName>();
+export function narrateIncidents(
+  events: readonly NodeEvent[],
+  self: NodeName,
+): readonly IncidentNarrative[] {
+  const activeNodes = new Map<UnitName, NodeName>();
   let coordinator: NodeName | null = null;
-  const stories: Story[] = [];
-  const entries = events.filter(({ event }) => !isOrdinary(event))
+  const stories: IncidentNarrative[] = [];
+  const entries = events.filter(({ event }) => !isRoutine(event))
     .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
-  for (const chapter of chaptersOf(entries)) {
-    for (const { event, node } of chapter) {
+  for (const incident of groupIntoIncidents(entries)) {
+    for (const { event, node } of incident) {
       if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
     const other = coordinator === self ? null : coordinator;
-    const story = tell(withoutDuplicates(chapter), self, holders, other);
-    if (chapter.some(({ event }) => isSignificant(event))) stories.push(story);
+    const story = narrate(withoutDuplicates(incident), self, activeNodes, other);
+    if (incident.some(({ event }) => isSignificant(event))) stories.push(story);
   }
   return stories;
 }
@@ -116,9 +119,9 @@ function beginOf({ wall, event }: RecordedEvent): WallTime {
 const SAME_OBSERVATION: Millis = 2000;
 
 /** Keeps the first of the events that several nodes record, such as the election of a DC. */
-function withoutDuplicates(chapter: readonly Entry[]): readonly Entry[] {
+function withoutDuplicates(incident: readonly Entry[]): readonly Entry[] {
   const firsts = new Map<string, Entry>();
-  return chapter.filter((entry) => {
+  return incident.filter((entry) => {
     const { event, node, wall } = entry;
     if ("resource" in event || "resources" in event) return true;
     const key = event.kind === "peerDead" || event.kind === "peerAlive"
@@ -133,8 +136,8 @@ function withoutDuplicates(chapter: readonly Entry[]): readonly Entry[] {
   });
 }
 
-function chaptersOf(events: readonly Entry[]): readonly (readonly Entry[])[] {
-  const chapters: Entry[][] = [];
+function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[])[] {
+  const incidents: Entry[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
   // By node, so that an event on one node does not shorten the wait for another.
   const ends = new Map<NodeName, WallTime>();
@@ -142,21 +145,21 @@ function chaptersOf(events: readonly Entry[]): readonly (readonly Entry[])[] {
   for (const one of events) {
     const { wall, event } = one;
     if (beginOf(one) > Math.max(rejoinEnd, ...ends.values(), ...ordered.values())) {
-      chapters.push([]);
+      incidents.push([]);
       ordered.clear();
     }
-    chapters.at(-1)?.push(one);
-    ends.set(one.node, wall + patienceAfter(event));
+    incidents.at(-1)?.push(one);
+    ends.set(one.node, wall + maxPauseAfter(event));
     if (event.kind === "watchdogReset") rejoinEnd = wall + REJOIN;
-    if (event.kind === "action") ordered.set(event.resource, wall + SILENT_WORK);
+    if (event.kind === "action") ordered.set(event.resource, wall + REMOTE_ACTION_WAIT);
     if (event.kind === "operation") ordered.delete(event.resource);
     if (event.kind === "serves") event.resources.forEach((id) => ordered.delete(id));
   }
-  return chapters;
+  return incidents;
 }
 
 /** Whether the event is routine or redundant, and therefore omitted from incidents. */
-function isOrdinary(event: Event): boolean {
+function isRoutine(event: Event): boolean {
   switch (event.kind) {
     case "operation":
       return event.action === "notify" ||
@@ -168,11 +171,11 @@ function isOrdinary(event: Event): boolean {
     case "peerDead":
       return event.silent === null;
     default:
-      return UNTOLD.has(event.kind);
+      return ROUTINE_KINDS.has(event.kind);
   }
 }
 
-const UNTOLD: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
+const ROUTINE_KINDS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerLate", "peerRecovered", "heldUp", "junk", "excess", "notUnderstood"] as const,
   "reportsMissing",
   ...["configDiffers", "configAgrees", "configProposed", "configWithdrawn", "configJoint"] as const,
@@ -196,68 +199,70 @@ const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["putBack", "watchdogReset", "blocked", "operation"] as const,
 ]);
 
-function tell(
-  chapter: readonly Entry[],
+function narrate(
+  incident: readonly Entry[],
   self: NodeName,
-  holders: Map<UnitName, NodeName>,
+  activeNodes: Map<UnitName, NodeName>,
   coordinator: NodeName | null,
-): Story {
-  const steps: Step[] = [];
-  const gaps: Gap[] = [];
+): IncidentNarrative {
+  const steps: NarrativeStep[] = [];
+  const gaps: UnitDowntime[] = [];
   const texts = new Map<Event, string>();
   const outages = new Map<Event, Outage>();
-  const reasons = new Reasons(chapter);
-  const last = lastStart(chapter);
-  const ending = last === undefined ? "" : endingWith(last, chapter);
-  const isLocal = chapter.every(({ node, alsoOn }) => node === self && alsoOn.length === 0);
-  chapter.forEach(({ wall, event, node: recorder, alsoOn }, index) => {
-    const say = (text: string, at = wall): void => {
+  const reasons = new Reasons(incident);
+  const last = lastStart(incident);
+  const ending = last === undefined ? "" : endingWith(last, incident);
+  const isLocal = incident.every(({ node, alsoOn }) => node === self && alsoOn.length === 0);
+  incident.forEach(({ wall, event, node: recorder, alsoOn }, index) => {
+    const addStep = (text: string, at = wall): void => {
       steps.push({ at, text });
       texts.set(event, text);
     };
     // A prefix for sentences that do not name the node that recorded the event.
-    const on = isLocal ? "" : `On ${listFew([recorder, ...alsoOn].sort())}: `;
+    const on = isLocal ? "" : `On ${joinAbbreviated([recorder, ...alsoOn].sort())}: `;
     switch (event.kind) {
       case "peerDead":
-        say(`${on}The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
-        return say(
+        addStep(`${on}The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
+        return addStep(
           `${on}${event.node} was declared dead after ${
             formatAge(event.silent ?? 0)
           } without heartbeats`,
         );
       case "operation":
-        return say(
+        return addStep(
           operationText(event, recorder) + reasons.of(event) +
             (event === last?.event ? ending : ""),
         );
       case "action":
-        if (reasons.isTold(index)) return;
-        return say(
+        if (reasons.hasOperation(index)) return;
+        return addStep(
           `The DC scheduled the ${event.action} of ${event.resource} on ${event.node}, because ` +
             event.because,
         );
       case "failures":
-        return say(
+        return addStep(
           `${event.resource} now has fail-count ${formatScore(event.count)} on ${recorder} ` +
             `(migration-threshold ${formatScore(event.threshold)})`,
         );
       case "releasing":
-        return say(`${recorder} began stopping ${listOf(event.resources)}, because ${event.why}`);
+        return addStep(
+          `${recorder} began stopping ${joinWithAnd(event.resources)}, because ${event.why}`,
+        );
       case "fencing":
-        return say(`${describe(event).text} (DC: ${recorder})`);
+        return addStep(`${describeEvent(event).text} (DC: ${recorder})`);
       case "serves": {
         const { unit, node, promoted } = event;
-        const outage = outageBefore(chapter.slice(0, index), event, wall, holders.get(unit));
-        holders.set(unit, node);
+        const outage = outageBefore(incident.slice(0, index), event, wall, activeNodes.get(unit));
+        activeNodes.set(unit, node);
         const runs = `${unit} ${promoted ? "is promoted" : "runs"} on ${node}`;
-        if (outage === null) return say(runs);
+        if (outage === null) return addStep(runs);
         const { length, after, began } = outage;
         outages.set(event, outage);
         gaps.push({ unit, node, length, after, cause: began.kind });
-        return say(`${runs} again, ${formatAge(length)} after ${after}`);
+        return addStep(`${runs} again, ${formatAge(length)} after ${after}`);
       }
       default:
-        return say(on + describe(event).text);
+        return addStep(on + describeEvent(event).text);
     }
   });
   steps.sort((one, other) => one.at - other.at);
@@ -266,12 +271,12 @@ function tell(
     to: steps.at(-1)?.at ?? 0,
     steps,
     gaps,
-    summary: summarize(chapter.map((entry) => ({
+    summary: summarizeIncident(incident.map((entry) => ({
       ...entry,
       text: texts.get(entry.event) ?? "",
       outage: outages.get(entry.event),
     }))),
-    about: [...new Set(chapter.flatMap(({ event, units = [] }) => [...namesIn(event), ...units]))],
+    about: [...new Set(incident.flatMap(({ event, units = [] }) => [...namesIn(event), ...units]))],
     coordinator,
   };
 }
@@ -307,20 +312,20 @@ function operationText(event: Operation, node: NodeName): string {
  */
 class Reasons {
   readonly #byOperation = new Map<Event, string>();
-  readonly #told = new Set<number>();
+  readonly #matched = new Set<number>();
 
-  constructor(chapter: readonly Entry[]) {
-    const said = new Set<string>();
-    chapter.forEach(({ event }, index) => {
+  constructor(incident: readonly Entry[]) {
+    const shown = new Set<string>();
+    incident.forEach(({ event }, index) => {
       if (event.kind !== "action") return;
-      const done = chapter.slice(index).find(({ event: later, node }) =>
+      const done = incident.slice(index).find(({ event: later, node }) =>
         node === event.node && later.kind === "operation" && later.resource === event.resource &&
         later.action === event.action
       );
       if (done === undefined) return;
-      this.#told.add(index);
-      if (!said.has(event.because)) this.#byOperation.set(done.event, event.because);
-      said.add(event.because);
+      this.#matched.add(index);
+      if (!shown.has(event.because)) this.#byOperation.set(done.event, event.because);
+      shown.add(event.because);
     });
   }
 
@@ -329,8 +334,8 @@ class Reasons {
     return because === undefined ? "" : `, because ${because}`;
   }
 
-  isTold(index: number): boolean {
-    return this.#told.has(index);
+  hasOperation(index: number): boolean {
+    return this.#matched.has(index);
   }
 }
 
@@ -344,22 +349,22 @@ function outageBefore(
   before: readonly Entry[],
   { unit, resources }: Serves,
   wall: WallTime,
-  holder: NodeName | undefined,
+  previousNode: NodeName | undefined,
 ): Outage | null {
   const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
-  const first = firstEnd(before.slice(last + 1), new Set(resources), holder);
+  const first = firstInterruption(before.slice(last + 1), new Set(resources), previousNode);
   return first === undefined
     ? null
     : { length: wall - first.at, after: first.text, began: first.event };
 }
 
-const firstEnd = (
+const firstInterruption = (
   events: readonly Entry[],
   resources: ReadonlySet<ResourceId>,
-  holder: NodeName | undefined,
-): (Step & Pick<Entry, "event">) | undefined =>
+  previousNode: NodeName | undefined,
+): (NarrativeStep & Pick<Entry, "event">) | undefined =>
   events.flatMap((one) => {
-    const end = endOf(one, resources, holder);
+    const end = interruptionBy(one, resources, previousNode);
     return end === null ? [] : [{ ...end, event: one.event }];
   }).toSorted((one, other) => one.at - other.at)[0];
 
@@ -369,34 +374,34 @@ const isStart = ({ event }: RecordedEvent): boolean =>
 /**
  * Only the DC records `serves` events. Without one, the last successful start marks the recovery.
  */
-const lastStart = (chapter: readonly RecordedEvent[]): RecordedEvent | undefined =>
-  chapter.some(({ event }) => event.kind === "serves") ? undefined : chapter.findLast(isStart);
+const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
+  incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);
 
 function endingWith(
   last: RecordedEvent,
-  chapter: readonly Entry[],
+  incident: readonly Entry[],
 ): string {
   const started = new Set(
-    chapter.flatMap((one) =>
+    incident.flatMap((one) =>
       isStart(one) && "resource" in one.event ? [one.event.resource as ResourceId] : []
     ),
   );
-  const first = firstEnd(chapter, started, undefined);
+  const first = firstInterruption(incident, started, undefined);
   return first === undefined ? "" : `, ${formatAge(last.wall - first.at)} after ${first.text}`;
 }
 
 /**
  * Returns when and how this event interrupted the unit with these resources. Null if it did not.
  */
-function endOf(
+function interruptionBy(
   one: Entry,
   resources: ReadonlySet<ResourceId>,
-  holder: NodeName | undefined,
-): Step | null {
+  previousNode: NodeName | undefined,
+): NarrativeStep | null {
   const { wall, event } = one;
   switch (event.kind) {
     case "peerDead":
-      return holder === undefined || holder === event.node
+      return previousNode === undefined || previousNode === event.node
         ? { at: beginOf(one), text: `the last heartbeat from ${event.node}` }
         : null;
     case "releasing":

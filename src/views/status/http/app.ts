@@ -1,37 +1,37 @@
 /** The read-only HTTP endpoints, as a function from Request to Response that the daemon serves. */
 import { type Context, Hono } from "hono";
 import { describeBug, printableJson, printableLines, type TextLines } from "../../../base/mod.ts";
-import { describe } from "../events/describe.ts";
+import { describeEvent } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
 import { renderHaClusterMetrics } from "../metrics/ha_cluster_metrics.ts";
 import type { Incident } from "../events/incident.ts";
 import { renderMetrics } from "../metrics/metrics.ts";
-import { nagios } from "../text/nagios.ts";
-import { PAGE_POLICY, renderHtml } from "../page/page.tsx";
+import { nagiosResultOf } from "../text/nagios.ts";
+import { CONTENT_SECURITY_POLICY, renderHtml } from "../page/page.tsx";
 import { openApi, STATUS_FORMAT } from "./openapi.ts";
 import {
-  active,
-  clusterServes,
-  type Findings,
-  healthy,
-  live,
-  ready,
-  standingBy,
+  checkClusterActive,
+  checkLiveness,
+  checkNodeActive,
+  checkNodeHealth,
+  checkNodeReady,
+  checkNodeStandby,
+  type EndpointChecks,
   unitNamed,
 } from "./health_endpoints.ts";
-import { renderText } from "../text/screen.ts";
+import { renderStatusText } from "../text/screen.ts";
 import { warningsOf } from "../warnings/warnings.ts";
 
-export type Source = () => StatusDocument;
+export type StatusSource = () => StatusDocument;
 
 /** Each request uses one status document, so the body and headers describe the same moment. */
-export type StatusApp = Hono<Seen>;
-type Seen = {
+export type StatusApp = Hono<StatusEnv>;
+type StatusEnv = {
   /** The calling user, such as `alice (uid 1001)`. Null or absent if unknown. */
   readonly Bindings: { readonly by?: string | null; readonly uid?: number | null };
   readonly Variables: { readonly document: StatusDocument };
 };
-type Asked = Context<Seen>;
+type StatusContext = Context<StatusEnv>;
 
 const READABLE = "GET, HEAD, OPTIONS";
 
@@ -44,7 +44,7 @@ export type OpenStream = () => ReadableStream<Uint8Array>;
  * @param incident if absent, the page has no summary of the latest incident.
  */
 export function statusApp(
-  source: Source,
+  source: StatusSource,
   writable: readonly string[] = [],
   openStream?: OpenStream,
   incident?: () => Promise<Incident | null>,
@@ -55,13 +55,15 @@ export function statusApp(
     context.set("document", document);
     const { method, path } = context.req;
     const allowed = writable.includes(path) ? "POST, OPTIONS" : READABLE;
-    if (method === "OPTIONS") return signed(context.body(null, 204, { allow: allowed }), document);
+    if (method === "OPTIONS") {
+      return withCommonHeaders(context.body(null, 204, { allow: allowed }), document);
+    }
     if (!allowed.split(", ").includes(method)) {
       const refusal = `Method not allowed: ${method} ${path}. Allowed methods: ${allowed}`;
-      return signed(answerText(context, refusal, 405, { allow: allowed }), document);
+      return withCommonHeaders(answerText(context, refusal, 405, { allow: allowed }), document);
     }
     await next();
-    signed(context.res, document);
+    withCommonHeaders(context.res, document);
   });
   addViews(app, openStream !== undefined, incident);
   if (openStream !== undefined) {
@@ -82,7 +84,7 @@ export function statusApp(
   app.notFound((context) => {
     const paths = [...new Set(app.routes.map(({ path }) => path))].filter((path) => path !== "/*");
     const why = `Not found: ${context.req.path}. Available paths: ${paths.join(" ")}`;
-    return answerText(context, [why, signature(context.var.document)], 404);
+    return answerText(context, [why, footerLine(context.var.document)], 404);
   });
   return app;
 }
@@ -97,14 +99,14 @@ function addViews(
     const html = context.req.header("accept")?.includes("text/html") === true;
     if (html) return context.html(renderHtml(document, undefined, isLive, await incident?.()));
     const flags = { attributes: true, failcounts: true, inactive: true };
-    return answerText(context, renderText(document, flags));
+    return answerText(context, renderStatusText(document, flags));
   });
   app.get("/api/v1/status", (context) => {
     const { document } = context.var;
     return answerJson(context, {
       format: STATUS_FORMAT,
       made: madeOf(document),
-      nagios: nagios(document),
+      nagios: nagiosResultOf(document),
       warnings: warningsOf(document),
       ...document,
     });
@@ -113,7 +115,7 @@ function addViews(
     const { document } = context.var;
     const events = document.events.map(({ wall, event }) => ({
       at: new Date(wall).toISOString(),
-      ...describe(event),
+      ...describeEvent(event),
       event,
     }));
     return answerJson(context, { made: madeOf(document), events });
@@ -140,11 +142,13 @@ const metricsBy = (names: string | undefined, document: StatusDocument): string 
   names === "ha_cluster" ? renderHaClusterMetrics(document) : renderMetrics(document);
 
 function addProbes(app: StatusApp): void {
-  app.get("/livez", (context) => answer(context, live(context.var.document)));
-  app.get("/readyz", (context) => answer(context, ready(context.var.document)));
-  app.get("/health", (context) => answer(context, healthy(context.var.document)));
-  app.get("/cluster", (context) => answer(context, clusterServes(context.var.document)));
-  for (const [path, probe] of [["active", active], ["standby", standingBy]] as const) {
+  app.get("/livez", (context) => answer(context, checkLiveness(context.var.document)));
+  app.get("/readyz", (context) => answer(context, checkNodeReady(context.var.document)));
+  app.get("/health", (context) => answer(context, checkNodeHealth(context.var.document)));
+  app.get("/cluster", (context) => answer(context, checkClusterActive(context.var.document)));
+  for (
+    const [path, probe] of [["active", checkNodeActive], ["standby", checkNodeStandby]] as const
+  ) {
     app.get(`/${path}`, (context) => answer(context, probe(context.var.document, null)));
     app.get(`/${path}/:group`, (context) => {
       const { document } = context.var;
@@ -153,13 +157,13 @@ function addProbes(app: StatusApp): void {
       if (unit !== undefined) return answer(context, probe(document, unit));
       const known = document.snapshot.units.map((one) => one.name).join(" ");
       const why = `Unknown group or resource: ${name}. Configured names: ${known}`;
-      return answerText(context, [why, signature(document)], 404);
+      return answerText(context, [why, footerLine(document)], 404);
     });
   }
 }
 
 /** Responds with 200 `ok`, or 503 and the problems. With `?verbose`, the body lists every check. */
-function answer(context: Asked, findings: Findings): Response {
+function answer(context: StatusContext, findings: EndpointChecks): Response {
   const wrong = findings.filter(({ problem }) => problem !== null);
   const shown = context.req.query("verbose") === undefined
     ? wrong.map(({ problem }) => `${problem}`)
@@ -167,7 +171,7 @@ function answer(context: Asked, findings: Findings): Response {
       problem === null ? `[+] ${name}: ok` : `[-] ${name}: ${problem}`
     );
   const verdict = wrong.length === 0 ? "ok" : "no";
-  const lines = [verdict, ...shown, signature(context.var.document)];
+  const lines = [verdict, ...shown, footerLine(context.var.document)];
   return answerText(context, lines, wrong.length === 0 ? 200 : 503);
 }
 
@@ -197,13 +201,13 @@ const madeOf = ({ madeAt, madeBy }: StatusDocument): Made => ({
 });
 
 /** The footer of a text response: when and by which node it was generated. */
-function signature(document: StatusDocument): string {
+function footerLine(document: StatusDocument): string {
   const { at, by } = madeOf(document);
   return `generated ${at} by ${by}`;
 }
 
 /** Adds the headers common to all responses: time and node of origin, cache and security policy. */
-function signed(response: Response, document: StatusDocument): Response {
+function withCommonHeaders(response: Response, document: StatusDocument): Response {
   const { at, by } = madeOf(document);
   response.headers.set("cache-control", "no-store");
   response.headers.set("x-hb-made-at", at);
@@ -211,7 +215,7 @@ function signed(response: Response, document: StatusDocument): Response {
   response.headers.set("x-content-type-options", "nosniff");
   // Forbid framing. Old browsers support only the first of these two headers.
   response.headers.set("x-frame-options", "DENY");
-  response.headers.set("content-security-policy", PAGE_POLICY);
+  response.headers.set("content-security-policy", CONTENT_SECURITY_POLICY);
   return response;
 }
 

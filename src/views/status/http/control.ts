@@ -13,13 +13,13 @@ import {
   unitName,
 } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { answerJson, type Source, type StatusApp, statusApp } from "./app.ts";
+import { answerJson, type StatusApp, statusApp, type StatusSource } from "./app.ts";
 
 /** Null or a warning if the engine accepted the request, else the reason for the refusal. */
-export type Reply = string | null | { readonly warning: string };
+export type ControlReply = string | null | { readonly warning: string };
 
 /** Passes a request to the engine. `by` is the user who sent it, if known. */
-export type Submit = (request: Request, by: string | null) => Promise<Reply>;
+export type SubmitRequest = (request: Request, by: string | null) => Promise<ControlReply>;
 
 export const CONFIG_PATH = "/control/config";
 export const CHANGE_PATH = "/control/change-config";
@@ -27,10 +27,10 @@ export const CHANGE_PATH = "/control/change-config";
  * Makes the daemon update the failover readiness before it replies. Polling commands do not use it.
  */
 export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
-export const PICTURE_PATH = "/control/picture";
+export const CLUSTER_STATE_PATH = "/control/picture";
 
 /** Daemon state that only the control socket exposes, because it contains secrets. */
-export interface Inside {
+export interface DaemonInternals {
   /** The text of the active configuration. */
   readonly config: () => string;
   /** The text of the loaded revision. It differs from `config` while a quorum change is pending. */
@@ -48,7 +48,7 @@ export const isPrivileged = (caller: number | null, owner: number | null): boole
 /**
  * Parses the JSON body of one route into a request. The engine checks that the names in it exist.
  */
-interface Order {
+interface ControlRoute {
   readonly form: string;
   /**
    * Restricts the route to root and the daemon's user, because it determines commands that the
@@ -59,15 +59,15 @@ interface Order {
   readonly read: (body: unknown) => Request | null;
 }
 
-const order = <Entries extends v.ObjectEntries>(
+const controlRoute = <Entries extends v.ObjectEntries>(
   form: string,
   entries: Entries,
-  ask: (asked: v.InferOutput<v.StrictObjectSchema<Entries, undefined>>) => Request,
-): Order => ({
+  toRequest: (parsed: v.InferOutput<v.StrictObjectSchema<Entries, undefined>>) => Request,
+): ControlRoute => ({
   form,
   read: (body) => {
-    const asked = v.safeParse(v.strictObject(entries), body);
-    return asked.success ? ask(asked.output) : null;
+    const parsed = v.safeParse(v.strictObject(entries), body);
+    return parsed.success ? toRequest(parsed.output) : null;
   },
 });
 
@@ -84,34 +84,38 @@ const Lasts = v.optional(
   v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(366 * 86_400_000)),
 );
 
-const ofNode = (ask: (node: NodeName) => Request): Order =>
-  order('{"node": "NODE"}', { node: Node }, ({ node }) => ask(node));
+const nodeRoute = (toRequest: (node: NodeName) => Request): ControlRoute =>
+  controlRoute('{"node": "NODE"}', { node: Node }, ({ node }) => toRequest(node));
 
 /** A route whose body names a resource, group or clone. */
-const ofNamed = (ask: (name: string) => Request): Order =>
-  order('{"resource": "RESOURCE"}', { resource: v.string() }, ({ resource }) => ask(resource));
+const resourceRoute = (toRequest: (name: string) => Request): ControlRoute =>
+  controlRoute(
+    '{"resource": "RESOURCE"}',
+    { resource: v.string() },
+    ({ resource }) => toRequest(resource),
+  );
 
-const ofFile = (kind: "giveFile" | "applyFile"): Order => ({
-  ...order('{"text": "CONTENTS OF cluster.toml"}', { text: v.string() }, ({ text }) => ({
+const fileRoute = (kind: "giveFile" | "applyFile"): ControlRoute => ({
+  ...controlRoute('{"text": "CONTENTS OF cluster.toml"}', { text: v.string() }, ({ text }) => ({
     kind,
     text,
   })),
   isOwn: true,
 });
 
-const ORDERS: Readonly<Record<string, Order>> = {
-  "/control/standby": order(
+const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
+  "/control/standby": controlRoute(
     '{"node": "NODE", "lasts": MILLISECONDS (optional)}',
     { node: Node, lasts: Lasts, force: Force },
-    (asked) => ({ kind: "standby", on: true, ...asked }),
+    (parsed) => ({ kind: "standby", on: true, ...parsed }),
   ),
-  "/control/online": ofNode((node) => ({ kind: "standby", node, on: false })),
-  "/control/move": order(
+  "/control/online": nodeRoute((node) => ({ kind: "standby", node, on: false })),
+  "/control/move": controlRoute(
     '{"resource": "RESOURCE", "node": "NODE" or null}',
     { resource: v.pipe(v.string(), v.transform(unitName)), node: AnyNode, force: Force },
     ({ resource: unit, node: to, ...rest }) => ({ kind: "move", unit, to, ...rest }),
   ),
-  "/control/ban": order(
+  "/control/ban": controlRoute(
     '{"resource": "RESOURCE", "nodes": ["NODE"], and optionally "except": true, ' +
       '"promoted": true, "id": "ID", "lasts": MILLISECONDS (at most a year)}',
     {
@@ -126,9 +130,9 @@ const ORDERS: Readonly<Record<string, Order>> = {
       force: Force,
       validateOnly: v.optional(v.boolean()),
     },
-    ({ resource: name, ...asked }) => ({ kind: "ban", name, ...asked }),
+    ({ resource: name, ...parsed }) => ({ kind: "ban", name, ...parsed }),
   ),
-  "/control/clear": order(
+  "/control/clear": controlRoute(
     '{"resource": "RESOURCE", and optionally "node": "NODE", "promoted": true, "id": "ID"}',
     {
       resource: v.string(),
@@ -137,31 +141,31 @@ const ORDERS: Readonly<Record<string, Order>> = {
       id: BanId,
       stage: v.optional(v.picklist(["announce", "commit"])),
     },
-    ({ resource: name, ...asked }) => ({ kind: "clear", name, ...asked }),
+    ({ resource: name, ...parsed }) => ({ kind: "clear", name, ...parsed }),
   ),
-  "/control/check-quorum": order("{}", {}, () => ({ kind: "checkQuorum" })),
-  "/control/verify-readiness": order("{}", {}, () => ({ kind: "verifyReadiness" })),
-  "/control/start": ofNamed((name) => ({ kind: "target", name, role: "started" })),
-  "/control/stop": ofNamed((name) => ({ kind: "target", name, role: "stopped" })),
-  "/control/restart": ofNamed((name) => ({ kind: "restart", name })),
-  "/control/manage": ofNamed((name) => ({ kind: "manage", name, on: true })),
-  "/control/unmanage": ofNamed((name) => ({ kind: "manage", name, on: false })),
-  "/control/maintenance": order(
+  "/control/check-quorum": controlRoute("{}", {}, () => ({ kind: "checkQuorum" })),
+  "/control/verify-readiness": controlRoute("{}", {}, () => ({ kind: "verifyReadiness" })),
+  "/control/start": resourceRoute((name) => ({ kind: "target", name, role: "started" })),
+  "/control/stop": resourceRoute((name) => ({ kind: "target", name, role: "stopped" })),
+  "/control/restart": resourceRoute((name) => ({ kind: "restart", name })),
+  "/control/manage": resourceRoute((name) => ({ kind: "manage", name, on: true })),
+  "/control/unmanage": resourceRoute((name) => ({ kind: "manage", name, on: false })),
+  "/control/maintenance": controlRoute(
     '{"on": true or false, "node": "NODE" or null, "lasts": MILLISECONDS (optional)}',
     { on: v.boolean(), node: AnyNode, lasts: Lasts },
-    (asked) => ({ kind: "maintenance", ...asked }),
+    (parsed) => ({ kind: "maintenance", ...parsed }),
   ),
-  "/control/cleanup": order(
+  "/control/cleanup": controlRoute(
     '{"resource": "RESOURCE" or null, "node": "NODE" or null}',
     { resource: AnyResource, node: AnyNode },
-    (asked) => ({ kind: "cleanup", ...asked }),
+    (parsed) => ({ kind: "cleanup", ...parsed }),
   ),
-  "/control/acknowledge": order(
+  "/control/acknowledge": controlRoute(
     '{"resource": "RESOURCE" or null}',
     { resource: AnyResource },
     ({ resource: unit }) => ({ kind: "acknowledge", unit }),
   ),
-  "/control/attribute": order(
+  "/control/attribute": controlRoute(
     '{"node": "NODE", "name": "NAME", "value": "VALUE" or null, ' +
       '"scope": "reboot", "forever" or "utilization", "delay": MILLISECONDS (optional)}',
     {
@@ -172,21 +176,21 @@ const ORDERS: Readonly<Record<string, Order>> = {
       delay: v.optional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
       fromAgent: FromAgent,
     },
-    (asked) => ({ kind: "attribute", ...asked }),
+    (parsed) => ({ kind: "attribute", ...parsed }),
   ),
-  "/control/fence": order(
+  "/control/fence": controlRoute(
     '{"node": "NODE", "action": "off", "reboot" or "on"}',
     { node: Node, action: FENCE_ACTION },
-    (asked) => ({ kind: "fence", ...asked }),
+    (parsed) => ({ kind: "fence", ...parsed }),
   ),
-  "/control/fence-confirm": ofNode((node) => ({ kind: "fenceConfirm", node })),
-  "/control/override-quorum": order(
+  "/control/fence-confirm": nodeRoute((node) => ({ kind: "fenceConfirm", node })),
+  "/control/override-quorum": controlRoute(
     '{"nodes": ["NODE"]}',
     { nodes: v.pipe(v.array(Node), v.minLength(1)) },
-    (asked) => ({ kind: "overrideQuorum", ...asked }),
+    (parsed) => ({ kind: "overrideQuorum", ...parsed }),
   ),
   [CHANGE_PATH]: {
-    ...order(
+    ...controlRoute(
       '{"id": "UNIQUE ID", "text": "CONTENTS OF cluster.toml", "base": "HASH", "what": "SUMMARY"}',
       {
         id: NAME,
@@ -199,16 +203,16 @@ const ORDERS: Readonly<Record<string, Order>> = {
         forceChecks: v.optional(v.boolean()),
         dryRun: v.optional(v.boolean()),
       },
-      (asked) => ({ kind: "changeConfig", ...asked }),
+      (parsed) => ({ kind: "changeConfig", ...parsed }),
     ),
     isOwn: true,
   },
-  "/control/give-file": ofFile("giveFile"),
-  "/control/apply-file": ofFile("applyFile"),
-  "/control/property": order(
+  "/control/give-file": fileRoute("giveFile"),
+  "/control/apply-file": fileRoute("applyFile"),
+  "/control/property": controlRoute(
     '{"name": "NAME", "value": "VALUE" or null}',
     { name: v.string(), value: Value, fromAgent: FromAgent },
-    (asked) => ({ kind: "property", ...asked }),
+    (parsed) => ({ kind: "property", ...parsed }),
   ),
 };
 
@@ -221,14 +225,18 @@ const ORDERS: Readonly<Record<string, Order>> = {
  * later), 400 for an invalid body, 403 for an unprivileged caller, and 409 if the engine refuses.
  * `problem` has the reason. An accepted request may have a `warning`.
  */
-export function controlApp(source: Source, submit: Submit, inside: Inside): StatusApp {
-  const app = statusApp(source, Object.keys(ORDERS));
+export function controlApp(
+  source: StatusSource,
+  submit: SubmitRequest,
+  inside: DaemonInternals,
+): StatusApp {
+  const app = statusApp(source, Object.keys(CONTROL_ROUTES));
   app.get(
     CONFIG_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
   );
-  app.get(PICTURE_PATH, (context) => answerJson(context, { picture: inside.picture() }));
-  for (const [path, { form, isOwn = false, read }] of Object.entries(ORDERS)) {
+  app.get(CLUSTER_STATE_PATH, (context) => answerJson(context, { picture: inside.picture() }));
+  for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};
       if (isOwn && !isPrivileged(uid, inside.uid)) {

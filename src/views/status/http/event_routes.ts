@@ -6,20 +6,20 @@ import type { HistoryTail, PeerHistory } from "../events/merge_histories.ts";
 
 export const EVENTS_PATH = "/control/events";
 
-export interface OwnHistory extends HistoryTail {
+export interface LocalEventHistory extends HistoryTail {
   readonly node: NodeName;
   /** The directory that contains the complete history. */
   readonly stateDirectory: string;
   readonly peers: readonly NodeName[];
 }
 
-export interface EventSource {
-  readonly own: () => Promise<OwnHistory>;
+export interface EventHistorySource {
+  readonly own: () => Promise<LocalEventHistory>;
   /** Fetches a peer's history. An error text completes "Cannot include the events of NODE: …". */
   readonly ofPeer: (node: NodeName) => Promise<Result<PeerHistory, string>>;
 }
 
-export function addEventRoutes(app: StatusApp, source: EventSource): void {
+export function addEventRoutes(app: StatusApp, source: EventHistorySource): void {
   app.get(EVENTS_PATH, async (context) => answerJson(context, await source.own()));
   app.get(`${EVENTS_PATH}/:node`, async (context) => {
     const history = await source.ofPeer(nodeName(context.req.param("node")));

@@ -4,21 +4,28 @@
 import { failsCheck, type UnitName } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { activeNodesOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "../queries.ts";
+import {
+  activeNodesOf,
+  isAtMigrationThreshold,
+  isDisabled,
+  isFullyActiveOn,
+  localNodeOf,
+  upNodeNames,
+} from "../queries.ts";
 import { uncleanBecause } from "../fence_state.ts";
-import { formatAge, listOf, votesWord } from "../format.ts";
+import { formatAge, formatVotes, joinWithAnd } from "../format.ts";
 
-export interface Check {
+export interface EndpointCheck {
   readonly name: string;
   /** The reason why the check failed, or null if it passed. */
   readonly problem: string | null;
 }
 
 /** The checks of one endpoint. The endpoint returns 200 if all of them pass. */
-export type Findings = readonly Check[];
+export type EndpointChecks = readonly EndpointCheck[];
 
 /** `/livez`: the main loop has run within deadtime. */
-export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
+export function checkLiveness({ loopTurnedAgo, deadtime }: StatusDocument): EndpointChecks {
   const stuck = loopTurnedAgo < deadtime
     ? null
     : `the main loop last ran ${formatAge(loopTurnedAgo)} ago (deadtime ${formatAge(deadtime)})`;
@@ -26,9 +33,9 @@ export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
 }
 
 /** `/readyz`: the node has joined, has a link up, and is not in standby or maintenance. */
-export function ready({ snapshot }: StatusDocument): Findings {
+export function checkNodeReady({ snapshot }: StatusDocument): EndpointChecks {
   const { links } = snapshot;
-  const self = selfOf(snapshot);
+  const self = localNodeOf(snapshot);
   const cut = links.length > 0 && links.every(({ up }) => !up);
   return [
     joined(snapshot),
@@ -39,18 +46,18 @@ export function ready({ snapshot }: StatusDocument): Findings {
 }
 
 /** `/health`: the node is a member, is not unclean, and has no failed resource. */
-export function healthy({ snapshot }: StatusDocument): Findings {
+export function checkNodeHealth({ snapshot }: StatusDocument): EndpointChecks {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
-  const self = selfOf(snapshot);
+  const self = localNodeOf(snapshot);
   const unclean = self === undefined ? null : uncleanBecause(self, snapshot);
   return [
     joined(snapshot),
     { name: "fencing", problem: unclean === null ? null : `this node must be fenced: ${unclean}` },
     {
       name: "resources",
-      problem: failed.length === 0 ? null : `${listOf(failed)} failed on this node`,
+      problem: failed.length === 0 ? null : `${joinWithAnd(failed)} failed on this node`,
     },
   ];
 }
@@ -59,53 +66,58 @@ const hasFailed = (here: ResourceOnNode): boolean =>
   here.state === "failed" || here.state === "stopFailed" || failsCheck(here);
 
 /** `/active`: the node runs the unit, or any unit if `unit` is null. */
-export function active({ snapshot }: StatusDocument, unit: UnitView | null): Findings {
+export function checkNodeActive(
+  { snapshot }: StatusDocument,
+  unit: UnitView | null,
+): EndpointChecks {
   const { node } = snapshot;
   if (unit !== null) {
-    const why = `${unit.name} is not active on ${node}${whoHolds(unit, snapshot)}`;
-    return [{ name: unit.name, problem: isHeldBy(unit, node) ? null : why }];
+    const why = `${unit.name} is not active on ${node}${describeActiveNodes(unit, snapshot)}`;
+    return [{ name: unit.name, problem: isFullyActiveOn(unit, node) ? null : why }];
   }
-  const some = snapshot.units.some((one) => isHeldBy(one, node));
+  const some = snapshot.units.some((one) => isFullyActiveOn(one, node));
   return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
 }
 
 /** `/standby`: the node is healthy, does not run the unit, and could take it over. */
-export function standingBy(document: StatusDocument, unit: UnitView | null): Findings {
+export function checkNodeStandby(document: StatusDocument, unit: UnitView | null): EndpointChecks {
   const { snapshot } = document;
   const { node } = snapshot;
-  const held = (unit === null ? snapshot.units : [unit]).filter((one) => isHeldBy(one, node));
+  const held = (unit === null ? snapshot.units : [unit]).filter((one) =>
+    isFullyActiveOn(one, node)
+  );
   const banned = (unit?.resources ?? []).filter((resource) =>
-    resource.on.some((here) => here.node === node && isBanned(resource, here))
+    resource.on.some((here) => here.node === node && isAtMigrationThreshold(resource, here))
   ).map(({ id }) => id);
   return [
-    ...healthy(document),
+    ...checkNodeHealth(document),
     {
       name: "holder",
       problem: held.length === 0
         ? null
-        : `${node} is the active node for ${listOf(held.map(({ name }) => name))}`,
+        : `${node} is the active node for ${joinWithAnd(held.map(({ name }) => name))}`,
     },
     {
       name: "standby",
-      problem: selfOf(snapshot)?.standby === true
+      problem: localNodeOf(snapshot)?.standby === true
         ? "this node is in standby and cannot take over"
         : null,
     },
-    { name: "management", problem: whyNotTaken(unit, snapshot) },
+    { name: "management", problem: takeoverObstacle(unit, snapshot) },
     {
       name: "fail-count",
       problem: banned.length === 0
         ? null
-        : `${listOf(banned)} reached the migration threshold on this node; run: hb cleanup`,
+        : `${joinWithAnd(banned)} reached the migration threshold on this node; run: hb cleanup`,
     },
   ];
 }
 
 /** Returns the reason why this node would not take over the unit even after a failure, or null. */
-function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
+function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | null {
   if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
-  if (selfOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
-  if (selfOf(snapshot)?.maintenance === true) {
+  if (localNodeOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
+  if (localNodeOf(snapshot)?.maintenance === true) {
     return "this node is in maintenance and cannot take over";
   }
   if (unit === null) return null;
@@ -115,14 +127,14 @@ function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
 }
 
 /** `/cluster`: the partition has quorum and runs at least one unit. */
-export function clusterServes({ snapshot }: StatusDocument): Findings {
+export function checkClusterActive({ snapshot }: StatusDocument): EndpointChecks {
   const { quorum, units } = snapshot;
-  const up = [...namesUp(snapshot)];
-  const served = units.some((unit) => up.some((node) => isHeldBy(unit, node)));
+  const up = [...upNodeNames(snapshot)];
+  const served = units.some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
   return [
     {
       name: "quorum",
-      problem: quorum.held ? null : `WITHOUT quorum: ${votesWord(quorum)}`,
+      problem: quorum.held ? null : `WITHOUT quorum: ${formatVotes(quorum)}`,
     },
     { name: "units", problem: served ? null : "no node has active resources" },
   ];
@@ -131,7 +143,7 @@ export function clusterServes({ snapshot }: StatusDocument): Findings {
 export const unitNamed = (snapshot: Snapshot, name: string): UnitView | undefined =>
   snapshot.units.find((unit) => unit.name === name as UnitName);
 
-function joined({ phase, coordinator }: Snapshot): Check {
+function joined({ phase, coordinator }: Snapshot): EndpointCheck {
   const problem = phase === "joined" && coordinator !== null ? null : PHASES[phase];
   return { name: "membership", problem };
 }
@@ -144,13 +156,17 @@ const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
   leaving: "this node is leaving the cluster",
 };
 
-function whoHolds(unit: UnitView, snapshot: Snapshot): string {
-  const holders = activeNodesOf(unit, snapshot);
-  if (holders.length === 0 && isDisabled(unit)) return " because it is disabled";
-  if (holders.length === 0 && unit.lacks !== null) return ` because it depends on ${unit.lacks}`;
-  return holders.length === 0 ? " or any other node" : `; it is active on ${listOf(holders)}`;
+function describeActiveNodes(unit: UnitView, snapshot: Snapshot): string {
+  const activeNodes = activeNodesOf(unit, snapshot);
+  if (activeNodes.length === 0 && isDisabled(unit)) return " because it is disabled";
+  if (activeNodes.length === 0 && unit.lacks !== null) {
+    return ` because it depends on ${unit.lacks}`;
+  }
+  return activeNodes.length === 0
+    ? " or any other node"
+    : `; it is active on ${joinWithAnd(activeNodes)}`;
 }
 
 /** Whether the path is a health endpoint, whose clients use only the status code. */
-export const isProbe = (path: string): boolean =>
+export const isHealthEndpoint = (path: string): boolean =>
   /^\/(livez|readyz|health|cluster|(active|standby)(\/[^/]+)?)$/.test(path);

@@ -6,30 +6,30 @@ import { isPrivileged } from "./control.ts";
 
 export const REVISIONS_PATH = "/control/config/revisions";
 
-export interface HistoryEntry {
+export interface RevisionListEntry {
   /** Identifies the entry on this node. Revision numbers can repeat after a split brain. */
   readonly id: number;
   readonly revision: Revision;
 }
 
-export interface HistoryListing {
+export interface RevisionListing {
   /** The path of this node's cluster.toml. */
   readonly file: string;
   /** The revisions, in the order in which this node loaded them. */
-  readonly entries: readonly HistoryEntry[];
+  readonly entries: readonly RevisionListEntry[];
   /** The path and the reason for each file that could not be read. */
   readonly problems: readonly string[];
 }
 
-export interface HistorySource {
-  readonly list: () => Promise<HistoryListing>;
+export interface RevisionSource {
+  readonly list: () => Promise<RevisionListing>;
   readonly textOf: (id: number) => Promise<Result<string, string>>;
 }
 
 /** Adds the routes. Only root and `owner`, the daemon's user, may read the text of a revision. */
-export function addHistoryRoutes(
+export function addRevisionRoutes(
   app: StatusApp,
-  history: HistorySource,
+  history: RevisionSource,
   owner: number | null,
 ): void {
   app.get(REVISIONS_PATH, async (context) => answerJson(context, await history.list()));

@@ -2,29 +2,29 @@
 import { printable } from "../../../base/mod.ts";
 
 /** The value of a sample. Booleans are written as 1 and 0. */
-export type Figure = number | boolean;
+export type MetricValue = number | boolean;
 
 /** One labelled value of a metric. */
-export type Sample = readonly [labels: Readonly<Record<string, string>>, value: Figure];
+export type MetricSample = readonly [labels: Readonly<Record<string, string>>, value: MetricValue];
 
 /**
  * Renders the metrics that have samples. Names that end in `_total` are counters, and all others
  * gauges.
  */
-export const expose = <Name extends string>(
+export const renderPrometheusText = <Name extends string>(
   help: Readonly<Record<Name, string>>,
-  figures: Readonly<Record<Name, Figure | readonly Sample[]>>,
+  figures: Readonly<Record<Name, MetricValue | readonly MetricSample[]>>,
 ): string =>
   (Object.keys(help) as Name[]).map((name) => {
     const found = figures[name];
-    const samples: readonly Sample[] = typeof found === "object" ? found : [[{}, found]];
+    const samples: readonly MetricSample[] = typeof found === "object" ? found : [[{}, found]];
     if (samples.length === 0) return "";
     const type = name.endsWith("_total") ? "counter" : "gauge";
     const rows = samples.map(([labels, value]) => `${name}${inBraces(labels)} ${written(value)}\n`);
     return `# HELP ${name} ${help[name]}\n# TYPE ${name} ${type}\n${rows.join("")}`;
   }).join("");
 
-const written = (value: Figure): string =>
+const written = (value: MetricValue): string =>
   value === Infinity ? "+Inf" : value === -Infinity ? "-Inf" : String(Number(value));
 
 function inBraces(labels: Readonly<Record<string, string>>): string {

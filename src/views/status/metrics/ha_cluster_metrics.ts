@@ -7,9 +7,16 @@
 import { formatAgentRef, INFINITY } from "../../../model/mod.ts";
 import type { NodeView, ResourceOnNode, ResourceView, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { expose, type Figure, type Sample } from "./exposition.ts";
+import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
 import { uncleanBecause } from "../fence_state.ts";
-import { everywhere, isActive, isMember, isUp, namesUp, upkeepOf } from "../queries.ts";
+import {
+  allReportedResources,
+  isActive,
+  isMember,
+  isUp,
+  unmanagedLabelOf,
+  upNodeNames,
+} from "../queries.ts";
 
 const HELP = {
   ha_cluster_pacemaker_nodes: "1 if the node has this status.",
@@ -30,8 +37,8 @@ const HELP = {
 export function renderHaClusterMetrics(document: StatusDocument): string {
   const { snapshot } = document;
   const { nodes, units, quorum, links, fencing, generation } = snapshot;
-  const up = namesUp(snapshot);
-  const places = everywhere(snapshot).filter(({ here }) => up.has(here.node));
+  const up = upNodeNames(snapshot);
+  const places = allReportedResources(snapshot).filter(({ here }) => up.has(here.node));
   const statusOf = (node: NodeView): Readonly<Record<string, boolean>> => ({
     online: isMember(node),
     standby: node.standby,
@@ -43,21 +50,25 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
     expected_up: isUp(node),
     dc: node.name === snapshot.coordinator,
   });
-  const figures: Readonly<Record<keyof typeof HELP, Figure | readonly Sample[]>> = {
+  const figures: Readonly<Record<keyof typeof HELP, MetricValue | readonly MetricSample[]>> = {
     ha_cluster_pacemaker_nodes: nodes.flatMap((node) =>
-      Object.entries(statusOf(node)).map(([status, is]): Sample => [
+      Object.entries(statusOf(node)).map(([status, is]): MetricSample => [
         { node: node.name, type: "member", status },
         is,
       ])
     ),
     ha_cluster_pacemaker_node_attributes: nodes.flatMap(({ name: node, attributes }) =>
       Object.entries({ ...attributes.permanent, ...attributes.transient })
-        .map(([name, value]): Sample => [{ node, name, value }, 1])
+        .map(([name, value]): MetricSample => [{ node, name, value }, 1])
     ),
     ha_cluster_pacemaker_resources: units.flatMap((unit) =>
       unit.resources.flatMap((resource) => {
         const active = resource.on.filter((here) => up.has(here.node) && isActive(here));
-        const managed = upkeepOf(resource, active.map(({ node }) => node), snapshot) === null;
+        const managed = unmanagedLabelOf(
+          resource,
+          active.map(({ node }) => node),
+          snapshot,
+        ) === null;
         return (active.length === 0 ? [null] : active)
           .flatMap((here) => resourceSamples(unit, resource, here, managed));
       })
@@ -79,7 +90,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
       [{ type: "total_votes" }, quorum.votes],
       [{ type: "quorum" }, Math.floor(quorum.of / 2) + 1],
     ],
-    ha_cluster_corosync_member_votes: nodes.flatMap((node, index): readonly Sample[] => {
+    ha_cluster_corosync_member_votes: nodes.flatMap((node, index): readonly MetricSample[] => {
       const local = String(node.name === snapshot.node);
       return isUp(node)
         ? [[{ node_id: String(index + 1), node: node.name, local }, node.votes]]
@@ -97,7 +108,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
     ha_cluster_corosync_ring_errors: links.filter((link) => !link.up).length,
     ha_cluster_scrape_success: [[{ collector: "pacemaker" }, 1], [{ collector: "corosync" }, 1]],
   };
-  return expose(HELP, figures);
+  return renderPrometheusText(HELP, figures);
 }
 
 const idOf = ({ snapshot: { nodes, node } }: StatusDocument): string =>
@@ -111,7 +122,7 @@ function resourceSamples(
   { id, agent }: ResourceView,
   here: ResourceOnNode | null,
   managed: boolean,
-): readonly Sample[] {
+): readonly MetricSample[] {
   const failed = here !== null && (here.state === "failed" || here.state === "stopFailed");
   const labels = {
     node: here?.node ?? "",

@@ -2,13 +2,20 @@
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { unreachableServices } from "../warnings/external_checks.ts";
-import { failoverSamples, isReady } from "../warnings/failover.ts";
+import { failoverSamples, isReadyToTakeOver } from "../warnings/failover.ts";
 import { uncleanBecause } from "../fence_state.ts";
 import { activeChecks } from "../warnings/health_checks.ts";
-import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "../queries.ts";
-import { isMixed } from "../warnings/versions.ts";
+import {
+  allReportedResources,
+  isDisabled,
+  isUp,
+  type ReportedResource,
+  splitBrainUnits,
+  upNodeNames,
+} from "../queries.ts";
+import { hasMixedVersions } from "../warnings/versions.ts";
 import { warningsOf } from "../warnings/warnings.ts";
-import { expose, type Figure, type Sample } from "./exposition.ts";
+import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
 import { straysOf } from "../warnings/strays.ts";
 
 /**
@@ -84,17 +91,17 @@ const HELP = {
 type Metric = keyof typeof HELP;
 
 export const renderMetrics = (document: StatusDocument): string =>
-  expose(HELP, figuresOf(document));
+  renderPrometheusText(HELP, figuresOf(document));
 
 function figuresOf(
   document: StatusDocument,
-): Readonly<Record<Metric, Figure | readonly Sample[]>> {
+): Readonly<Record<Metric, MetricValue | readonly MetricSample[]>> {
   const { snapshot, madeAt, version, arbiterWriteCheck } = document;
   const { node, cluster, nodes, links, units, quorum, pace, config, arbiter, fencing } = snapshot;
   const { devices, history } = fencing;
   const up = nodes.filter(isUp);
-  const namesOfUp = namesUp(snapshot);
-  const places = everywhere(snapshot);
+  const namesOfUp = upNodeNames(snapshot);
+  const places = allReportedResources(snapshot);
   const ofClones = places.filter(({ unit }) => unit.clone?.promotable === true);
   const resources = units.flatMap((unit) => unit.resources);
   // The fencing history is sorted newest first.
@@ -114,13 +121,13 @@ function figuresOf(
     hb_votes_configured: quorum.of,
     hb_coordinator: byNode(nodes, ({ name }) => name === snapshot.coordinator),
     hb_node_up: byNode(nodes, isUp),
-    hb_node_ready: nodes.flatMap((one): readonly Sample[] => {
-      const ready = isReady(one, document);
+    hb_node_ready: nodes.flatMap((one): readonly MetricSample[] => {
+      const ready = isReadyToTakeOver(one, document);
       return ready === null ? [] : [[{ node: one.name }, ready]];
     }),
     hb_failover_ready: failoverSamples(document),
     hb_resource_unready: nodes.flatMap(({ name, readiness }) =>
-      readiness?.failed.map(({ resource }): Sample => [{ resource, node: name }, 1]) ?? []
+      readiness?.failed.map(({ resource }): MetricSample => [{ resource, node: name }, 1]) ?? []
     ),
     hb_node_standby: byNode(nodes, ({ standby }) => standby),
     hb_node_maintenance: byNode(nodes, ({ maintenance }) => maintenance),
@@ -128,14 +135,14 @@ function figuresOf(
     hb_config_waits: config.next !== null,
     hb_config_outdated: config.outdated,
     hb_node_worst_silence_seconds: byNode(nodes, ({ worstSilence }) => worstSilence / 1000),
-    hb_node_version: up.flatMap(({ name, hb }): readonly Sample[] =>
+    hb_node_version: up.flatMap(({ name, hb }): readonly MetricSample[] =>
       hb === null ? [] : [[{ node: name, version: hb?.version ?? "" }, 1]]
     ),
-    hb_mixed_version: isMixed(snapshot),
+    hb_mixed_version: hasMixedVersions(snapshot),
     hb_level: snapshot.level,
     hb_link_up: links.map(({ link, up }) => [{ link }, up]),
     hb_peer_link_up: nodes.flatMap(({ name, links }) =>
-      links.map(({ link, up }): Sample => [{ node: name, link }, up])
+      links.map(({ link, up }): MetricSample => [{ node: name, link }, up])
     ),
     hb_resource_started: byPlace(
       places,
@@ -163,7 +170,7 @@ function figuresOf(
       { node, stray: { resource, kind, name, interface: device } },
     ) => [{ resource, node, kind, name: device === undefined ? name : `${name}%${device}` }, 1]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
-    hb_units_held_twice: heldTwice(snapshot).length,
+    hb_units_held_twice: splitBrainUnits(snapshot).length,
     hb_split_brains_unacknowledged: snapshot.splitBrains?.length ?? 0,
     hb_node_votes: byNode(nodes, ({ votes }) => votes),
     hb_quorum_waits_for: byNode(nodes, ({ name }) => quorum.waitsFor.includes(name)),
@@ -171,11 +178,11 @@ function figuresOf(
     hb_fencing_enabled: fencing.enabled,
     hb_fence_device_up: devices.flatMap(({ name, on }) =>
       on.filter(({ state }) => state !== "unknown")
-        .map(({ node, state }): Sample => [{ device: name, node }, state === "works"])
+        .map(({ node, state }): MetricSample => [{ device: name, node }, state === "works"])
     ),
     // Gauges, not counters: the history is bounded, so its counts can fall.
     hb_fence_attempts: devices.flatMap(({ name: device }) =>
-      ["done", "failed", "underWay"].map((result): Sample => [
+      ["done", "failed", "underWay"].map((result): MetricSample => [
         { device, result },
         history.filter((one) => one.device === device && one.state === result).length,
       ])
@@ -187,11 +194,11 @@ function figuresOf(
     hb_arbiter_lease_seconds: arbiter === null ? [] : (arbiter.leaseFor ?? 0) / 1000,
     hb_arbiter_reachable: arbiter === null ? [] : arbiter.problem === null,
     hb_arbiter_writable: arbiterWriteCheck ? arbiterWriteCheck.problem === null : [],
-    hb_watchdog_armed: up.flatMap(({ name, watchdog }): readonly Sample[] =>
+    hb_watchdog_armed: up.flatMap(({ name, watchdog }): readonly MetricSample[] =>
       watchdog === null ? [] : [[{ node: name }, watchdog.armed]]
     ),
     hb_ping_reached: up.flatMap(({ name, pings }) =>
-      Object.entries(pings).map(([ping, reached]): Sample => [{ node: name, ping }, reached])
+      Object.entries(pings).map(([ping, reached]): MetricSample => [{ node: name, ping }, reached])
     ),
     hb_program_up: (document.programs ?? []).map(({ name, state }) => [
       { program: name },
@@ -207,8 +214,11 @@ function figuresOf(
 
 const byNode = (
   nodes: readonly NodeView[],
-  value: (node: NodeView) => Figure,
-): readonly Sample[] => nodes.map((node) => [{ node: node.name }, value(node)]);
+  value: (node: NodeView) => MetricValue,
+): readonly MetricSample[] => nodes.map((node) => [{ node: node.name }, value(node)]);
 
-const byPlace = (places: readonly Place[], value: (place: Place) => Figure): readonly Sample[] =>
+const byPlace = (
+  places: readonly ReportedResource[],
+  value: (place: ReportedResource) => MetricValue,
+): readonly MetricSample[] =>
   places.map((place) => [{ resource: place.resource.id, node: place.here.node }, value(place)]);

@@ -4,7 +4,7 @@ import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { ACTIVITY_RETENTION, type ActivitySpan } from "../events/activity.ts";
 import { formatAge } from "../format.ts";
-import type { Screen } from "../text/section.ts";
+import type { StatusScreen } from "../text/section.ts";
 
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
 const STEP = 120_000;
@@ -12,7 +12,7 @@ const STEP = 120_000;
 /** Limits the number of bars, to keep the section readable. */
 const MAX_STRIPS = 12;
 
-export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
+export function ActivityStrips({ screen: { document } }: { screen: StatusScreen }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;
@@ -25,10 +25,16 @@ export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
       {shown.map(({ unit, spans }) => (
         <div class="strip">
           <b>{unit}</b>
-          <svg class="day" role="img" aria-label={inWords(unit, spans)}>
+          <svg class="day" role="img" aria-label={ariaLabelOf(unit, spans)}>
             <rect class="unknown" width="100%" height="100%" />
             {spans.map((span, index) => (
-              <Part span={span} next={spans[index + 1]} end={end} unit={unit} snapshot={snapshot} />
+              <SpanBar
+                span={span}
+                next={spans[index + 1]}
+                end={end}
+                unit={unit}
+                snapshot={snapshot}
+              />
             ))}
           </svg>
         </div>
@@ -58,7 +64,7 @@ export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
   );
 }
 
-interface PartOf {
+interface SpanBarProps {
   readonly span: ActivitySpan;
   readonly next: ActivitySpan | undefined;
   readonly end: WallTime;
@@ -66,7 +72,7 @@ interface PartOf {
   readonly snapshot: Snapshot;
 }
 
-function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
+function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarProps) {
   if (on === null) return null;
   const start = end - ACTIVITY_RETENTION;
   const percent = (at: WallTime) =>
@@ -74,10 +80,10 @@ function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
   // Extend the current span to the right edge, which is up to one step in the future.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
   const [x, width] = [percent(from), percent(until) - percent(from)];
-  const isWrong = on.length === 0 || on.length > mostOf(unit, snapshot);
+  const isWrong = on.length === 0 || on.length > maxActiveNodes(unit, snapshot);
   const index = snapshot.nodes.filter(({ witness }) => !witness)
     .findIndex(({ name }) => name === on[0]);
-  const said = on.length === 0 ? "nowhere" : on.join(" + ");
+  const label = on.length === 0 ? "nowhere" : on.join(" + ");
   return (
     <svg x={`${x.toFixed(1)}%`} width={`${Math.max(0.2, width).toFixed(1)}%`}>
       <rect
@@ -85,16 +91,16 @@ function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
         width="100%"
         height="100%"
       />
-      {width > 3 && <text x="6" y="15">{said}</text>}
+      {width > 3 && <text x="6" y="15">{label}</text>}
     </svg>
   );
 }
 
-const mostOf = (name: string, { units }: Snapshot): number =>
+const maxActiveNodes = (name: string, { units }: Snapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
 /** The text alternative for screen readers, with the latest span first. */
-const inWords = (unit: string, spans: readonly ActivitySpan[]): string =>
+const ariaLabelOf = (unit: string, spans: readonly ActivitySpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
       `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${

@@ -1,12 +1,12 @@
 /** The latest incident in a few lines. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { printable } from "../../../base/mod.ts";
-import { formatTime, formatWall, listFew } from "../format.ts";
+import { formatTime, formatWallTime, joinAbbreviated } from "../format.ts";
 import type { Incident } from "../events/incident.ts";
-import type { Screen } from "../text/section.ts";
+import type { StatusScreen } from "../text/section.ts";
 
 export function LatestIncident(
-  { screen: { document, zone }, incident }: { screen: Screen; incident: Incident | null },
+  { screen: { document, zone }, incident }: { screen: StatusScreen; incident: Incident | null },
 ) {
   if (incident === null) return null;
   const { from, cause, actions, downtime, missing } = incident;
@@ -14,7 +14,7 @@ export function LatestIncident(
     <section id="incident">
       <h2>
         Last failure, move or start{" "}
-        <time datetime={new Date(from).toISOString()} title={formatWall(from, zone)}>
+        <time datetime={new Date(from).toISOString()} title={formatWallTime(from, zone)}>
           {formatTime(from, document.madeAt, zone)}
         </time>
       </h2>
@@ -24,7 +24,7 @@ export function LatestIncident(
         <Row label="Downtime" lines={downtime} otherwise="Not measured" />
       </ul>
       <p>
-        {missing.length > 0 && `Events of ${printable(listFew(missing))} are missing. `}
+        {missing.length > 0 && `Events of ${printable(joinAbbreviated(missing))} are missing. `}
         For the timeline, run <code>hb why</code>
       </p>
     </section>

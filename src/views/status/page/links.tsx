@@ -4,16 +4,16 @@ import type { Millis } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
 import { adviceOnDeadtime } from "../text/screen_links.ts";
-import type { Screen } from "../text/section.ts";
-import { isUp, selfOf } from "../queries.ts";
-import { Mark } from "./marks.tsx";
+import type { StatusScreen } from "../text/section.ts";
+import { isUp, localNodeOf } from "../queries.ts";
+import { StatusIcon } from "./marks.tsx";
 
 /** Limits the number of charts, to keep the page short. */
 const MAX_CHARTS = 24;
 
-export function Links({ screen: { document } }: { screen: Screen }) {
+export function LinksSection({ screen: { document } }: { screen: StatusScreen }) {
   const { snapshot, deadtime } = document;
-  const peers = snapshot.nodes.filter((node) => node !== selfOf(snapshot));
+  const peers = snapshot.nodes.filter((node) => node !== localNodeOf(snapshot));
   const all = peers.flatMap((node) => node.links.map((link) => ({ node, ...link })));
   const down = snapshot.links.filter(({ up }) => !up);
   if (all.length + down.length === 0) return null;
@@ -32,13 +32,13 @@ export function Links({ screen: { document } }: { screen: Screen }) {
       <ul class="rows">
         {down.map(({ link, why }) => (
           <li>
-            <Mark tone="bad" /> {link} <b class="bad">down</b> on this node{why && `: ${why}`}
+            <StatusIcon tone="bad" /> {link} <b class="bad">down</b> on this node{why && `: ${why}`}
           </li>
         ))}
         {shown.map(({ node, link, up, gaps }) => (
           <li class="link">
             <span>
-              <Mark tone={up ? "good" : node.because === "left" ? "off" : "bad"} />{" "}
+              <StatusIcon tone={up ? "good" : node.because === "left" ? "off" : "bad"} />{" "}
               <b>{node.name}</b> {link}{" "}
               <span class={up ? "good" : "bad"}>{up ? "up" : "down"}</span>
             </span>
@@ -62,7 +62,7 @@ const HEIGHT = 24;
 
 function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis }) {
   const worst = Math.max(0, ...gaps);
-  const said = worst === 0 ? "no heartbeat" : `max ${formatAge(worst)}`;
+  const label = worst === 0 ? "no heartbeat" : `max ${formatAge(worst)}`;
   const path = steps(gaps.map((gap) => Math.min(1, gap / deadtime)));
   return (
     <>
@@ -71,11 +71,11 @@ function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis })
         viewBox={`0 0 ${gaps.length || 1} ${HEIGHT}`}
         preserveAspectRatio="none"
         role="img"
-        aria-label={`heartbeat gaps in the last hour: ${said}`}
+        aria-label={`heartbeat gaps in the last hour: ${label}`}
       >
         <path d={path} />
       </svg>
-      <span class="worst">{said}</span>
+      <span class="worst">{label}</span>
     </>
   );
 }

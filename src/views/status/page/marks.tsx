@@ -6,13 +6,13 @@ import type { RowCondition } from "../../crm_mon/mod.ts";
 import type { Headline } from "../headline.ts";
 import type { Warning } from "../document.ts";
 
-export type Tone = RowCondition | "note";
+export type StatusTone = RowCondition | "note";
 
 /**
  * Paths in a 16×16 box: a circle with a tick, a triangle, an octagon with a cross, a ring, two
  * bars.
  */
-const SHAPES: Readonly<Record<Tone, string>> = {
+const SHAPES: Readonly<Record<StatusTone, string>> = {
   good: "M8 0a8 8 0 1 0 0 16A8 8 0 0 0 8 0M7 12 3 8l1.5-1.5L7 9l4.5-4.5L13 6z",
   moving: "M8 0 0 15h16zM7 5h2v5H7zM7 11.5h2v2H7z",
   bad:
@@ -21,14 +21,14 @@ const SHAPES: Readonly<Record<Tone, string>> = {
   note: "M2 1h12v14H2zM5 4v8h2V4zM9 4v8h2V4z",
 };
 
-export const Mark = ({ tone }: { tone: Tone }) => (
+export const StatusIcon = ({ tone }: { tone: StatusTone }) => (
   <svg class={`mark ${tone}`} aria-hidden="true">
     <use href={`#${tone}`} />
   </svg>
 );
 
 /** The SVG symbols that the status icons refer to. A page includes them once. */
-export const MarkShapes = () => (
+export const StatusIconSymbols = () => (
   <svg class="shapes" aria-hidden="true">
     {Object.entries(SHAPES).map(([tone, shape]) => (
       <symbol id={tone} viewBox="0 0 16 16">
@@ -38,20 +38,20 @@ export const MarkShapes = () => (
   </svg>
 );
 
-export const TONES: Readonly<Record<Headline["state"], Tone>> = {
+export const HEADLINE_TONES: Readonly<Record<Headline["state"], StatusTone>> = {
   ok: "good",
   maintenance: "note",
   warning: "moving",
   critical: "bad",
 };
 
-export const SEVERITY_TONES: Readonly<Record<Warning["severity"], Tone>> = {
+export const SEVERITY_TONES: Readonly<Record<Warning["severity"], StatusTone>> = {
   critical: "bad",
   warning: "moving",
   notice: "note",
 };
 
-const ICON_COLOURS: Readonly<Record<Tone, string>> = {
+const ICON_COLOURS: Readonly<Record<StatusTone, string>> = {
   good: "#1a8f5a",
   moving: "#d98e00",
   bad: "#d0342c",
@@ -60,7 +60,7 @@ const ICON_COLOURS: Readonly<Record<Tone, string>> = {
 };
 
 /** Returns the favicon as a data URL. */
-export const iconOf = (tone: Tone): string =>
+export const faviconOf = (tone: StatusTone): string =>
   `data:image/svg+xml,${
     encodeURIComponent(
       `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">` +

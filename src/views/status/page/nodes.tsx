@@ -1,15 +1,15 @@
 /** A card for each node, with its state, its resources and its roles. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { nodeCondition, type NodeRow, nodeStateLabel, resourceRowsIn } from "../../crm_mon/mod.ts";
-import { isReady } from "../warnings/failover.ts";
+import { isReadyToTakeOver } from "../warnings/failover.ts";
 import { isMember } from "../queries.ts";
-import type { Screen } from "../text/section.ts";
-import { Mark } from "./marks.tsx";
+import type { StatusScreen } from "../text/section.ts";
+import { StatusIcon } from "./marks.tsx";
 
 /** The maximum number of resources that a card names. */
-const NAMED = 6;
+const MAX_NAMED = 6;
 
-export function Nodes({ screen }: { screen: Screen }) {
+export function NodesSection({ screen }: { screen: StatusScreen }) {
   return (
     <section id="nodes">
       <h2>Nodes</h2>
@@ -20,21 +20,21 @@ export function Nodes({ screen }: { screen: Screen }) {
   );
 }
 
-interface NodeOf {
+interface NodeCardProps {
   readonly row: NodeRow;
-  readonly screen: Screen;
+  readonly screen: StatusScreen;
 }
 
-function Node({ row, screen: { rows, document } }: NodeOf) {
+function Node({ row, screen: { rows, document } }: NodeCardProps) {
   const { snapshot, madeBy } = document;
   const node = snapshot.nodes.find(({ name }) => name === row.name);
   const runs = rows.units.flatMap(resourceRowsIn).filter(({ nodes }) => nodes.includes(row.name))
     .map(({ id }) => id);
-  const more = runs.length - NAMED;
+  const more = runs.length - MAX_NAMED;
   const duties = [
     ...row.name === snapshot.coordinator ? ["DC"] : [],
     ...row.witness ? ["witness"] : [],
-    ...node !== undefined && isReady(node, document) === false ? ["not ready"] : [],
+    ...node !== undefined && isReadyToTakeOver(node, document) === false ? ["not ready"] : [],
     ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
@@ -42,12 +42,12 @@ function Node({ row, screen: { rows, document } }: NodeOf) {
   return (
     <li id={`node-${row.name}`} class={`card ${condition}`}>
       <h3>
-        <Mark tone={condition} /> {row.name}
+        <StatusIcon tone={condition} /> {row.name}
       </h3>
       <b class={condition}>{nodeStateLabel(row)}</b>
       <p>
         {runs.length > 0
-          ? `runs ${runs.slice(0, NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
+          ? `runs ${runs.slice(0, MAX_NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
           : row.witness
           ? "quorum vote only"
           : node !== undefined && isMember(node)

@@ -11,22 +11,39 @@ import { FAULT_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
 import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { printable } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { formatTime, formatWall, votesWord } from "../format.ts";
+import { formatTime, formatVotes, formatWallTime } from "../format.ts";
 import { type Headline, headlineOf } from "../headline.ts";
 import type { Incident } from "../events/incident.ts";
 import { sectionsFor } from "../text/screen.ts";
-import { disabled, nodeList, resourceList, summary, warnings } from "../text/screen_cluster.ts";
-import { events, recentEvents } from "../text/screen_history.ts";
-import { links } from "../text/screen_links.ts";
-import { type Draw, type Screen, screenOf, type Section } from "../text/section.ts";
-import { mixedWord } from "../warnings/versions.ts";
+import {
+  maintenanceSection,
+  nodeListSection,
+  resourceListSection,
+  summarySection,
+  warningsSection,
+} from "../text/screen_cluster.ts";
+import { eventsSection, recentEvents } from "../text/screen_history.ts";
+import { linksSection } from "../text/screen_links.ts";
+import {
+  screenOf,
+  type SectionRenderer,
+  type StatusScreen,
+  type StatusSection,
+} from "../text/section.ts";
+import { mixedVersionPrefix } from "../warnings/versions.ts";
 import { warningsOf } from "../warnings/warnings.ts";
 import { ActivityStrips } from "./activity.tsx";
 import { LatestIncident } from "./incident.tsx";
-import { Links } from "./links.tsx";
-import { iconOf, Mark, MarkShapes, SEVERITY_TONES, TONES } from "./marks.tsx";
-import { Nodes } from "./nodes.tsx";
-import { Resources } from "./resources.tsx";
+import { LinksSection } from "./links.tsx";
+import {
+  faviconOf,
+  HEADLINE_TONES,
+  SEVERITY_TONES,
+  StatusIcon,
+  StatusIconSymbols,
+} from "./marks.tsx";
+import { NodesSection } from "./nodes.tsx";
+import { ResourcesSection } from "./resources.tsx";
 import SCRIPT from "./live.js" with { type: "text" };
 import STYLE from "./style.css" with { type: "text" };
 
@@ -39,14 +56,14 @@ const RECENT = 15;
 /**
  * The text sections that have their own HTML component. All others are rendered as lists of lines.
  */
-const OWN_FORMS: ReadonlySet<Draw> = new Set([
-  warnings,
-  summary,
-  disabled,
-  nodeList,
-  links,
-  resourceList,
-  events,
+const CUSTOM_SECTIONS: ReadonlySet<SectionRenderer> = new Set([
+  warningsSection,
+  summarySection,
+  maintenanceSection,
+  nodeListSection,
+  linksSection,
+  resourceListSection,
+  eventsSection,
 ]);
 
 const FLAGS = { inactive: true, failcounts: true };
@@ -55,7 +72,9 @@ const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
 /** The page's Content Security Policy (Level 3), which allows only what the page needs. */
-export const PAGE_POLICY = `default-src 'none'; script-src ${hashOf(SCRIPT)}; style-src ${
+export const CONTENT_SECURITY_POLICY = `default-src 'none'; script-src ${
+  hashOf(SCRIPT)
+}; style-src ${
   hashOf(STYLE)
 }; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 
@@ -69,7 +88,7 @@ export function renderHtml(
   const screen = screenOf(whole, FLAGS, zone === undefined ? {} : { zone });
   const { document } = screen;
   const headline = headlineOf(document);
-  const { state, title, icon } = outsideOf(headline, document);
+  const { state, title, icon } = tabAppearance(headline, document);
   const refresh = <meta http-equiv="refresh" content={String(REFRESH)} />;
   const page = (
     <html lang="en">
@@ -83,12 +102,12 @@ export function renderHtml(
         <style>{raw(STYLE)}</style>
       </head>
       <body class={state} data-version={document.version}>
-        <MarkShapes />
+        <StatusIconSymbols />
         <p id="stale" hidden>
           <b role="alert"></b> <span></span>
         </p>
         <p id="made">
-          Updated <time>{formatWall(document.madeAt, zone)}</time> on {document.madeBy}, hb{" "}
+          Updated <time>{formatWallTime(document.madeAt, zone)}</time> on {document.madeBy}, hb{" "}
           {document.version}
         </p>
         <main>
@@ -119,61 +138,63 @@ export function liveUpdate(whole: StatusDocument, incident: Incident | null): Li
   const headline = headlineOf(document);
   return {
     version: document.version,
-    time: formatWall(document.madeAt),
-    ...outsideOf(headline, document),
+    time: formatWallTime(document.madeAt),
+    ...tabAppearance(headline, document),
     main: String(<Main screen={screen} headline={headline} incident={incident} />),
   };
 }
 
 /** Returns the state, title and favicon, which show the status even in a background tab. */
-function outsideOf(
+function tabAppearance(
   { state, clauses }: Headline,
   { snapshot }: StatusDocument,
 ): Pick<LiveUpdate, "state" | "title" | "icon"> {
   return {
     state,
     title: printable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
-    icon: iconOf(TONES[state]),
+    icon: faviconOf(HEADLINE_TONES[state]),
   };
 }
 
-interface Told {
-  readonly screen: Screen;
+interface PageProps {
+  readonly screen: StatusScreen;
   readonly headline: Headline;
 }
 
-const Main = ({ screen, headline, incident }: Told & { readonly incident: Incident | null }) => (
+const Main = (
+  { screen, headline, incident }: PageProps & { readonly incident: Incident | null },
+) => (
   <>
     <Banner screen={screen} headline={headline} />
     <Warnings screen={screen} />
-    <Nodes screen={screen} />
+    <NodesSection screen={screen} />
     <div class="columns">
       <div>
-        <Resources screen={screen} />
+        <ResourcesSection screen={screen} />
         <LatestIncident screen={screen} incident={incident} />
         <Events screen={screen} />
       </div>
       <div>
         <ActivityStrips screen={screen} />
-        <Links screen={screen} />
-        {sectionsFor(FLAGS).filter((draw) => !OWN_FORMS.has(draw)).map((draw) => (
+        <LinksSection screen={screen} />
+        {sectionsFor(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
           <Lines section={draw(screen)} />
         ))}
       </div>
     </div>
-    <Promises promises={screen.document.promises} />
+    <GuaranteesSection promises={screen.document.promises} />
   </>
 );
 
 /** The separator of the headline's clauses. It is hidden if the next clause begins a new line. */
-const JOINT = "; ";
+const CLAUSE_SEPARATOR = "; ";
 
-function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
+function Banner({ screen: { document }, headline: { state, clauses } }: PageProps) {
   const { snapshot } = document;
   const { quorum, coordinator, epoch } = snapshot;
   return (
     <header>
-      <Mark tone={TONES[state]} />
+      <StatusIcon tone={HEADLINE_TONES[state]} />
       <div>
         <p class="word">
           {state.toUpperCase()} <span>{snapshot.cluster}</span>
@@ -182,15 +203,16 @@ function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
           {clauses[0]}
           {clauses.length > 1 && (
             <>
-              <i>{JOINT}</i>
-              <span>{clauses.slice(1).join(JOINT)}</span>
+              <i>{CLAUSE_SEPARATOR}</i>
+              <span>{clauses.slice(1).join(CLAUSE_SEPARATOR)}</span>
             </>
           )}
         </h1>
         <p>
           Current DC: {coordinator ?? "NONE"}
-          {epoch === null ? "" : ` (epoch ${epoch.counter})`} - {mixedWord(snapshot)}partition{" "}
-          <b>{quorum.held ? "with" : "WITHOUT"}</b> quorum ({votesWord(quorum)})
+          {epoch === null ? "" : ` (epoch ${epoch.counter})`} -{" "}
+          {mixedVersionPrefix(snapshot)}partition <b>{quorum.held ? "with" : "WITHOUT"}</b>{" "}
+          quorum ({formatVotes(quorum)})
         </p>
         {snapshot.maintenance && (
           <p>{MAINTENANCE_BANNER[0].trim()} {MAINTENANCE_BANNER[1].trim()}</p>
@@ -200,7 +222,7 @@ function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
   );
 }
 
-function Warnings({ screen: { document } }: { screen: Screen }) {
+function Warnings({ screen: { document } }: { screen: StatusScreen }) {
   const warnings = warningsOf(document);
   if (warnings.length === 0) return null;
   return (
@@ -209,7 +231,7 @@ function Warnings({ screen: { document } }: { screen: Screen }) {
       <ul class="rows">
         {warnings.map(({ severity, text }) => (
           <li class={severity}>
-            <Mark tone={SEVERITY_TONES[severity]} /> <span>{withCommands(text)}</span>
+            <StatusIcon tone={SEVERITY_TONES[severity]} /> <span>{withCommands(text)}</span>
           </li>
         ))}
       </ul>
@@ -225,7 +247,7 @@ const withCommands = (text: string) =>
   text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);
 
 /** Renders a text section as an HTML list, with one item per line and without the `*`. */
-function Lines({ section: { title, lines } }: { section: Section }) {
+function Lines({ section: { title, lines } }: { section: StatusSection }) {
   if (lines.length === 0) return null;
   return (
     <section>
@@ -235,7 +257,7 @@ function Lines({ section: { title, lines } }: { section: Section }) {
   );
 }
 
-function Events({ screen: { document, zone } }: { screen: Screen }) {
+function Events({ screen: { document, zone } }: { screen: StatusScreen }) {
   const recent = recentEvents(document, RECENT).toReversed();
   if (recent.length === 0) return null;
   return (
@@ -244,7 +266,7 @@ function Events({ screen: { document, zone } }: { screen: Screen }) {
       <ol class="rows">
         {recent.map(({ wall, level, text }) => (
           <li class={level}>
-            <time datetime={new Date(wall).toISOString()} title={formatWall(wall, zone)}>
+            <time datetime={new Date(wall).toISOString()} title={formatWallTime(wall, zone)}>
               {formatTime(wall, document.madeAt, zone)}
             </time>{" "}
             <span>{text}</span>
@@ -259,7 +281,7 @@ function Events({ screen: { document, zone } }: { screen: Screen }) {
  * The guarantees that `hb check` lists. Only the script collapses them, because without it every
  * reload would collapse them again.
  */
-function Promises({ promises }: Pick<StatusDocument, "promises">) {
+function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;
   return (
     <details id="promises" open>

@@ -9,10 +9,10 @@ import {
   resourceStateLabel,
   unitTitle,
 } from "../../crm_mon/mod.ts";
-import type { Screen } from "../text/section.ts";
-import { Mark } from "./marks.tsx";
+import type { StatusScreen } from "../text/section.ts";
+import { StatusIcon } from "./marks.tsx";
 
-export function Resources({ screen: { rows } }: { screen: Screen }) {
+export function ResourcesSection({ screen: { rows } }: { screen: StatusScreen }) {
   return (
     <section id="resources">
       <h2>Resources</h2>
@@ -38,7 +38,7 @@ export function Resources({ screen: { rows } }: { screen: Screen }) {
 
 const NodesRow = ({ list: { word, names, condition } }: { list: NodeList }) => (
   <li class="row">
-    <Mark tone={condition} /> {word} <span class={condition}>{names.join(" ")}</span>
+    <StatusIcon tone={condition} /> {word} <span class={condition}>{names.join(" ")}</span>
   </li>
 );
 
@@ -46,7 +46,7 @@ function Resource({ row }: { row: ResourceRow }) {
   const condition = row.blocked ? "bad" : resourceCondition(row);
   return (
     <li class="row">
-      <Mark tone={condition} /> <b>{row.id}</b>{" "}
+      <StatusIcon tone={condition} /> <b>{row.id}</b>{" "}
       <span class={condition}>{resourceStateLabel(row)}</span> <small>{row.agent}</small>
     </li>
   );

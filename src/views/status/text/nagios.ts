@@ -2,9 +2,9 @@
 import { printable } from "../../../base/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, Warning } from "../document.ts";
-import { countInstances, holderOf, isDisabled, isUp } from "../queries.ts";
+import { countInstances, firstActiveNodeOf, isDisabled, isUp } from "../queries.ts";
 import { warningsOf } from "../warnings/warnings.ts";
-import { count } from "../format.ts";
+import { countWithNoun } from "../format.ts";
 
 export interface NagiosResult {
   /** OK, WARNING, CRITICAL, UNKNOWN. Source: Monitoring Plugins' development guidelines. */
@@ -12,30 +12,30 @@ export interface NagiosResult {
   readonly line: string;
 }
 
-export function nagios(document: StatusDocument): NagiosResult {
+export function nagiosResultOf(document: StatusDocument): NagiosResult {
   const { snapshot } = document;
   const warnings = warningsOf(document);
-  const idle = notHeld(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
+  const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
     .map(({ name }) => `${name} is not fully running on any node`);
   const textsOf = (wanted: Warning["severity"]) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
   const critical = [...textsOf("critical"), ...idle];
   const lesser = textsOf("warning");
-  const figures = figuresOf(snapshot);
+  const figures = performanceData(snapshot);
   if (critical.length > 0) return { code: 2, line: lineOf("CRIT", critical, figures) };
   if (lesser.length > 0) return { code: 1, line: lineOf("WARN", lesser, figures) };
-  return { code: 0, line: lineOf("OK", [wellbeing(snapshot), ...textsOf("notice")], figures) };
+  return { code: 0, line: lineOf("OK", [okSummary(snapshot), ...textsOf("notice")], figures) };
 }
 
 /** The CRITICAL result for a status that could not be obtained. */
-export const nagiosWithout = (why: string): NagiosResult => ({
+export const nagiosUnavailable = (why: string): NagiosResult => ({
   code: 2,
   line: lineOf("CRIT", [why], ""),
 });
 
 /** A `|` starts the performance data, so it is replaced in the text. */
-const lineOf = (word: string, texts: readonly string[], figures: string): string =>
-  printable(`CLUSTER ${word}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
+const lineOf = (label: string, texts: readonly string[], figures: string): string =>
+  printable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
  * Returns the units with only the resources that should run. In a group, a resource that is
@@ -50,27 +50,27 @@ const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   });
 
 /** Returns the units that are not fully active on any node. */
-const notHeld = (snapshot: Snapshot, units: readonly UnitView[]): readonly UnitView[] =>
-  units.filter((unit) => holderOf(unit, snapshot) === null);
+const inactiveUnits = (snapshot: Snapshot, units: readonly UnitView[]): readonly UnitView[] =>
+  units.filter((unit) => firstActiveNodeOf(unit, snapshot) === null);
 
-function wellbeing({ nodes, units }: Snapshot): string {
+function okSummary({ nodes, units }: Snapshot): string {
   const at = (standing: string) => nodes.filter((node) => node.standing === standing).length;
   const standby = at("standby");
   const maintenance = at("maintenance");
   const online = nodes.filter(isUp).length - standby - maintenance;
   const instances = countInstances({ units }).instances;
   return [
-    `${count(online, "node")} online`,
-    ...(standby === 0 ? [] : [count(standby, "standby node")]),
-    ...(maintenance === 0 ? [] : [`${count(maintenance, "node")} in maintenance`]),
-    `${count(instances, "resource instance")} configured`,
+    `${countWithNoun(online, "node")} online`,
+    ...(standby === 0 ? [] : [countWithNoun(standby, "standby node")]),
+    ...(maintenance === 0 ? [] : [`${countWithNoun(maintenance, "node")} in maintenance`]),
+    `${countWithNoun(instances, "resource instance")} configured`,
   ].join(", ");
 }
 
 /** Formats Nagios performance data: `label=value` pairs after a `|`. */
-function figuresOf(snapshot: Snapshot): string {
+function performanceData(snapshot: Snapshot): string {
   const up = snapshot.nodes.filter(isUp).length;
-  const held = snapshot.units.length - notHeld(snapshot, snapshot.units).length;
+  const held = snapshot.units.length - inactiveUnits(snapshot, snapshot.units).length;
   return ` | nodes_up=${up};;;0;${snapshot.nodes.length}` +
     ` units_held=${held};;;0;${snapshot.units.length}`;
 }

@@ -21,8 +21,8 @@ import type {
   UnitView,
 } from "../../../engine/node/mod.ts";
 import { uncleanBecause } from "../fence_state.ts";
-import { listOf } from "../format.ts";
-import { instancesOf, isActive, isDisabled, isMember, isUp, upkeepOf } from "../queries.ts";
+import { joinWithAnd } from "../format.ts";
+import { instancesOf, isActive, isDisabled, isMember, isUp, unmanagedLabelOf } from "../queries.ts";
 import { cannotBeRunning } from "../unknown_state.ts";
 
 export interface ClusterRows {
@@ -30,7 +30,7 @@ export interface ClusterRows {
   readonly units: readonly UnitRow[];
 }
 
-export function rowsOf(snapshot: Snapshot): ClusterRows {
+export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
   const units = snapshot.units.flatMap((unit) => unitRows(unit, snapshot));
   const busy = new Set(units.flatMap(resourceRowsIn).flatMap(({ nodes }) => nodes));
   const nodes = snapshot.nodes.map((node): NodeRow => ({
@@ -48,7 +48,7 @@ export function rowsOf(snapshot: Snapshot): ClusterRows {
 }
 
 /** Resources that are active on a node, each in the state that this node itself reports. */
-export function resourcesOn(name: string, snapshot: Snapshot): readonly ResourceRow[] {
+export function resourceRowsOnNode(name: string, snapshot: Snapshot): readonly ResourceRow[] {
   const alone = { ...snapshot, nodes: snapshot.nodes.filter((node) => node.name === name) };
   return snapshot.units.flatMap((unit) => unitRows(unit, alone)).flatMap(resourceRowsIn)
     .filter(({ active }) => active);
@@ -73,7 +73,7 @@ const groupRow = (
 ): GroupRow => ({
   kind: "group",
   id,
-  unmanaged: upkeepOf(unit, [], snapshot),
+  unmanaged: unmanagedLabelOf(unit, [], snapshot),
   disabled: isDisabled(unit),
   members,
 });
@@ -87,13 +87,13 @@ function rowsAnywhere(
   unit: UnitView,
   snapshot: Snapshot,
 ): readonly ResourceRow[] {
-  const telling = new Set(snapshot.nodes.filter(isTelling).map(({ name }) => name));
-  const places = resource.on.filter((here) => telling.has(here.node) && isActive(here));
+  const reporting = new Set(snapshot.nodes.filter(hasUsableReport).map(({ name }) => name));
+  const places = resource.on.filter((here) => reporting.has(here.node) && isActive(here));
   if (resource.overlaps && places.length > 1) {
     return places.map((place) => resourceRow(resource, [place], unit, snapshot));
   }
   const row = resourceRow(resource, places, unit, snapshot);
-  const doubt = places.length > 0 ? null : doubtOn(resource, snapshot);
+  const doubt = places.length > 0 ? null : unknownStateText(resource, snapshot);
   return [doubt === null ? row : { ...row, role: "unknown", doubt }];
 }
 
@@ -101,13 +101,16 @@ function rowsAnywhere(
  * A node's report is usable if it is up, or if it shut down cleanly and reported what it left
  * running.
  */
-const isTelling = (node: NodeView): boolean => isUp(node) || node.because === "left";
+const hasUsableReport = (node: NodeView): boolean => isUp(node) || node.because === "left";
 
 /**
  * For a resource that no node reports as active, describes why it may still run. Null if it is
  * stopped.
  */
-export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot): string | null {
+export function unknownStateText(
+  { on }: ResourceView,
+  { phase, nodes, quorum }: Snapshot,
+): string | null {
   // If this partition has quorum, unreachable nodes have stopped their resources, unless they are
   // unclean.
   const silent = nodes.filter((node) =>
@@ -116,17 +119,17 @@ export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot
   );
   if (silent.length > 0 && phase !== "starting") {
     const fate = quorum.held ? "must be fenced" : "cannot be reached";
-    return `unknown: ${listOf(silent.map(({ name }) => name))} may be running it and ${fate}`;
+    return `unknown: ${joinWithAnd(silent.map(({ name }) => name))} may be running it and ${fate}`;
   }
-  const isTold = phase !== "starting" && nodes.every((node) => hasTold(node, on));
-  return isTold ? null : "not known yet";
+  const isReported = phase !== "starting" && nodes.every((node) => hasReported(node, on));
+  return isReported ? null : "not known yet";
 }
 
 /**
  * Whether no report is awaited from the node. A node with a different cluster.toml may not know the
  * resource, so its missing report counts as stopped.
  */
-const hasTold = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
+const hasReported = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
   !isUp(node) || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
@@ -153,7 +156,7 @@ function resourceRow(
     pending: pendingTaskLabel(task) === undefined ? null : task,
     failed: places.some(hasFailed),
     blocked: unit.blocked !== null || places.some(({ state }) => state === "stopFailed"),
-    unmanaged: upkeepOf(resource, nodes, snapshot),
+    unmanaged: unmanagedLabelOf(resource, nodes, snapshot),
     targetRole: resource.targetRole,
     ...resource.unmonitored ? { unmonitored: true } : {},
     ...promotable && resource.targetRole === "unpromoted" ? { limited: "Unpromoted" } : {},
@@ -171,7 +174,7 @@ function cloneRow(
     of,
     promotable,
     unique,
-    unmanaged: upkeepOf(unit, [], snapshot),
+    unmanaged: unmanagedLabelOf(unit, [], snapshot),
     disabled: isDisabled(unit),
     limited: unit.targetRole === "unpromoted",
     max,
@@ -197,11 +200,11 @@ function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instan
   const idle: NodeName[] = [];
   const instances = snapshot.nodes.flatMap((node): readonly (ResourceRow | GroupRow)[] => {
     const places = unit.resources.map(({ on }) =>
-      on.filter((here) => here.node === node.name && isTelling(node) && isActive(here))
+      on.filter((here) => here.node === node.name && hasUsableReport(node) && isActive(here))
     );
     if (places.every((here) => here.length === 0)) {
-      const isTold = unit.resources.every(({ on }) => hasTold(node, on));
-      (isTold ? idle : unsure).push(node.name);
+      const isReported = unit.resources.every(({ on }) => hasReported(node, on));
+      (isReported ? idle : unsure).push(node.name);
       return [];
     }
     const rows = unit.resources.map((resource, index) =>

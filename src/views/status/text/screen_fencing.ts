@@ -6,14 +6,14 @@ import type { Paint } from "../../../base/mod.ts";
 import type { FenceAgentRef, FenceAttempt, FencePending, NodeName } from "../../../model/mod.ts";
 import type { FenceDeviceView, FencingView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { failuresOf, openFailures } from "../fence_state.ts";
-import { formatAge, formatWall, listOf } from "../format.ts";
+import { deviceFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
+import { formatAge, formatWallTime, joinWithAnd } from "../format.ts";
 import {
   renderSections,
-  type Screen,
   screenOf,
   type ScreenOptions,
-  type Section,
+  type StatusScreen,
+  type StatusSection,
 } from "./section.ts";
 
 /** Renders all fencing sections for one node, or for all nodes if `node` is null. */
@@ -23,14 +23,14 @@ export function renderFencing(
   options: ScreenOptions = {},
 ): readonly string[] {
   const { snapshot } = document;
-  const fencing = fencingOf(node, snapshot.fencing);
+  const fencing = filterFencingByNode(node, snapshot.fencing);
   const screen = screenOf({ ...document, snapshot: { ...snapshot, fencing } }, {}, options);
-  const devices = (of: Screen) => fenceDevices(of, node);
-  return renderSections(screen, [devices, pendingFencing, fencingHistory]);
+  const devices = (of: StatusScreen) => fenceDevicesSection(of, node);
+  return renderSections(screen, [devices, pendingFencingSection, fencingHistorySection]);
 }
 
 /** Filters the fencing state by target node. A null `node` keeps everything. */
-export const fencingOf = (node: NodeName | null, fencing: FencingView): FencingView =>
+export const filterFencingByNode = (node: NodeName | null, fencing: FencingView): FencingView =>
   node === null ? fencing : {
     ...fencing,
     devices: fencing.devices.filter(({ targets }) => targets.includes(node)),
@@ -39,7 +39,10 @@ export const fencingOf = (node: NodeName | null, fencing: FencingView): FencingV
   };
 
 /** The fence devices, shown with `-m`. `node` is the target that they were filtered by, or null. */
-export function fenceDevices(screen: Screen, node: NodeName | null = null): Section {
+export function fenceDevicesSection(
+  screen: StatusScreen,
+  node: NodeName | null = null,
+): StatusSection {
   const { document: { snapshot: { fencing: { devices } } }, paint } = screen;
   const none = `  * No device is configured${node === null ? "" : ` for ${node}`}`;
   const lines = devices.map((device) => deviceLine(device, paint));
@@ -47,18 +50,20 @@ export function fenceDevices(screen: Screen, node: NodeName | null = null): Sect
 }
 
 /** The failed fencing attempts that no successful attempt has followed. */
-export const failedFencing = (screen: Screen): Section => ({
+export const failedFencingSection = (screen: StatusScreen): StatusSection => ({
   title: "Failed Fencing Actions",
-  lines: openFailures(screen.document.snapshot).map((attempt) => attemptLine(attempt, screen)),
+  lines: unresolvedFenceFailures(screen.document.snapshot).map((attempt) =>
+    attemptLine(attempt, screen)
+  ),
 });
 
-export const pendingFencing = ({ document, paint }: Screen): Section => ({
+export const pendingFencingSection = ({ document, paint }: StatusScreen): StatusSection => ({
   title: "Pending Fencing Actions",
   lines: document.snapshot.fencing.pending.map((one) => pendingLine(one, paint)),
 });
 
 /** All fencing attempts, shown with `-m`. */
-export const fencingHistory = (screen: Screen): Section => ({
+export const fencingHistorySection = (screen: StatusScreen): StatusSection => ({
   title: "Fencing History",
   lines: screen.document.snapshot.fencing.history.map((attempt) => attemptLine(attempt, screen)),
 });
@@ -68,21 +73,21 @@ export const fencingHistory = (screen: Screen): Section => ({
  */
 function deviceLine(device: FenceDeviceView, paint: Paint): string {
   const { name, agent, level, targets, on, conflicts = [] } = device;
-  const head = `  * ${name} (${wordOf(agent)}, level ${level}) for ${listOf(targets)}`;
+  const head = `  * ${name} (${agentLabel(agent)}, level ${level}) for ${joinWithAnd(targets)}`;
   const works = on.filter(({ state }) => state === "works").map(({ node }) => node);
-  const said = [
-    ...works.length === 0 ? [] : [`OK on ${listOf(works)}`],
+  const details = [
+    ...works.length === 0 ? [] : [`OK on ${joinWithAnd(works)}`],
     ...conflicts.map(({ target, victim }) =>
       `${paint(`REFUSED for ${target}`, "red")} (it may switch ${victim})`
     ),
-    ...failuresOf(device)
+    ...deviceFailuresOf(device)
       .map(({ node, why }) => `${paint(`FAILED on ${node}`, "red")} (${why})`),
   ];
-  return said.length === 0 ? head : `${head}: ${said.join("; ")}`;
+  return details.length === 0 ? head : `${head}: ${details.join("; ")}`;
 }
 
 /** Names the agent. A command's arguments are omitted, because they may contain secrets. */
-function wordOf(agent: FenceAgentRef): string {
+function agentLabel(agent: FenceAgentRef): string {
   switch (agent.kind) {
     case "fence":
     case "stonith":
@@ -101,17 +106,17 @@ function pendingLine({ node, action, because, problem }: FencePending, paint: Pa
 }
 
 /** Formats a fencing attempt in crm_mon's wording. */
-function attemptLine(attempt: FenceAttempt, { paint, zone }: Screen): string {
+function attemptLine(attempt: FenceAttempt, { paint, zone }: StatusScreen): string {
   const { action, target, device, by, state, why, wall, took, because } = attempt;
   const call = `  * ${action} of ${target} by ${device} on ${by}`;
   switch (state) {
     case "underWay":
-      return `${call} pending: since ${formatWall(wall, zone)}, because ${because}`;
+      return `${call} pending: since ${formatWallTime(wall, zone)}, because ${because}`;
     case "done":
-      return `${call} successful: completed ${formatWall(wall + took, zone)} after ` +
+      return `${call} successful: completed ${formatWallTime(wall + took, zone)} after ` +
         `${formatAge(took)}, because ${because}`;
     case "failed":
       return `${call} ${paint("failed", "red")} (${why}): completed ` +
-        `${formatWall(wall + took, zone)} after ${formatAge(took)}, because ${because}`;
+        `${formatWallTime(wall + took, zone)} after ${formatAge(took)}, because ${because}`;
   }
 }

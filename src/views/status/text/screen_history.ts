@@ -2,13 +2,18 @@
 import { formatMillis, formatScore } from "../../../model/mod.ts";
 import type { HistoryEntry } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import { describe } from "../events/describe.ts";
+import { describeEvent } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
-import { reachOf } from "./screen_safeguards.ts";
-import type { Screen, Section } from "./section.ts";
-import { everywhere, isUp, type Place, placesByNode } from "../queries.ts";
-import { levelsWord } from "../warnings/versions.ts";
-import { formatAge, formatTask, formatWall } from "../format.ts";
+import { pingReachabilityOf } from "./screen_safeguards.ts";
+import type { StatusScreen, StatusSection } from "./section.ts";
+import {
+  allReportedResources,
+  isUp,
+  type ReportedResource,
+  reportedResourcesByNode,
+} from "../queries.ts";
+import { formatProtocolLevels } from "../warnings/versions.ts";
+import { formatAge, formatTask, formatWallTime } from "../format.ts";
 
 /** How many events are shown. */
 const RECENT = 10;
@@ -16,7 +21,7 @@ const RECENT = 10;
 /**
  * The `-A` section: hb's own data on each node, then its attributes, sorted by name as in crm_mon.
  */
-export function attributes({ document }: Screen): Section {
+export function attributesSection({ document }: StatusScreen): StatusSection {
   const { nodes } = document.snapshot;
   return {
     title: "Node Attributes",
@@ -36,7 +41,7 @@ export function attributes({ document }: Screen): Section {
           : "DIFFERENT",
       ),
       ...(node.hb
-        ? [row("hb", `${node.hb.version ?? "unknown version"}, ${levelsWord(node.hb)}`)]
+        ? [row("hb", `${node.hb.version ?? "unknown version"}, ${formatProtocolLevels(node.hb)}`)]
         : []),
       ...(node.witness ? [row("witness", "yes")] : []),
       ...(node.votes === 1 ? [] : [row("votes", String(node.votes))]),
@@ -51,13 +56,13 @@ export function attributes({ document }: Screen): Section {
 function watchdogRow({ watchdog }: NodeView): readonly string[] {
   if (watchdog === null) return [];
   const { armed, timeout, problem } = watchdog;
-  const said = armed ? `armed, ${formatMillis(timeout)}` : `NOT armed: ${problem ?? "not yet"}`;
-  return [row("watchdog", said)];
+  const state = armed ? `armed, ${formatMillis(timeout)}` : `NOT armed: ${problem ?? "not yet"}`;
+  return [row("watchdog", state)];
 }
 
 /** The number of ping nodes that the node reaches, with crm_mon's connectivity remarks. */
 function pingRow(node: NodeView): readonly string[] {
-  const { reached, of } = reachOf(node);
+  const { reached, of } = pingReachabilityOf(node);
   if (of === 0) return [];
   const remark = reached === 0
     ? ": Connectivity is lost"
@@ -71,8 +76,11 @@ function pingRow(node: NodeView): readonly string[] {
 const row = (name: string, value: string): string => `    * ${name.padEnd(32)}: ${value}`;
 
 /** The `-f` section: fail counts by node. */
-export function migrations(screen: Screen): Section {
-  const failed = placesByNode(screen.document.snapshot, ({ here }) => here.failcount > 0);
+export function migrationSummarySection(screen: StatusScreen): StatusSection {
+  const failed = reportedResourcesByNode(
+    screen.document.snapshot,
+    ({ here }) => here.failcount > 0,
+  );
   return {
     title: "Migration Summary",
     lines: failed.flatMap(({ node, places }) => [
@@ -83,8 +91,8 @@ export function migrations(screen: Screen): Section {
 }
 
 /** The `-o` section: the operation history, with times if `-t` is given. */
-export function operations(screen: Screen): Section {
-  const run = placesByNode(
+export function operationsSection(screen: StatusScreen): StatusSection {
+  const run = reportedResourcesByNode(
     screen.document.snapshot,
     ({ here }) => here.history.length > 0 || here.failcount > 0,
   );
@@ -101,8 +109,8 @@ export function operations(screen: Screen): Section {
 }
 
 /** The last failure of each resource on each node. No option hides this section. */
-export function failedActions(screen: Screen): Section {
-  const failures = everywhere(screen.document.snapshot).flatMap(({ resource, here }) => {
+export function failedActionsSection(screen: StatusScreen): StatusSection {
+  const failures = allReportedResources(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;
     if (failure === null) return [];
     const task = failure.checkInterval === undefined
@@ -111,19 +119,19 @@ export function failedActions(screen: Screen): Section {
     const reason = failure.reason === "" ? "" : ` (${failure.reason})`;
     return [
       `  * ${resource.id} ${task} on ${here.node} returned '${failure.meaning}'${reason}` +
-      ` at ${formatWall(failure.wall, screen.zone)} after ${formatAge(failure.took)}`,
+      ` at ${formatWallTime(failure.wall, screen.zone)} after ${formatAge(failure.took)}`,
     ];
   });
   return { title: "Failed Resource Actions", lines: failures };
 }
 
 /** Describes the last `limit` events above debug level, oldest first. */
-export const recentEvents = ({ events }: StatusDocument, most: number) =>
-  events.map(({ wall, event }) => ({ wall, ...describe(event) }))
-    .filter(({ level }) => level !== "debug").slice(-most);
+export const recentEvents = ({ events }: StatusDocument, limit: number) =>
+  events.map(({ wall, event }) => ({ wall, ...describeEvent(event) }))
+    .filter(({ level }) => level !== "debug").slice(-limit);
 
 /** The recent events, oldest first. */
-export function events({ document, paint, zone }: Screen): Section {
+export function eventsSection({ document, paint, zone }: StatusScreen): StatusSection {
   return {
     title: "Recent Events",
     lines: recentEvents(document, RECENT).map(({ wall, level, text }) => {
@@ -132,23 +140,23 @@ export function events({ document, paint, zone }: Screen): Section {
         : level === "warning"
         ? paint(text, "yellow")
         : text;
-      return `  * ${formatWall(wall, zone)}: ${shown}`;
+      return `  * ${formatWallTime(wall, zone)}: ${shown}`;
     }),
   };
 }
 
-function migrationOf({ resource, here }: Place, { zone }: Screen): string {
+function migrationOf({ resource, here }: ReportedResource, { zone }: StatusScreen): string {
   const last = here.lastFailure === null
     ? ""
-    : ` last-failure='${formatWall(here.lastFailure.wall, zone)}'`;
+    : ` last-failure='${formatWallTime(here.lastFailure.wall, zone)}'`;
   const failed = here.failcount > 0 ? ` fail-count=${formatScore(here.failcount)}${last}` : "";
   return `${resource.id}: migration-threshold=${formatScore(resource.migrationThreshold)}${failed}`;
 }
 
-function operationLine(entry: HistoryEntry, { flags, zone }: Screen): string {
+function operationLine(entry: HistoryEntry, { flags, zone }: StatusScreen): string {
   const interval = entry.interval > 0 ? ` interval="${formatMillis(entry.interval)}"` : "";
   const times = flags.timing === true
-    ? ` last-rc-change="${formatWall(entry.wall, zone)}" exec-time="${formatAge(entry.took)}"`
+    ? ` last-rc-change="${formatWallTime(entry.wall, zone)}" exec-time="${formatAge(entry.took)}"`
     : "";
   const status = entry.status === null ? "" : ` rc=${entry.status}`;
   return `${entry.action}:${interval}${times}${status} (${entry.meaning})`;

@@ -2,13 +2,13 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
-import type { Screen, Section } from "./section.ts";
-import { isUp, selfOf } from "../queries.ts";
+import type { StatusScreen, StatusSection } from "./section.ts";
+import { isUp, localNodeOf } from "../queries.ts";
 
 /** Lists each peer with its links and its longest heartbeat gap. */
-export function links(screen: Screen): Section {
+export function linksSection(screen: StatusScreen): StatusSection {
   const { snapshot } = screen.document;
-  const peers = snapshot.nodes.filter((node) => node !== selfOf(snapshot));
+  const peers = snapshot.nodes.filter((node) => node !== localNodeOf(snapshot));
   const own = snapshot.links.filter(({ up }) => !up).map(({ link, why }) =>
     `  * ${link}: ${screen.paint("down", "red")} on this node${why === "" ? "" : ` (${why})`}`
   );
@@ -25,27 +25,29 @@ const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly
     `${agentsAtOnce} agents concurrently`,
   ];
 
-function linksTo(node: NodeView, { document, paint }: Screen): readonly string[] {
+function linksTo(node: NodeView, { document, paint }: StatusScreen): readonly string[] {
   return [
-    `  * Node ${node.name}: ${hearing(node)}${silence(node, document.deadtime)}`,
+    `  * Node ${node.name}: ${describeLastHeartbeat(node)}${
+      describeLongestGap(node, document.deadtime)
+    }`,
     ...node.links.map(({ link, up, heardAgo }) => {
-      const word = up ? paint("up", "green") : paint("down", "red");
-      const heard = heardAgo === null
+      const state = up ? paint("up", "green") : paint("down", "red");
+      const lastHeartbeat = heardAgo === null
         ? "no heartbeat received"
         : `last heartbeat ${formatAge(heardAgo)} ago`;
-      return `    * ${link}: ${word} (${heard})`;
+      return `    * ${link}: ${state} (${lastHeartbeat})`;
     }),
   ];
 }
 
-function hearing({ heardAgo, because, hearsUs }: NodeView): string {
+function describeLastHeartbeat({ heardAgo, because, hearsUs }: NodeView): string {
   if (because === "left") return "shut down cleanly";
   if (heardAgo === null) return "no heartbeat since hb started on this node";
   const oneWay = hearsUs === false ? ", not receiving this node's heartbeats" : "";
   return `last heartbeat ${formatAge(heardAgo)} ago${oneWay}`;
 }
 
-function silence(node: NodeView, deadtime: Millis): string {
+function describeLongestGap(node: NodeView, deadtime: Millis): string {
   const { worstSilence } = node;
   if (!isUp(node) || worstSilence <= 0) return "";
   const advice = adviceOnDeadtime(node, deadtime);

@@ -3,17 +3,21 @@ import type { Paint } from "../../../base/mod.ts";
 import { formatMillis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { failuresOf } from "../fence_state.ts";
-import type { Screen, Section } from "./section.ts";
+import { deviceFailuresOf } from "../fence_state.ts";
+import type { StatusScreen, StatusSection } from "./section.ts";
 import { isUp } from "../queries.ts";
-import { count, listOf } from "../format.ts";
+import { countWithNoun, joinWithAnd } from "../format.ts";
 
-export function safeguards({ document, paint }: Pick<Screen, "document" | "paint">): Section {
+export function safeguardsSection(
+  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+): StatusSection {
   const { snapshot, promises } = document;
   const doubtful = promises.filter(({ atMostOne }) => !atMostOne).length;
   const promised = doubtful === 0
     ? "guaranteed in every failure scenario"
-    : `not guaranteed in ${doubtful} of ${count(promises.length, "failure scenario")} (see hb ` +
+    : `not guaranteed in ${doubtful} of ${
+      countWithNoun(promises.length, "failure scenario")
+    } (see hb ` +
       "check --verbose)";
   const lines = [
     ...promises.length === 0 ? [] : [`Split-brain protection: ${promised}`],
@@ -30,12 +34,12 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
   const { devices, enabled } = fencing;
   if (devices.length === 0) return [];
   const failing = devices.flatMap((device) => {
-    const nodes = failuresOf(device).map(({ node }) => node);
+    const nodes = deviceFailuresOf(device).map(({ node }) => node);
     if (nodes.length === 0) return [];
-    return [`${device.name} ${paint(`FAILED on ${listOf(nodes)}`, "red")}`];
+    return [`${device.name} ${paint(`FAILED on ${joinWithAnd(nodes)}`, "red")}`];
   });
   const off = enabled ? [] : [`${paint("DISABLED", "yellow")} (manual hb fence only)`];
-  return [`Fencing: ${[count(devices.length, "device"), ...off, ...failing].join(", ")}`];
+  return [`Fencing: ${[countWithNoun(devices.length, "device"), ...off, ...failing].join(", ")}`];
 }
 
 /**
@@ -49,12 +53,12 @@ function arbiterLine(
   if (arbiter === null) return [];
   const { kind, key, held, holder, problem } = arbiter;
   const has = held || holder === node ? "this node has its vote" : `${holder} has its vote`;
-  const said = [
+  const parts = [
     ...holder === null && !held ? [] : [has],
     ...problem === null ? [] : [paint("UNREACHABLE", "red")],
     ...arbiterWriteCheck?.problem ? [paint("NOT WRITABLE", "red")] : [],
   ];
-  const words = said.length === 0 ? "no node needs its vote now" : said.join(", ");
+  const words = parts.length === 0 ? "no node needs its vote now" : parts.join(", ");
   return [`Arbiter (${kind} ${key}): ${words}`];
 }
 
@@ -68,23 +72,23 @@ function watchdogLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
     up.flatMap(({ name, watchdog }) => watchdog?.armed ? [{ name, ...watchdog }] : []),
     ({ timeout }) => formatMillis(timeout),
   );
-  const said = [
+  const parts = [
     ...[...armed].map(([timeout, those]) =>
-      `armed on ${listOf(those.map(({ name }) => name))} (${timeout})`
+      `armed on ${joinWithAnd(those.map(({ name }) => name))} (${timeout})`
     ),
-    ...unarmedIn(up).map(({ nodes }) => `${paint("NOT armed", "red")} on ${nodes}`),
+    ...unarmedWatchdogs(up).map(({ nodes }) => `${paint("NOT armed", "red")} on ${nodes}`),
   ];
-  return said.length === 0 ? [] : [`Watchdog: ${said.join(", ")}`];
+  return parts.length === 0 ? [] : [`Watchdog: ${parts.join(", ")}`];
 }
 
 /** Nodes whose watchdog is not armed though it should be, grouped by reason. */
-export function unarmedIn(
+export function unarmedWatchdogs(
   nodes: readonly NodeView[],
 ): readonly { readonly nodes: string; readonly why: string }[] {
   const unarmed = nodes.filter(({ watchdog }) => watchdog?.armed === false);
   const alike = Map.groupBy(unarmed, ({ watchdog }) => watchdog?.problem ?? null);
   return [...alike].map(([problem, those]) => ({
-    nodes: listOf(those.map(({ name }) => name)),
+    nodes: joinWithAnd(those.map(({ name }) => name)),
     why: problem === null ? "" : `: ${problem}`,
   }));
 }
@@ -95,19 +99,21 @@ export function unarmedIn(
  */
 function pingLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   const alike = Map.groupBy(
-    nodes.filter((node) => isUp(node) && reachOf(node).of > 0),
-    (node) => reachWord(reachOf(node), paint),
+    nodes.filter((node) => isUp(node) && pingReachabilityOf(node).of > 0),
+    (node) => formatReachability(pingReachabilityOf(node), paint),
   );
-  const said = [...alike].map(([reach, those]) =>
-    `${listOf(those.map(({ name }) => name))} ${those.length > 1 ? "reach" : "reaches"} ${reach}`
+  const parts = [...alike].map(([reach, those]) =>
+    `${joinWithAnd(those.map(({ name }) => name))} ${
+      those.length > 1 ? "reach" : "reaches"
+    } ${reach}`
   );
-  return said.length === 0 ? [] : [`Ping nodes: ${said.join(", ")}`];
+  return parts.length === 0 ? [] : [`Ping nodes: ${parts.join(", ")}`];
 }
 
-function reachWord({ reached, of, missed }: ReachView, paint: Paint): string {
+function formatReachability({ reached, of, missed }: ReachView, paint: Paint): string {
   const colour = missed.length === 0 ? "green" : reached === 0 ? "red" : "yellow";
   const figure = paint(`${reached}/${of}`, colour);
-  return missed.length === 0 ? figure : `${figure} (not ${listOf(missed)})`;
+  return missed.length === 0 ? figure : `${figure} (not ${joinWithAnd(missed)})`;
 }
 
 interface ReachView {
@@ -117,7 +123,7 @@ interface ReachView {
 }
 
 /** How many ping nodes a node reaches, of those that it reports. */
-export function reachOf({ pings }: NodeView): ReachView {
+export function pingReachabilityOf({ pings }: NodeView): ReachView {
   const known = Object.entries(pings);
   const missed = known.flatMap(([ping, reached]) => reached ? [] : ping);
   return { reached: known.length - missed.length, of: known.length, missed };

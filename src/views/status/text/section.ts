@@ -1,10 +1,10 @@
 /** The sections of the text status, and their shared input. */
 import { coloured, type Paint, plain, printableData } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { type ClusterRows, rowsOf } from "./rows.ts";
+import { type ClusterRows, clusterRowsOf } from "./rows.ts";
 
 /** The input from which every section is rendered. */
-export interface Screen {
+export interface StatusScreen {
   readonly document: StatusDocument;
   readonly rows: ClusterRows;
   readonly flags: ScreenFlags;
@@ -22,19 +22,22 @@ export function screenOf(
   whole: StatusDocument,
   flags: ScreenFlags,
   { colour, zone }: ScreenOptions,
-): Screen {
+): StatusScreen {
   const document = printableData(whole);
-  const rows = rowsOf(document.snapshot);
+  const rows = clusterRowsOf(document.snapshot);
   return { document, rows, flags, paint: colour === true ? coloured : plain, zone };
 }
 
 /** A heading and its lines; a section without lines is not shown. */
-export type Section = { readonly title: string; readonly lines: readonly string[] };
+export type StatusSection = { readonly title: string; readonly lines: readonly string[] };
 
-export type Draw = (screen: Screen) => Section;
+export type SectionRenderer = (screen: StatusScreen) => StatusSection;
 
 /** Renders the non-empty sections, separated by blank lines. */
-export const renderSections = (screen: Screen, sections: readonly Draw[]): readonly string[] =>
+export const renderSections = (
+  screen: StatusScreen,
+  sections: readonly SectionRenderer[],
+): readonly string[] =>
   sections.map((draw) => draw(screen)).filter(({ lines }) => lines.length > 0)
     .flatMap(({ title, lines }, index) => [
       ...index === 0 ? [] : [""],

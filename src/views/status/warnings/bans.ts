@@ -9,8 +9,8 @@ import {
 } from "../../../model/mod.ts";
 import type { BanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import { notice, type Warning, warning } from "../document.ts";
-import { formatTimeLeft, listOf } from "../format.ts";
-import type { Draw } from "../text/section.ts";
+import { formatTimeLeft, joinWithAnd } from "../format.ts";
+import type { SectionRenderer } from "../text/section.ts";
 import { partlyActiveOn, promotedOn, resourceNames } from "../queries.ts";
 
 /** The bans of a unit and of its members. */
@@ -36,12 +36,12 @@ export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, 
   const active = partlyActiveOn(unit, snapshot);
   const [node, ...others] = active.length > 1 ? promotedOn(unit, snapshot) : active;
   if (node !== undefined && others.length === 0) return ok(node);
-  const places = active.length === 0 ? "no reachable node" : listOf(active);
+  const places = active.length === 0 ? "no reachable node" : joinWithAnd(active);
   return refuse(`${unit.name} runs on ${places}; specify the node`);
 }
 
 /** Returns a warning if bans exclude every node that could run or promote the unit now. */
-export function noNodeLeft(unit: UnitView, snapshot: Snapshot): string | null {
+export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): string | null {
   const bans = bansOf(unit, snapshot);
   const available = snapshot.nodes.filter(({ standing, witness }) =>
     !witness && (standing === "online" || standing === "maintenance")
@@ -64,12 +64,12 @@ export function warnOfBans(snapshot: Snapshot): readonly Warning[] {
           `${node === coordinator ? "and is the DC" : "if it becomes the DC"}. Upgrade ${node}`,
       )
     ),
-    ...units.flatMap((unit) => noNodeLeft(unit, snapshot) ?? []).map(warning),
+    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(warning),
     ...bans.map((ban) => notice(`Resource banned: ${banText(ban)}`)),
   ];
 }
 
-export const negativeLocations: Draw = ({ document: { snapshot } }) => ({
+export const negativeLocationsSection: SectionRenderer = ({ document: { snapshot } }) => ({
   title: "Negative Location Constraints",
   lines: bansByNode(snapshot).map(({ id, resource, promoted, node }) =>
     `  * ${id} prevents ${resource} from running ${promoted ? "as Promoted " : ""}on ${node}`

@@ -2,8 +2,8 @@
 import { CONNECTIVITY_LOSSES, connectivityOf } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { critical, type Warning, warning } from "../document.ts";
-import { listOf } from "../format.ts";
-import { everywhere, isUp } from "../queries.ts";
+import { joinWithAnd } from "../format.ts";
+import { allReportedResources, isUp } from "../queries.ts";
 
 const CONDITIONS = [
   ["none", critical, "Virtual IP unreachable"],
@@ -11,7 +11,7 @@ const CONDITIONS = [
 ] as const;
 
 export function warnOfConnectivity(snapshot: Snapshot): readonly Warning[] {
-  const started = everywhere(snapshot).filter(({ here }) => here.state === "started");
+  const started = allReportedResources(snapshot).filter(({ here }) => here.state === "started");
   return snapshot.nodes.filter(isUp).flatMap(({ name, attributes }) =>
     CONDITIONS.flatMap(([connectivity, warn, condition]) => {
       const ids = started.flatMap(({ resource: { id }, here }) =>
@@ -20,7 +20,7 @@ export function warnOfConnectivity(snapshot: Snapshot): readonly Warning[] {
       if (ids.length === 0) return [];
       const some = ids.length > 3 ? [...ids.slice(0, 2), `${ids.length - 2} more`] : ids;
       return warn(
-        `${condition}: the interface of ${listOf(some)} on ${name} ` +
+        `${condition}: the interface of ${joinWithAnd(some)} on ${name} ` +
           `${CONNECTIVITY_LOSSES[connectivity]}. Check the network of ${name}. If you removed an ` +
           "address or route on purpose, run there: systemctl restart hb",
       );

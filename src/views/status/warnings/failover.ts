@@ -7,8 +7,8 @@ import {
   type UnitFailover,
 } from "../../../engine/node/mod.ts";
 import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
-import type { Sample } from "../metrics/exposition.ts";
-import { count, listFew } from "../format.ts";
+import type { MetricSample } from "../metrics/exposition.ts";
+import { countWithNoun, joinAbbreviated } from "../format.ts";
 import { isVerified } from "./readiness.ts";
 import { isUp } from "../queries.ts";
 
@@ -37,11 +37,14 @@ export function warnOfFailover(document: StatusDocument): readonly Warning[] {
   const rest = groups.slice(MAX_WARNINGS).flatMap(([, entries]) => entries);
   return [
     ...groups.slice(0, MAX_WARNINGS).map(([why, entries]) =>
-      warnOf(entries, `Failover not possible: ${listFew(unitsOf(entries))} would be down ${why}`)
+      warnOf(
+        entries,
+        `Failover not possible: ${joinAbbreviated(unitsOf(entries))} would be down ${why}`,
+      )
     ),
     ...rest.length === 0 ? [] : [warnOf(
       rest,
-      `Failover not possible for ${count(unitsOf(rest).length, "more resource")}; see: ` +
+      `Failover not possible for ${countWithNoun(unitsOf(rest).length, "more resource")}; see: ` +
         "hb status --json",
     )],
   ];
@@ -67,7 +70,9 @@ export function failoverClauses(document: StatusDocument): readonly string[] {
   const entries = entriesOf(document);
   const impossible = entries.filter(({ state }) => state === "impossible");
   if (impossible.length > 0) {
-    const which = impossible.length === entries.length ? "" : ` ${listFew(unitsOf(impossible))}`;
+    const which = impossible.length === entries.length
+      ? ""
+      : ` ${joinAbbreviated(unitsOf(impossible))}`;
     return [`no node is ready to take over${which}`];
   }
   const named = new Set<NodeName>();
@@ -76,14 +81,16 @@ export function failoverClauses(document: StatusDocument): readonly string[] {
     const names = document.snapshot.nodes.map(({ name }) => name)
       .filter((name) => targets.has(name) && !named.has(name) && named.add(name));
     if (names.length === 0) return [];
-    if (state === "unverified") return `the readiness of ${listFew(names)} is not verified`;
+    if (state === "unverified") return `the readiness of ${joinAbbreviated(names)} is not verified`;
     const not = state === "unready" ? "NOT " : "";
-    return `${listFew(names)} ${names.length === 1 ? "is" : "are"} ${not}ready to take over`;
+    return `${joinAbbreviated(names)} ${
+      names.length === 1 ? "is" : "are"
+    } ${not}ready to take over`;
   });
 }
 
 /** Whether the node could take over every resource that it is allowed to run; null if unknown. */
-export function isReady(node: NodeView, document: StatusDocument): boolean | null {
+export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boolean | null {
   if (!isUp(node) || node.witness) return null;
   const hasObstacle = entriesOf(document).some(({ from, obstacles }) =>
     from !== node.name && obstacles.some((one) => one.node === null || one.node === node.name)
@@ -94,6 +101,6 @@ export function isReady(node: NodeView, document: StatusDocument): boolean | nul
 }
 
 /** One sample for each unit that is expected to fail over. */
-export const failoverSamples = (document: StatusDocument): readonly Sample[] =>
+export const failoverSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
     .map(([unit, entries]) => [{ unit }, !entries.some(cannotFailOver)]);

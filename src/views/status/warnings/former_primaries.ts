@@ -5,13 +5,13 @@
 import { formatAgentRef } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
-import { everywhere, promotedOn } from "../queries.ts";
+import { allReportedResources, promotedOn } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
 const GUIDE = "docs/operate/postgresql.md";
 
 export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
-  return everywhere(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
+  return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
     if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
     const { node } = here;
     const [primary] = promotedOn(unit, snapshot);

@@ -8,8 +8,8 @@ import {
 } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
 import { critical, type Warning, warning } from "../document.ts";
-import type { Screen, Section } from "../text/section.ts";
-import { everywhere, namesUp } from "../queries.ts";
+import type { StatusScreen, StatusSection } from "../text/section.ts";
+import { allReportedResources, upNodeNames } from "../queries.ts";
 
 interface ActiveCheck extends CheckStatus {
   readonly resource: ResourceId;
@@ -18,8 +18,8 @@ interface ActiveCheck extends CheckStatus {
 
 /** The checks of online nodes. The last report of an offline node is out of date. */
 export function activeChecks(snapshot: Snapshot): readonly ActiveCheck[] {
-  const online = namesUp(snapshot);
-  return everywhere(snapshot).flatMap(({ resource, here: { node, check } }) =>
+  const online = upNodeNames(snapshot);
+  return allReportedResources(snapshot).flatMap(({ resource, here: { node, check } }) =>
     check !== undefined && online.has(node) ? [{ ...check, resource: resource.id, node }] : []
   );
 }
@@ -32,7 +32,9 @@ export const CHECK_PHRASES = {
 
 const COLORS = { pending: "yellow", passing: "green", failing: "red", unknown: "yellow" } as const;
 
-export const healthChecks = ({ document, paint }: Pick<Screen, "document" | "paint">): Section => ({
+export const healthChecksSection = (
+  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+): StatusSection => ({
   title: "Health Checks",
   lines: activeChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>
     `  * ${resource} on ${node}: ${name} ${paint(state, COLORS[state])} (${detail})`
@@ -40,7 +42,7 @@ export const healthChecks = ({ document, paint }: Pick<Screen, "document" | "pai
 });
 
 export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
-  const online = namesUp(snapshot);
+  const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
     resources.flatMap(({ id, on }) => {
       const reports = on.filter(({ node }) => online.has(node));

@@ -2,7 +2,7 @@
 import type { ResourceId } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
-import { listOf } from "../format.ts";
+import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
@@ -32,6 +32,6 @@ export function warnOfUnknownState({ nodes, units }: Snapshot): readonly Warning
 }
 
 const named = (ids: readonly ResourceId[]): string =>
-  listOf(
+  joinWithAnd(
     ids.length > MAX_NAMED ? [...ids.slice(0, MAX_NAMED), `${ids.length - MAX_NAMED} more`] : ids,
   );

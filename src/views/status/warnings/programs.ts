@@ -1,9 +1,11 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
 import { type StatusDocument, type Warning, warning } from "../document.ts";
-import { count, formatAge } from "../format.ts";
-import type { Screen, Section } from "../text/section.ts";
+import { countWithNoun, formatAge } from "../format.ts";
+import type { StatusScreen, StatusSection } from "../text/section.ts";
 
-export const programs = ({ document, paint }: Pick<Screen, "document" | "paint">): Section => ({
+export const programsSection = (
+  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+): StatusSection => ({
   title: "Supervised Programs ([[run]]) on This Node",
   lines: (document.programs ?? []).map(({ name, user, state, for: age, why }) => {
     const words = {
@@ -16,12 +18,14 @@ export const programs = ({ document, paint }: Pick<Screen, "document" | "paint">
 });
 
 /** The number of consecutive early exits that counts as a crash loop. */
-const KEEPS_ENDING = 3;
+const CRASH_LOOP_EXITS = 3;
 
 export const warnOfPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
-  programs.filter(({ state, ends }) => state !== "over" && ends >= KEEPS_ENDING)
+  programs.filter(({ state, ends }) => state !== "over" && ends >= CRASH_LOOP_EXITS)
     .map(({ name, ends, why }) =>
       warning(
-        `Program keeps exiting: ${name} ([[run]]) exited ${count(ends, "time")} in a row: ${why}`,
+        `Program keeps exiting: ${name} ([[run]]) exited ${
+          countWithNoun(ends, "time")
+        } in a row: ${why}`,
       )
     );

@@ -2,10 +2,10 @@
 import type { NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
-import { listOf } from "../format.ts";
+import { joinWithAnd } from "../format.ts";
 import { isUp } from "../queries.ts";
 
-export const overrideCommand = (nodes: readonly NodeName[]): string =>
+export const quorumOverrideCommand = (nodes: readonly NodeName[]): string =>
   `hb fence confirm ${nodes.join(" ")} --override-quorum`;
 
 export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
@@ -25,11 +25,11 @@ export function offerOverride(snapshot: Snapshot): string {
     properties["no-quorum-policy"] === "ignore";
   return isUseless
     ? ""
-    : `. If you are sure that ${areOff(missing)}, run: ${overrideCommand(missing)}`;
+    : `. If you are sure that ${areOff(missing)}, run: ${quorumOverrideCommand(missing)}`;
 }
 
 const areOff = (nodes: readonly NodeName[]): string =>
-  `${listOf(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
+  `${joinWithAnd(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
 
 export function warnOfOverride({ quorum: { override } }: Snapshot): readonly Warning[] {
   if (override === undefined) return [];

@@ -1,7 +1,7 @@
 /** The results of the nodes' readiness verifications. */
 import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
 import { notice, type Warning, warning } from "../document.ts";
-import { count } from "../format.ts";
+import { countWithNoun } from "../format.ts";
 
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
 const LISTED = 5;
@@ -26,7 +26,9 @@ export const warnOfReadiness = ({ nodes, units }: Snapshot): readonly Warning[] 
 
 const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly string[] => [
   ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
-  ...entries.length > LISTED ? [`${lead} ${count(entries.length - LISTED, "more resource")}`] : [],
+  ...entries.length > LISTED
+    ? [`${lead} ${countWithNoun(entries.length - LISTED, "more resource")}`]
+    : [],
 ];
 
 /** An older daemon does not verify readiness, and rejects requests that refer to it. */

@@ -1,11 +1,11 @@
 /** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
 import { describeFenceConflict } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
-import { failuresOf, fenceProblem, uncleanBecause } from "../fence_state.ts";
-import { reachOf, unarmedIn } from "../text/screen_safeguards.ts";
+import { deviceFailuresOf, lastFenceProblem, uncleanBecause } from "../fence_state.ts";
+import { pingReachabilityOf, unarmedWatchdogs } from "../text/screen_safeguards.ts";
 import { isUp } from "../queries.ts";
 import { critical, notice, type Warning, warning } from "../document.ts";
-import { listOf } from "../format.ts";
+import { joinWithAnd } from "../format.ts";
 
 export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
   const up = snapshot.nodes.filter(isUp);
@@ -31,7 +31,7 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
   const because = uncleanBecause(node, snapshot);
   if (because === null) return [];
   const { name } = node;
-  const problem = fenceProblem(name, snapshot);
+  const problem = lastFenceProblem(name, snapshot);
   const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
   const remedy = isUp(node)
     ? ""
@@ -66,8 +66,8 @@ const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readon
 /** Returns one warning per device and failure reason, which names all affected nodes. */
 const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
   fencing.devices.flatMap((device) =>
-    [...Map.groupBy(failuresOf(device), ({ why }) => why)].map(([why, failures]) => {
-      const nodes = listOf(failures.map(({ node }) => node));
+    [...Map.groupBy(deviceFailuresOf(device), ({ why }) => why)].map(([why, failures]) => {
+      const nodes = joinWithAnd(failures.map(({ node }) => node));
       return warning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
     })
   );
@@ -82,7 +82,7 @@ function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
 }
 
 const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
-  unarmedIn(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
+  unarmedWatchdogs(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
 
 const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
   watchdog?.requested === undefined ? [] : [warning(
@@ -102,18 +102,20 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
  * fault.
  */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
-  const lost = up.filter((node) => reachOf(node).of > 0 && reachOf(node).reached === 0);
+  const lost = up.filter((node) =>
+    pingReachabilityOf(node).of > 0 && pingReachabilityOf(node).reached === 0
+  );
   const partly = up.filter((node) => !lost.includes(node))
-    .flatMap((node) => reachOf(node).missed.map((ping) => ({ ping, node: node.name })));
+    .flatMap((node) => pingReachabilityOf(node).missed.map((ping) => ({ ping, node: node.name })));
   return [
     ...lost.map((node) =>
       warning(
         `Connectivity lost: ${node.name} cannot reach any ping node ` +
-          `(${listOf(reachOf(node).missed)}). Check its network connection`,
+          `(${joinWithAnd(pingReachabilityOf(node).missed)}). Check its network connection`,
       )
     ),
     ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
-      warning(`Ping node unreachable: ${ping} from ${listOf(all.map(({ node }) => node))}`)
+      warning(`Ping node unreachable: ${ping} from ${joinWithAnd(all.map(({ node }) => node))}`)
     ),
   ];
 }

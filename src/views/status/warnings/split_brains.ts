@@ -1,14 +1,14 @@
 /** Warns of past split brains until an administrator acknowledges them. */
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
-import { formatAge, listFew, listOf } from "../format.ts";
-import { heldTwice } from "../queries.ts";
+import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
+import { splitBrainUnits } from "../queries.ts";
 
 /** A split brain that has not ended has its own, critical warning. */
 export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   const { splitBrains = [] } = snapshot;
   if (splitBrains.length === 0) return [];
-  const ongoing = new Set<string | null>(heldTwice(snapshot).map(({ unit }) => unit.name));
+  const ongoing = new Set<string | null>(splitBrainUnits(snapshot).map(({ unit }) => unit.name));
   const promotable = new Set<string | null>(
     snapshot.units.flatMap(({ name, clone }) => clone?.promotable ? name : []),
   );
@@ -17,7 +17,9 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   ) =>
     warning(
       `Split brain occurred: ${unit ?? "further resources"} ` +
-        `${promotable.has(unit) ? "was promoted" : "ran"} on ${listOf(nodes)} at the same time ` +
+        `${promotable.has(unit) ? "was promoted" : "ran"} on ${
+          joinWithAnd(nodes)
+        } at the same time ` +
         `for ${formatAge(duration)}, from ${formatUtc(began)}` +
         `${count > 1 ? ` (the last of ${count} times)` : ""}. Check the data, then run: ` +
         `hb acknowledge${unit === null ? "" : ` ${unit}`}`,
@@ -29,7 +31,9 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
 export function pastSplitBrainClauses(snapshot: Snapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);
-  return [`a split brain${units.length === 0 ? "" : ` of ${listFew(units)}`} is not acknowledged`];
+  return [
+    `a split brain${units.length === 0 ? "" : ` of ${joinAbbreviated(units)}`} is not acknowledged`,
+  ];
 }
 
 /** Uses UTC so that the warning is identical on all nodes and clients. */

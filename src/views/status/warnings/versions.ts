@@ -3,31 +3,36 @@ import type { NodeName, Release } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { isUp } from "../queries.ts";
 import { critical, type Warning, warning } from "../document.ts";
-import { listOf } from "../format.ts";
+import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
 
 /** Groups the nodes that are up by version. An older daemon's status may not include versions. */
 const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[]> => {
   const known = nodes.filter(isUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
-  const groups = Map.groupBy(known, ({ hb }) => versionOf(hb));
+  const groups = Map.groupBy(known, ({ hb }) => formatHbVersion(hb));
   return new Map([...groups].map(([version, group]) => [version, group.map(({ name }) => name)]));
 };
 
-export const isMixed = (snapshot: Snapshot): boolean => versionsIn(snapshot).size > 1;
+export const hasMixedVersions = (snapshot: Snapshot): boolean => versionsIn(snapshot).size > 1;
 
 /** crm_mon's marker before `partition with quorum`. Empty if all nodes run the same version. */
-export const mixedWord = (snapshot: Snapshot): string => isMixed(snapshot) ? `${MIXED} ` : "";
+export const mixedVersionPrefix = (snapshot: Snapshot): string =>
+  hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
 export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
-  const versions = [...versionsIn(snapshot)].map(([version, on]) => `${version} on ${listOf(on)}`);
-  const mixed = isMixed(snapshot)
+  const versions = [...versionsIn(snapshot)].map(([version, on]) =>
+    `${version} on ${joinWithAnd(on)}`
+  );
+  const mixed = hasMixedVersions(snapshot)
     ? [warning(`${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`)]
     : [];
   const apart = snapshot.nodes.flatMap(({ name, hb }) =>
     hb?.understood === false
       ? critical(
-        `Incompatible versions: ${name} runs ${versionOf(hb)} (protocol ${levelsWord(hb)}) ` +
+        `Incompatible versions: ${name} runs ${formatHbVersion(hb)} (protocol ${
+          formatProtocolLevels(hb)
+        }) ` +
           "and cannot communicate with this node. Upgrade the older node",
       )
       : []
@@ -36,9 +41,9 @@ export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
 }
 
 /** Formats a version, such as `hb 1.2.0`. */
-export const versionOf = ({ version }: Release): string =>
+export const formatHbVersion = ({ version }: Release): string =>
   version === null ? "an unknown hb version" : `hb ${version}`;
 
 /** Formats the supported protocol levels: `level 1` or `levels 1 to 2`. */
-export const levelsWord = ({ lowest, highest }: Release): string =>
+export const formatProtocolLevels = ({ lowest, highest }: Release): string =>
   lowest === highest ? `level ${lowest}` : `levels ${lowest} to ${highest}`;

@@ -13,7 +13,7 @@ import type {
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { warnOfConnectivity } from "./connectivity.ts";
-import { OTHER_TERMS } from "../events/describe.ts";
+import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
 import { isUnreachable, uncleanBecause } from "../fence_state.ts";
@@ -21,26 +21,37 @@ import { warnOfFormerPrimaries } from "./former_primaries.ts";
 import { warnOfCertificates } from "./certificates.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
-import { missingNodes, offerOverride, overrideCommand, warnOfOverride } from "./quorum_override.ts";
+import {
+  missingNodes,
+  offerOverride,
+  quorumOverrideCommand,
+  warnOfOverride,
+} from "./quorum_override.ts";
 import { warnOfReadiness } from "./readiness.ts";
 import { warnOfHostName } from "./host_name.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "../text/screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
-import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "../queries.ts";
+import {
+  allReportedResources,
+  isUp,
+  localNodeOf,
+  resourceNames,
+  splitBrainUnits,
+} from "../queries.ts";
 import { warnOfStrays } from "./strays.ts";
 import { warnOfVersions } from "./versions.ts";
 import { warnOfExemptions } from "./lease_exemptions.ts";
 import { warnOfRevisions } from "./revisions.ts";
 import { warnOfSafeguards } from "./safeguards.ts";
 import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
-import { formatAge, formatTimeLeft, listOf, votesWord } from "../format.ts";
+import { formatAge, formatTimeLeft, formatVotes, joinWithAnd } from "../format.ts";
 
 export function warningsOf(document: StatusDocument): readonly Warning[] {
   const { snapshot } = document;
   const all = [
     ...warnOfLoop(document),
-    ...warnOfTwoHolders(snapshot),
+    ...warnOfSplitBrain(snapshot),
     ...warnOfPastSplitBrains(snapshot),
     ...warnOfPartition(snapshot),
     ...warnOfOverride(snapshot),
@@ -66,7 +77,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfFailover(document),
     ...warnOfPrograms(document),
     ...warnOfBans(snapshot),
-    ...leftByOperators(snapshot),
+    ...overrideNotices(snapshot),
   ];
   const seen = new Set<string>();
   return all.filter(({ text }) => !seen.has(text) && seen.add(text)).toSorted(bySeverity);
@@ -79,11 +90,11 @@ function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Warni
   )];
 }
 
-function warnOfTwoHolders(snapshot: Snapshot): readonly Warning[] {
-  return heldTwice(snapshot).map(({ unit, holders }) =>
+function warnOfSplitBrain(snapshot: Snapshot): readonly Warning[] {
+  return splitBrainUnits(snapshot).map(({ unit, holders }) =>
     critical(
       `Split brain detected: ${unit.name} ` +
-        `${unit.clone?.promotable ? "is promoted" : "runs"} on ${listOf(holders)} at the ` +
+        `${unit.clone?.promotable ? "is promoted" : "runs"} on ${joinWithAnd(holders)} at the ` +
         "same time",
     )
   );
@@ -102,7 +113,7 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
     case "joined": {
       const without = quorum.held ? [] : [
         critical(
-          `No quorum: this partition has ${votesWord(quorum)}${missedVote(snapshot)}` +
+          `No quorum: this partition has ${formatVotes(quorum)}${missedVote(snapshot)}` +
             offerOverride(snapshot),
         ),
       ];
@@ -140,11 +151,11 @@ function warnOfWait(snapshot: Snapshot): Warning {
   if (missing.length === 0) return warning("Waiting for peers: this node has just started");
   const absentVotes = nodes.reduce((sum, node) => sum + (isUp(node) ? 0 : node.votes), 0);
   const remedy = of > 2 && absentVotes * 2 >= of
-    ? overrideCommand(missingNodes(snapshot))
+    ? quorumOverrideCommand(missingNodes(snapshot))
     : `hb fence confirm ${missing.join(" ")}`;
   return critical(
     "Waiting for all nodes (wait_for_all): resources cannot start without " +
-      `${listOf(missing)}. Start hb there. If you are sure that a missing node is powered ` +
+      `${joinWithAnd(missing)}. Start hb there. If you are sure that a missing node is powered ` +
       `off, run: ${remedy}`,
   );
 }
@@ -159,7 +170,7 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
           "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
       )]
       : [],
-    ...warnOfNext(snapshot),
+    ...warnOfPendingConfig(snapshot),
     ...keyless.map((node) =>
       warning(
         `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
@@ -171,7 +182,9 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
   ];
 }
 
-function warnOfNext({ node, coordinator, config: { next } }: Snapshot): readonly Warning[] {
+function warnOfPendingConfig(
+  { node, coordinator, config: { next } }: Snapshot,
+): readonly Warning[] {
   if (next === null) return [];
   const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
@@ -189,7 +202,7 @@ function warnOfNext({ node, coordinator, config: { next } }: Snapshot): readonly
 
 function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Warning[] {
   if (sameTerms === false) {
-    return [warning(`Quorum configuration mismatch: ${name} ${OTHER_TERMS}`)];
+    return [warning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`)];
   }
   return sameConfig === false
     ? [
@@ -202,25 +215,29 @@ function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly 
 }
 
 function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
-  const failedStops = everywhere(snapshot).filter(({ here }) => here.state === "stopFailed")
-    .map(({ resource, here }) => critical(whyNotStopped(resource.id, here)));
+  const failedStops = allReportedResources(snapshot).filter(({ here }) =>
+    here.state === "stopFailed"
+  )
+    .map(({ resource, here }) => critical(failedStopWarningText(resource.id, here)));
   const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
-    blocked === null
-      ? []
-      : [critical(`Resource blocked: ${name}: ${blocked}${settledBy(unsureOf, snapshot)}`)]
+    blocked === null ? [] : [
+      critical(
+        `Resource blocked: ${name}: ${blocked}${remedyForUnknownState(unsureOf, snapshot)}`,
+      ),
+    ]
   );
   return [...failedStops, ...blocked];
 }
 
 /** Describes a failed stop and its remedy. */
-export function whyNotStopped(id: string, { node, lastFailure }: ResourceOnNode): string {
+export function failedStopWarningText(id: string, { node, lastFailure }: ResourceOnNode): string {
   const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
   return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
     `that node, then run: hb cleanup ${id}`;
 }
 
 /** A suffix with the remedy for a unit that is blocked because the state of a node is unknown. */
-function settledBy(unsureOf: NodeName | null, { nodes }: Snapshot): string {
+function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   const node = nodes.find(({ name }) => name === unsureOf);
   if (node === undefined) return "";
   const { name } = node;
@@ -279,7 +296,7 @@ function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   const ownDown = own.map(({ link, why }) =>
     warning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
   );
-  const silent = snapshot.nodes.filter((node) => isUp(node) && node !== selfOf(snapshot))
+  const silent = snapshot.nodes.filter((node) => isUp(node) && node !== localNodeOf(snapshot))
     .flatMap((node) =>
       node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
         .map(({ link }) => warning(`Link down: ${link} to ${node.name}`))
@@ -288,13 +305,13 @@ function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
 }
 
 /** Notices of operator overrides, each with the command that undoes it, if there is one. */
-function leftByOperators(snapshot: Snapshot): readonly Warning[] {
+function overrideNotices(snapshot: Snapshot): readonly Warning[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
   // An older daemon does not send this field.
   const limited = snapshot.limited ?? [];
-  const stillFor = (wish: ExpiringSettingView["wish"], node: NodeName | null): string => {
-    const one = limited.find((each) => each.wish === wish && each.node === node);
+  const stillFor = (setting: ExpiringSettingView["wish"], node: NodeName | null): string => {
+    const one = limited.find((each) => each.wish === setting && each.node === node);
     return formatTimeLeft(one?.left ?? null);
   };
   const known = new Set(resourceNames({ units }));
@@ -310,14 +327,14 @@ function leftByOperators(snapshot: Snapshot): readonly Warning[] {
     ...nodes.filter((node) => node.maintenance).map(({ name }) =>
       `Node in maintenance: ${name}${stillFor("maintenance", name)} (hb maintenance off ${name})`
     ),
-    ...limited.flatMap(({ wish, node }) =>
-      wish === "standby"
-        ? `Node in standby: ${node}${stillFor(wish, node)} (hb online ${node})`
+    ...limited.flatMap(({ wish: setting, node }) =>
+      setting === "standby"
+        ? `Node in standby: ${node}${stillFor(setting, node)} (hb online ${node})`
         : []
     ),
     ...mine(namesOf(targetRoles, "stopped")).map((name) => {
       const along = units.filter(({ lacks }) => lacks === name).map((unit) => unit.name);
-      const too = along.length === 0 ? "" : `, which also stops ${listOf(along)}`;
+      const too = along.length === 0 ? "" : `, which also stops ${joinWithAnd(along)}`;
       return `Resource disabled: an administrator stopped ${name}${too} (hb start ${name})`;
     }),
     ...mine(namesOf(managed, false)).map((name) =>

@@ -1,5 +1,5 @@
 /** IPMI controllers (OpenIPMI's ipmi_sim) that switch the guests' power. */
-import { type Guest, POWER } from "./guest.ts";
+import { type Guest, POWER_SCRIPT } from "./guest.ts";
 import type { VmLab } from "./vm_lab.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { VmLab } from "./vm_lab.ts";
 export async function startBmc(lab: VmLab, { directory, number }: Guest): Promise<void> {
   const lan = `name "guest${number}"
 set_working_mc 0x20
-chassis_control "${POWER} ${directory}"
+chassis_control "${POWER_SCRIPT} ${directory}"
 startlan 1
 addr 192.168.9.${number} 623
 guid ${String(number).repeat(32)}

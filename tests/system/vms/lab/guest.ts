@@ -8,11 +8,11 @@ import {
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import type { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
 
-export const POWER = new URL("power.sh", import.meta.url).pathname;
+export const POWER_SCRIPT = new URL("power.sh", import.meta.url).pathname;
 /** The deadline for anything that must happen eventually. Emulated guests are slow. */
 export const EVENTUALLY = 420_000;
 
-export interface Machine {
+export interface VmHost {
   readonly space: Namespace;
   /** The lab's temporary directory. */
   readonly room: string;
@@ -24,7 +24,7 @@ export class Guest {
   readonly directory: string;
   #connection = 0;
 
-  constructor(private readonly machine: Machine, readonly number: number, readonly name: string) {
+  constructor(private readonly machine: VmHost, readonly number: number, readonly name: string) {
     this.directory = `${machine.room}/${number}`;
   }
 
@@ -107,7 +107,9 @@ export class Guest {
 
   async #power(...args: string[]): Promise<void> {
     this.#connection += 1;
-    await runOrThrow(this.machine.space.enter([POWER, this.directory, "set", "power", ...args]));
+    await runOrThrow(
+      this.machine.space.enter([POWER_SCRIPT, this.directory, "set", "power", ...args]),
+    );
   }
 
   /** Connects or disconnects an interface at the switch. The guest keeps its carrier. */

@@ -5,26 +5,26 @@ import { EVENTUALLY, type Guest } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
 
 const RECIPE = new URL("build_image.sh", import.meta.url).pathname;
-export const IMAGE = Deno.env.get("HB_VM_IMAGE") ??
+export const VM_IMAGE_DIRECTORY = Deno.env.get("HB_VM_IMAGE") ??
   new URL("../../../../.cache/vms", import.meta.url).pathname;
 
 export const savedGuest = (number: number) => ({
-  disk: `${IMAGE}/guest${number}.qcow2`,
-  memory: `${IMAGE}/guest${number}.memory`,
+  disk: `${VM_IMAGE_DIRECTORY}/guest${number}.qcow2`,
+  memory: `${VM_IMAGE_DIRECTORY}/guest${number}.memory`,
 });
 
 /** Builds the parts that are missing or outdated. */
 export async function prepareImage(): Promise<void> {
   const recipe = await Deno.readTextFile(RECIPE);
-  await once("image", recipe, () => runOrThrow(["bash", RECIPE, IMAGE]));
+  await once("image", recipe, () => runOrThrow(["bash", RECIPE, VM_IMAGE_DIRECTORY]));
   await once("guests", recipe + await runOrThrow(["qemu-system-x86_64", "--version"]), saveGuests);
 }
 
 async function once(part: string, inputs: string, build: () => Promise<unknown>): Promise<void> {
-  const stamp = `${IMAGE}/${part}.inputs`;
+  const stamp = `${VM_IMAGE_DIRECTORY}/${part}.inputs`;
   if (await Deno.readTextFile(stamp).catch(() => null) === inputs) return;
-  console.log(`Preparing the ${part} in ${IMAGE}. This takes several minutes.`);
-  await runOrThrow(["rm", "-f", stamp, `${IMAGE}/guests.inputs`]);
+  console.log(`Preparing the ${part} in ${VM_IMAGE_DIRECTORY}. This takes several minutes.`);
+  await runOrThrow(["rm", "-f", stamp, `${VM_IMAGE_DIRECTORY}/guests.inputs`]);
   await build();
   await Deno.writeTextFile(stamp, inputs);
 }
@@ -49,7 +49,7 @@ async function saveGuests(): Promise<void> {
 }
 
 async function withGuest(number: number, use: (guest: Guest) => Promise<void>): Promise<void> {
-  const lab = await VmLab.open(IMAGE, NAMES, "/dev/null");
+  const lab = await VmLab.open(VM_IMAGE_DIRECTORY, NAMES, "/dev/null");
   try {
     await use(lab.guest(number));
   } finally {
@@ -59,7 +59,7 @@ async function withGuest(number: number, use: (guest: Guest) => Promise<void>): 
 
 async function save(guest: Guest): Promise<void> {
   const { disk, memory } = savedGuest(guest.number);
-  await guest.create(`${IMAGE}/root.raw`, "");
+  await guest.create(`${VM_IMAGE_DIRECTORY}/root.raw`, "");
   await guest.powerOn();
   await guest.sh("systemctl is-system-running --wait || true; sync");
   await guest.monitor(`migrate -d "exec:cat > '${memory}'"`);

@@ -5,7 +5,7 @@ import { EVENTUALLY } from "./guest.ts";
 import type { VmLab } from "./vm_lab.ts";
 
 /** The line of pg_hba.conf that admits this client. */
-export const CLIENT_ACCESS = "host all postgres 192.168.1.254/32 trust";
+export const PG_HBA_CLIENT_LINE = "host all postgres 192.168.1.254/32 trust";
 
 export class PostgresqlClient {
   readonly #psql: string;

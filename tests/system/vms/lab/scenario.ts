@@ -4,7 +4,7 @@ import { runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { startBmc } from "./bmc.ts";
 import { EVENTUALLY, type Guest } from "./guest.ts";
-import { IMAGE, savedGuest } from "./image.ts";
+import { savedGuest, VM_IMAGE_DIRECTORY } from "./image.ts";
 import { VmLab } from "./vm_lab.ts";
 
 const HB = new URL("../../../../dist/hb", import.meta.url).pathname;
@@ -24,7 +24,7 @@ export function scenario(
   play: (lab: VmLab, context: Deno.TestContext) => Promise<void>,
 ): void {
   Deno.test(name, async (context) => {
-    const lab = await VmLab.open(IMAGE, guests, HB);
+    const lab = await VmLab.open(VM_IMAGE_DIRECTORY, guests, HB);
     try {
       await Promise.all(lab.guests.map(async (guest) => {
         const { disk, memory } = savedGuest(guest.number);
@@ -38,7 +38,7 @@ export function scenario(
         await startBmc(lab, guest);
       }));
       console.log(
-        `Log in with: nsenter -n -t ${lab.space.pid} ssh -i ${IMAGE}/key ` +
+        `Log in with: nsenter -n -t ${lab.space.pid} ssh -i ${VM_IMAGE_DIRECTORY}/key ` +
           "-oStrictHostKeyChecking=no -oUserKnownHostsFile=/dev/null 192.168.1.1",
       );
       await play(lab, context);
@@ -56,7 +56,10 @@ export function scenario(
 }
 
 /** Reads config/NAME.toml. Replacements apply only to lines marked (*), and each must match. */
-export async function example(name: string, changes: Record<string, string> = {}): Promise<string> {
+export async function readExampleConfig(
+  name: string,
+  changes: Record<string, string> = {},
+): Promise<string> {
   const text = await Deno.readTextFile(new URL(`../../../../config/${name}.toml`, import.meta.url));
   // An emulated guest can stall for several seconds.
   const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"')
@@ -95,7 +98,11 @@ export async function nameWebPages(guests: readonly Guest[]): Promise<void> {
 }
 
 /** Waits until one of these guests serves the client, and returns that guest. */
-export function servedBy(lab: VmLab, guests: readonly Guest[], address = VIP): Promise<Guest> {
+export function awaitServingGuest(
+  lab: VmLab,
+  guests: readonly Guest[],
+  address = VIP,
+): Promise<Guest> {
   const server = async () => {
     const { output } = await lab.try(`curl -s --noproxy '*' -m 3 http://${address}/`);
     return guests.find(({ name }) => name === output) ?? null;

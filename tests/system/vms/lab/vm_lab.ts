@@ -9,9 +9,9 @@ import {
   runOrThrow,
 } from "../../../../src/cli/demo/lab/command.ts";
 import { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
-import { Guest, type Machine } from "./guest.ts";
+import { Guest, type VmHost } from "./guest.ts";
 
-export class VmLab implements Machine {
+export class VmLab implements VmHost {
   readonly guests: readonly Guest[];
 
   private constructor(

@@ -17,7 +17,7 @@ import {
   type Millis,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import { describe } from "../../../../src/views/status/mod.ts";
+import { describeEvent } from "../../../../src/views/status/mod.ts";
 import { device, fails, FencingSimulation, need, type ScriptedResult, works } from "./plant.ts";
 
 /** A device's error for each calling node, and the duration of its calls. */
@@ -121,4 +121,4 @@ const LINES: readonly (readonly [RegExp, Act])[] = [
 ];
 
 const formatEvent = ([at, node, event]: readonly [Instant, NodeName, Event]): string =>
-  `${(at / 1000).toFixed(1).padStart(6)}s ${node}  ${describe(event).text}\n`;
+  `${(at / 1000).toFixed(1).padStart(6)}s ${node}  ${describeEvent(event).text}\n`;

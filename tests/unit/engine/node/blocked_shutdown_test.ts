@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, resourceId } from "../../../../src/model/mod.ts";
-import { describe } from "../../../../src/views/status/mod.ts";
+import { describeEvent } from "../../../../src/views/status/mod.ts";
 import { Rig } from "./rig.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
@@ -21,7 +21,7 @@ function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
 }
 
 const logOf = (rig: Rig, name: NodeName): string =>
-  rig.reports(name).map((event) => describe(event).text).join("\n");
+  rig.reports(name).map((event) => describeEvent(event).text).join("\n");
 
 Deno.test("a shutdown leaves a resource whose stop fails running, along with the group members before it", () => {
   for (const nodes of [2, 3]) {

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
-import { engineOf, hb, isolate, submit } from "../../cli/simulated_cluster.ts";
+import { engineOf, hb, isolateNode, submitRequest } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -76,15 +76,18 @@ Deno.test("the CIB omits a ban that only this node has stored", async () => {
 
 Deno.test("a conditional ban can be repeated, but not overwritten", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
-  assertEquals([submit(rig, N2, onlyOn(N2)), submit(rig, N2, onlyOn(N2))], [null, null]);
-  assertMatch(submit(rig, N3, onlyOn(N3)) ?? "", /another request/);
+  assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
+    null,
+    null,
+  ]);
+  assertMatch(submitRequest(rig, N3, onlyOn(N3)) ?? "", /another request/);
 });
 
 Deno.test("a ban that exceeds the size of a setting is refused, and later commands work", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const hosts = nodes(31).map((name) => name.padEnd(200, "x") as NodeName);
-  assertMatch(submit(rig, N2, { ...onlyOn(N2), nodes: [N2, ...hosts] }) ?? "", /too long/);
-  assertEquals(submit(rig, N2, onlyOn(N2)), null);
+  assertMatch(submitRequest(rig, N2, { ...onlyOn(N2), nodes: [N2, ...hosts] }) ?? "", /too long/);
+  assertEquals(submitRequest(rig, N2, onlyOn(N2)), null);
 });
 
 Deno.test("a handler's promotion ban survives the removal and rollback of its clone", () => {
@@ -95,7 +98,7 @@ Deno.test("a handler's promotion ban survives the removal and rollback of its cl
     for (const node of rig.names) rig.reload(node, clusterConfig(shape));
     rig.run(1500);
   };
-  assertEquals(submit(rig, N2, { ...onlyOn(N2), name: "disk", promoted: true }), null);
+  assertEquals(submitRequest(rig, N2, { ...onlyOn(N2), name: "disk", promoted: true }), null);
   load(plain);
   load(cloned);
   for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
@@ -103,7 +106,7 @@ Deno.test("a handler's promotion ban survives the removal and rollback of its cl
   assertEquals(rig.runsOn(N1), ["other"], "the ban affects only the promoted role");
   load(plain);
   const clear = { kind: "clear", name: "disk", id: "fence", node: null, promoted: false } as const;
-  assertEquals([submit(rig, N1, clear), allowed(rig, N2)], [null, undefined]);
+  assertEquals([submitRequest(rig, N1, clear), allowed(rig, N2)], [null, undefined]);
 });
 
 /** The node receives the replies to its first heartbeat, but its later messages are lost. */
@@ -111,5 +114,5 @@ function storeAndIsolate(rig: Rig, node: NodeName): void {
   send(rig, node);
   for (const peer of rig.names) rig.network.cut(node, peer);
   assert(rig.until(() => allowed(rig, node) !== undefined, 200) !== null);
-  isolate(rig, node);
+  isolateNode(rig, node);
 }

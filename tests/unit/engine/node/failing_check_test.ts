@@ -12,7 +12,7 @@ import type { Request } from "../../../../src/engine/node/mod.ts";
 import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
-import { healthy } from "../../../../src/views/status/http/health_endpoints.ts";
+import { checkNodeHealth } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/world.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -85,7 +85,7 @@ Deno.test("/health and the headline report a service that runs but fails its che
   failOn(rig, rig.names);
   rig.during(10_000);
   const problems = (node: NodeName) =>
-    healthy(rig.status(node)).flatMap(({ problem }) => problem ?? []);
+    checkNodeHealth(rig.status(node)).flatMap(({ problem }) => problem ?? []);
   assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
   const { state, clauses } = headlineOf(rig.status());
   assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);

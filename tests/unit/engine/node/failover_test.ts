@@ -10,11 +10,11 @@ import {
 import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { alertOf, nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { engineOf } from "../../cli/simulated_cluster.ts";
 import { fakeWorld } from "../../cli/fake_world.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
-import { documentOf, n1, n2, n3, web } from "../../views/status/documents.ts";
+import { n1, n2, n3, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 import { ServiceRig } from "./service_rig.ts";
 
@@ -63,7 +63,7 @@ function failStartOn(rig: Rig, node: NodeName): void {
 function status(rig: Rig, node = n1, tracker = new FailoverTracker()): StatusDocument {
   const engine = engineOf(rig, node);
   while (tracker.advance(engine.failoverInput(rig.now), rig.now));
-  return documentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
+  return statusDocumentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
 }
 
 const headline = (document: StatusDocument): string => headlineOf(document).clauses.join("; ");
@@ -189,7 +189,7 @@ for (const { name, make, fault, warning } of CASES) {
     for (const node of rig.daemons.keys()) {
       assertEquals(status(rig, node).failover, document.failover, node);
     }
-    const { code, line } = nagios(document);
+    const { code, line } = nagiosResultOf(document);
     assertEquals(code, warning ? 1 : 0, line);
     if (warning) assertMatch(line, warning);
     assertMatch(headline(document), warning ? /no node is ready to take over$/ : /n\d is ready/);
@@ -215,7 +215,7 @@ Deno.test("a standby that is banned by its fail count is not ready until hb clea
   assertEquals(await main(["status", "--nagios"], world), 1);
   assertEquals(await main(["tool", "crm_mon", "-s"], world), 0);
   request(rig, { kind: "cleanup", resource: resourceId("nginx"), node: n2 });
-  assertEquals(nagios(status(rig, n1, tracker)).code, 0);
+  assertEquals(nagiosResultOf(status(rig, n1, tracker)).code, 0);
   assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);
 });
 
@@ -239,7 +239,7 @@ Deno.test("a last-resort node with a failed verification or without a link is no
   for (const document of [status(broken), status(unplugged)]) {
     assertEquals(states(document), ["web unready n2"]);
     assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");
-    assertMatch(nagios(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
+    assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
   }
 });
 
@@ -266,11 +266,14 @@ Deno.test("a node on which the health check has failed is not ready until hb cle
   rig.check = (node) => node === n1 ? { verdict: "failed", cause: "status", detail: "502" } : null;
   rig.run(10_000);
   assertEquals(states(status(rig)), ["web unready n1"]);
-  assertMatch(nagios(status(rig)).line, /^CLUSTER WARN: Failover .*hb cleanup nginx --node n1/);
+  assertMatch(
+    nagiosResultOf(status(rig)).line,
+    /^CLUSTER WARN: Failover .*hb cleanup nginx --node n1/,
+  );
   rig.check = () => null;
   request(rig, { kind: "cleanup", resource: null, node: null });
   rig.run(3000);
-  assertEquals(nagios(status(rig)).code, 0);
+  assertEquals(nagiosResultOf(status(rig)).code, 0);
 });
 
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;
@@ -295,7 +298,7 @@ for (const [name, shape, command] of QUIET) {
     const rig = cluster(shape);
     if (command) request(rig, command);
     const document = status(rig);
-    assertEquals(nagios(document).code, 0, nagios(document).line);
+    assertEquals(nagiosResultOf(document).code, 0, nagiosResultOf(document).line);
     assertNotMatch(headline(document), /ready|readiness/);
     assertNotMatch(renderMetrics(document), /hb_failover_ready/);
   });
@@ -309,7 +312,7 @@ Deno.test("a planned move causes no assessment while it runs, and no warning on 
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   for (let time = 0; time < 500; time++) {
     for (const [node, tracker] of trackers) {
-      assertNotMatch(nagios(status(rig, node, tracker)).line, /Failover/);
+      assertNotMatch(nagiosResultOf(status(rig, node, tracker)).line, /Failover/);
     }
     if (rig.runsOn(n2).length < 2) assertStrictEquals(trackers[0]![1].view, before);
     rig.run(1);
@@ -357,7 +360,7 @@ for (const nodes of [2, 3]) {
     const { config } = rig;
     rig.reload(stale, { ...config, resources: config.resources.filter(({ id }) => id !== "db") });
     rig.run(5000);
-    const { code, line } = nagios(status(rig, dc));
+    const { code, line } = nagiosResultOf(status(rig, dc));
     assertEquals(code, 2, line);
     assertMatch(
       line,

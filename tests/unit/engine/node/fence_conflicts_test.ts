@@ -1,8 +1,8 @@
 /** A running cluster whose fence devices would power off the wrong node. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios } from "../../../../src/views/status/mod.ts";
-import { documentOf, n1, n2 } from "../../views/status/documents.ts";
+import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
+import { n1, n2, statusDocumentOf } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const device = (name: string, plug: string, more = ""): string =>
@@ -31,7 +31,7 @@ Deno.test("fencing fails and nothing starts if the only device would fence the w
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [[], []]);
   const failures = rig.reports(n1).flatMap((one) => one.kind === "fencingFailed" ? one.why : []);
   assertMatch(failures.join(), /^a: Wrong fence target: .* n2 with a.* Correct the plug/);
-  const { line } = nagios(documentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
+  const { line } = nagiosResultOf(statusDocumentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
   assertMatch(line, /^CLUSTER CRIT: .*; Wrong fence target: hb refuses to fence n1 with a/);
 });
 
@@ -46,7 +46,7 @@ Deno.test("the status names a node that has only manual fencing while the others
     '[[fence]]\nname = "operator"\nagent = "manual"\nlevel = 9',
   ];
   const rig = Rig.settled({ nodes: 2, ...WEB, more });
-  const { line } = nagios(documentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
+  const { line } = nagiosResultOf(statusDocumentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
   assertEquals(line.match(/Manual fencing only: a failover from \w+/g), [
     "Manual fencing only: a failover from n2",
   ]);

@@ -15,7 +15,7 @@ import { nodes } from "../../../support/cluster_config.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
 import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
 import { MessageSniffer } from "../../../sim/stranger.ts";
-import { documentOf, WALL } from "../../views/status/documents.ts";
+import { FIXTURE_TIME, statusDocumentOf } from "../../views/status/documents.ts";
 import { anyMessage } from "../wire/arbitrary_message.ts";
 import { Rig } from "./rig.ts";
 
@@ -93,8 +93,8 @@ async function assertHealthy(rig: Rig, name: NodeName): Promise<void> {
   for (const { datagram } of rig.effects(name, "send")) {
     assert(stranger.read(datagram) !== null, "a sent datagram cannot be parsed");
   }
-  const events = rig.reports(name).map((event) => ({ wall: WALL, event }));
-  const document = { ...documentOf(), snapshot: daemon.node.snapshot(rig.now), events };
+  const events = rig.reports(name).map((event) => ({ wall: FIXTURE_TIME, event }));
+  const document = { ...statusDocumentOf(), snapshot: daemon.node.snapshot(rig.now), events };
   const app = statusApp(() => document);
   for (const path of ["/", "/metrics", "/api/v1/status", "/api/v1/events", "/cluster"]) {
     const answer = await app.request(path, { headers: { accept: "text/html" } });

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { promotedOn } from "../../../../src/views/status/queries.ts";
-import { engineOf, hb, isolate } from "../../cli/simulated_cluster.ts";
+import { engineOf, hb, isolateNode } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -96,7 +96,7 @@ Deno.test("lifting a ban during a network partition does not remove the next ban
       versions.add(JSON.stringify(engine.clusterState(now).bans));
       const effects = step(input, now);
       const version = JSON.stringify(engine.clusterState(now).bans);
-      if (!versions.has(version) && versions.size === lost) isolate(rig, SECONDARY);
+      if (!versions.has(version) && versions.size === lost) isolateNode(rig, SECONDARY);
       return effects;
     };
     // The request that lifts the ban must not win because of its later clock.
@@ -116,7 +116,7 @@ Deno.test("lifting a ban during a network partition does not remove the next ban
 Deno.test("only an administrator can lift the ban while the primary is unreachable", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
-  isolate(rig, PRIMARY);
+  isolateNode(rig, PRIMARY);
   assertMatch(await unfencePeer(rig), /^\[124\].*n1 has not acknowledged.*hb clear/);
   assertEquals(promotesSecondary(rig), false);
   assertMatch(await hb(rig, SECONDARY, `clear disk --id ${idOf("disk")}`), /^\[0\]/);

@@ -9,9 +9,9 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { alertOf, nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
-import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
+import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const n3 = nodeName("n3");
@@ -53,7 +53,7 @@ function command(rig: Rig, request: Request, node: NodeName = n1): string {
 }
 
 const status = (rig: Rig): StatusDocument =>
-  documentOf(rig.daemons.get(n1)!.node.snapshot(rig.now));
+  statusDocumentOf(rig.daemons.get(n1)!.node.snapshot(rig.now));
 const stops = (rig: Rig, node: NodeName): number =>
   rig.effects(node, "runAgent").filter(({ operation }) => operation.action === "stop").length;
 const alerts = (rig: Rig): readonly (string | undefined)[] =>
@@ -64,10 +64,13 @@ Deno.test("readiness: a failure and its repair reach the status, the metrics and
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(verify(rig));
-  assertMatch(nagios(status(rig)).line, /WARN: Node not ready: n2 would fail to start nginx: syn/);
+  assertMatch(
+    nagiosResultOf(status(rig)).line,
+    /WARN: Node not ready: n2 would fail to start nginx: syn/,
+  );
   assertMatch(renderMetrics(status(rig)), /^hb_node_ready\{node="n2"\} 0$/m);
   repair();
-  assertEquals(nagios(status(verify(rig))).code, 0);
+  assertEquals(nagiosResultOf(status(verify(rig))).code, 0);
   assertMatch(renderMetrics(status(rig)), /^hb_node_ready\{node="n2"\} 1$/m);
   assertEquals(alerts(rig), ["not ready (syntax error)", "ok"]);
 });
@@ -107,7 +110,7 @@ Deno.test("readiness: a pending or unsupported verification neither warns nor re
     rig.readiness.duration = 60_000;
     for (const node of verifying) rig.sendInput(node, { kind: "readinessDue" });
     assertEquals([command(rig, STANDBY), rig.runsOn(n2)], ["accepted", ALL]);
-    assertEquals(nagios(status(rig)).code, 0);
+    assertEquals(nagiosResultOf(status(rig)).code, 0);
   }
 });
 
@@ -185,7 +188,10 @@ function unplug(rig: Rig, node: NodeName): Rig {
 }
 
 Deno.test("readiness: a standby without a carrier does not count as ready", () => {
-  assertMatch(nagios(status(unplug(cluster({}), n2))).line, /Readiness unknown: n2 .*no carrier/);
+  assertMatch(
+    nagiosResultOf(status(unplug(cluster({}), n2))).line,
+    /Readiness unknown: n2 .*no carrier/,
+  );
 });
 
 Deno.test("readiness: an active node without a carrier fails over to an unready node", () => {
@@ -207,10 +213,10 @@ const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
 for (const [name, shape] of Object.entries(NO_ALARM)) {
   Deno.test(`readiness: ${name} raises no alarm`, () => {
     const rig = cluster(shape, n2);
-    assertEquals([nagios(status(rig)).code, alerts(rig)], [0, []]);
+    assertEquals([nagiosResultOf(status(rig)).code, alerts(rig)], [0, []]);
   });
 }
 
 Deno.test("readiness: a failure on the node that mounts the storage is a warning", () => {
-  assertEquals(nagios(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
+  assertEquals(nagiosResultOf(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
 });

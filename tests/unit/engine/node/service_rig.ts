@@ -2,10 +2,10 @@
 import type { Operation, Outcome } from "../../../../src/engine/executor/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
-import { nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster.ts";
-import { documentOf } from "../../views/status/documents.ts";
+import { statusDocumentOf } from "../../views/status/documents.ts";
 import { Rig } from "./rig.ts";
 
 export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeName, NodeName];
@@ -61,13 +61,13 @@ export class ServiceRig extends Rig {
   }
 
   nagios(node = n1): string {
-    return nagios(this.status(node)).line;
+    return nagiosResultOf(this.status(node)).line;
   }
 
   status(node = n1): StatusDocument {
     const engine = this.daemons.get(node)!.node;
     const tracker = new FailoverTracker();
     while (tracker.advance(engine.failoverInput(this.now), this.now));
-    return documentOf(engine.snapshot(this.now), { failover: tracker.view });
+    return statusDocumentOf(engine.snapshot(this.now), { failover: tracker.view });
   }
 }

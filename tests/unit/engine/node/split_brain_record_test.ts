@@ -3,11 +3,11 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { Input } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { nagios } from "../../../../src/views/status/mod.ts";
-import { activeOn, engineOf, hb, isolate } from "../../cli/simulated_cluster.ts";
+import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
+import { activeOn, engineOf, hb, isolateNode } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster.ts";
-import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
+import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /** The simulator's agents report no time of day, which would reset the engine's wall clock. */
@@ -34,14 +34,15 @@ const assertNear = (actual: number, expected: number, tolerance: number): void =
 const snapshotOn = (rig: Rig, node: NodeName) => engineOf(rig, node).snapshot(rig.now);
 const recordsOn = (rig: Rig, node: NodeName) => snapshotOn(rig, node).splitBrains ?? [];
 const warningOn = (rig: Rig, node: NodeName): string | undefined =>
-  /Split brain occurred[^;|]*/.exec(nagios(documentOf(snapshotOn(rig, node))).line)?.[0].trim();
+  /Split brain occurred[^;|]*/.exec(nagiosResultOf(statusDocumentOf(snapshotOn(rig, node))).line)
+    ?.[0].trim();
 
 /**
  * Partitions the cluster for 15 s. Two nodes are then both active for about 13 s, because
  * `deadtime` is 2 s.
  */
 function partition(rig: Rig): Rig {
-  isolate(rig, n1);
+  isolateNode(rig, n1);
   rig.run(15_000);
   rig.network.heal();
   rig.run(5000);
@@ -86,7 +87,10 @@ Deno.test("a healed split brain is a warning on all nodes, with its nodes, time 
     warningOn(rig, n2) ?? "",
     /web ran on n1 and n2 at the same time for 1\d.*s, from 1970-.* UTC\. .*hb acknowledge web$/,
   );
-  assertMatch(renderMetrics(documentOf(snapshotOn(rig, n2))), /^hb_split_brains_unack\w+ 1$/m);
+  assertMatch(
+    renderMetrics(statusDocumentOf(snapshotOn(rig, n2))),
+    /^hb_split_brains_unack\w+ 1$/m,
+  );
 });
 
 Deno.test("the warning survives the restart of all nodes, and ends only with hb acknowledge", async () => {

@@ -6,8 +6,8 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { type NodeName, resourceId, type Stray } from "../../../../src/model/mod.ts";
 import { alertOf } from "../../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { nagios } from "../../../../src/views/status/text/nagios.ts";
-import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
+import { nagiosResultOf } from "../../../../src/views/status/text/nagios.ts";
+import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const nginx = resourceId("nginx");
@@ -23,7 +23,7 @@ const ADDRESS: Stray = {
 
 const pair = (): Rig => Rig.settled({ nodes: 2, ...WEB });
 const statusOn = (rig: Rig, name: NodeName) =>
-  documentOf(rig.daemons.get(name)!.node.snapshot(rig.now));
+  statusDocumentOf(rig.daemons.get(name)!.node.snapshot(rig.now));
 const logged = (rig: Rig, name: NodeName): readonly string[] =>
   rig.reports(name).map(({ kind }) => kind).filter((kind) => kind.startsWith("stray"));
 
@@ -45,14 +45,14 @@ Deno.test("a stray on the standby warns on every node until it is gone, and stop
     const rig = pair();
     scan(rig, n2, [stray], 4);
     for (const name of [n1, n2]) {
-      const { code, line } = nagios(statusOn(rig, name));
+      const { code, line } = nagiosResultOf(statusOn(rig, name));
       assertEquals(code, 1);
       assertStringIncludes(line, `Run on n2: ${command}`);
       assertMatch(renderMetrics(statusOn(rig, name)), /^hb_resource_stray\{.*node="n2".*\} 1$/m);
     }
     scan(rig, n2, [], 1);
     for (const name of [n1, n2]) {
-      assertEquals(nagios(statusOn(rig, name)).code, 0);
+      assertEquals(nagiosResultOf(statusOn(rig, name)).code, 0);
       assertEquals(logged(rig, name), ["strayFound", "strayCleared"]);
     }
     const alerts = [n1, n2].flatMap((name) =>

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { describe } from "../../../../src/views/status/events/describe.ts";
+import { describeEvent } from "../../../../src/views/status/events/describe.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -10,7 +10,9 @@ Deno.test("the surplus instance of a removed clone stops without a report of a s
   for (const node of rig.names) rig.reload(node, clusterConfig(plain));
   rig.run(1500);
   assertEquals(rig.names.flatMap((node) => rig.runsOn(node)), ["app"]);
-  const log = rig.names.flatMap((node) => rig.reports(node)).map((event) => describe(event).text);
+  const log = rig.names.flatMap((node) => rig.reports(node)).map((event) =>
+    describeEvent(event).text
+  );
   assertMatch(log.join("\n"), /Scheduled stop of app.*keeps it/);
   assertNotMatch(log.join("\n"), /split brain/i);
 });

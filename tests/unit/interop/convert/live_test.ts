@@ -1,6 +1,6 @@
 /** Tests changes in Pacemaker's model applied to an existing cluster.toml. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { formatProblem, parseConfig, readValue } from "../../../../src/config/mod.ts";
+import { formatProblem, parseConfig, readTomlValue } from "../../../../src/config/mod.ts";
 import { applyCibChanges, type CibChange } from "../../../../src/interop/convert/mod.ts";
 import {
   readCrmArguments,
@@ -53,7 +53,7 @@ function valid(applied: ReturnType<typeof attempt>): string {
 }
 
 const after = (...steps: readonly Step[]): string => valid(attempt(steps));
-const at = (text: string, path: string): unknown => readValue(text, path.split("/"));
+const at = (text: string, path: string): unknown => readTomlValue(text, path.split("/"));
 const set = (kind: "params" | "meta", id: string, values: Record<string, string | null>): Step => ({
   kind,
   id,

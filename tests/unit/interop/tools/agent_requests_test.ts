@@ -1,25 +1,25 @@
 /** Tool calls on which the PAF, pgsql and ping resource agents depend. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { call, type Circumstances, CONFIG, SCENE } from "./desk.ts";
+import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./desk.ts";
 
 Deno.test("PAF reads the clone's notify attribute from its primitive", async () => {
-  const units = SCENE.units!.map((unit) => ({
+  const units = TOOL_SNAPSHOT.units!.map((unit) => ({
     ...unit,
     clone: unit.clone && { ...unit.clone, notify: true },
   }));
   const typed = "crm_resource --resource pg --meta --get-parameter notify";
-  assertEquals((await call(typed, { scene: { units } })).said, ["true"]);
+  assertEquals((await callTool(typed, { scene: { units } })).said, ["true"]);
 });
 
 Deno.test("a primitive inherits meta attributes from its group, its clone and the defaults", async () => {
-  const config = CONFIG.replace("[defaults]", "[defaults]\npriority = 1").replace(
+  const config = TOOL_CONFIG.replace("[defaults]", "[defaults]\npriority = 1").replace(
     'of = "pg"\npromotable = true',
     'of = "both"\ninterleave = true\npriority = 2\n' +
       '[[group]]\nname = "both"\nmembers = ["pg"]\npriority = 3',
   );
   const meta = async (resource: string, name: string): Promise<readonly string[]> =>
-    (await call(`crm_resource -r ${resource} --meta -g ${name}`, { config })).said;
+    (await callTool(`crm_resource -r ${resource} --meta -g ${name}`, { config })).said;
   assertEquals(await meta("pg", "interleave"), ["true"]);
   assertEquals(await meta("pg", "priority"), ["3"]);
   assertEquals(await meta("pg-clone", "priority"), ["2"]);
@@ -28,8 +28,11 @@ Deno.test("a primitive inherits meta attributes from its group, its clone and th
 });
 
 Deno.test("the tools ignore the case of node names, which pgsql converts to lower case", async () => {
-  const nodes = SCENE.nodes!.map((node) => ({ ...node, name: nodeName(node.name.toUpperCase()) }));
-  const around: Circumstances = { scene: { nodes }, env: { HB_NODE: "N1" } };
+  const nodes = TOOL_SNAPSHOT.nodes!.map((node) => ({
+    ...node,
+    name: nodeName(node.name.toUpperCase()),
+  }));
+  const around: ToolTestOptions = { scene: { nodes }, env: { HB_NODE: "N1" } };
   for (
     const typed of [
       "crm_attribute -l reboot -n master-pg -G",
@@ -43,20 +46,20 @@ Deno.test("the tools ignore the case of node names, which pgsql converts to lowe
     ]
   ) {
     for (const number of [1, 2]) {
-      const exact = await call(`${typed} -N N${number}`, around);
+      const exact = await callTool(`${typed} -N N${number}`, around);
       assertEquals(exact.status, 0, typed);
-      assertEquals(await call(`${typed} -N n${number}`, around), exact, typed);
+      assertEquals(await callTool(`${typed} -N n${number}`, around), exact, typed);
     }
   }
 });
 
 Deno.test("attrd_updater passes the delay to the daemon", async () => {
   const update = async (options: string): Promise<unknown> =>
-    (await call(`attrd_updater -n master-pg ${options}`)).asked[0]?.[1];
+    (await callTool(`attrd_updater -n master-pg ${options}`)).asked[0]?.[1];
   const attribute = { node: "n1", name: "master-pg", scope: "reboot" };
   assertEquals(await update("-U 1 -d 30"), { ...attribute, value: "1", delay: 30_000 });
   assertEquals(await update("--update-delay -d 0"), { ...attribute, value: "1000", delay: 0 });
   assertEquals(await update("-U 1 -d soon"), { ...attribute, value: "1" });
-  const { complaints } = await call("attrd_updater -n pingd -U 1 -d soon");
+  const { complaints } = await callTool("attrd_updater -n pingd -U 1 -d soon");
   assertStringIncludes(complaints.join(), "ignoring the invalid delay soon");
 });

@@ -1,8 +1,8 @@
 /** The commands of crm, crm_resource and crm_attribute that change cluster.toml. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { readValue } from "../../../../src/config/mod.ts";
-import { documentOf } from "../../views/status/documents.ts";
-import { call, CONFIG } from "./desk.ts";
+import { readTomlValue } from "../../../../src/config/mod.ts";
+import { statusDocumentOf } from "../../views/status/documents.ts";
+import { callTool, TOOL_CONFIG } from "./desk.ts";
 
 Deno.test("Pacemaker's commands edit cluster.toml", async () => {
   for (
@@ -30,10 +30,17 @@ Deno.test("Pacemaker's commands edit cluster.toml", async () => {
       ["crm_attribute -n no-quorum-policy -v ignore", "cluster.no_quorum", "ignore"],
     ] as const
   ) {
-    const { edited, asked, hb } = await call(typed);
-    assertEquals([readValue(edited ?? CONFIG, path.split(".")), asked, hb], [value, [], []], typed);
+    const { edited, asked, hb } = await callTool(typed);
+    assertEquals([readTomlValue(edited ?? TOOL_CONFIG, path.split(".")), asked, hb], [
+      value,
+      [],
+      [],
+    ], typed);
   }
-  assertEquals((await call("crm configure rsc_defaults migration-threshold=3")).edited, CONFIG);
+  assertEquals(
+    (await callTool("crm configure rsc_defaults migration-threshold=3")).edited,
+    TOOL_CONFIG,
+  );
 });
 
 Deno.test("a refused command names the cause and changes nothing", async () => {
@@ -49,7 +56,7 @@ Deno.test("a refused command names the cause and changes nothing", async () => {
       ["crm_resource -r none -p x -v 5", 64, "there is no resource, group or clone none"],
     ] as const
   ) {
-    const { status, asked, complaints } = await call(typed);
+    const { status, asked, complaints } = await callTool(typed);
     assertEquals([status, asked], [expected, []], typed);
     assertStringIncludes(complaints.join("\n"), cause);
   }
@@ -57,7 +64,7 @@ Deno.test("a refused command names the cause and changes nothing", async () => {
 
 Deno.test("an edit also resets the runtime setting that would override the new value", async () => {
   const wishes = {
-    ...documentOf({}).snapshot.wishes,
+    ...statusDocumentOf({}).snapshot.wishes,
     maintenance: true,
     targetRoles: { "pg-clone": "stopped" as const },
   };
@@ -67,19 +74,19 @@ Deno.test("an edit also resets the runtime setting that would override the new v
       ["crm resource meta pg-clone set target-role Slave", "start pg-clone --no-wait"],
     ] as const
   ) {
-    const { edited, hb } = await call(typed, { scene: { wishes } });
+    const { edited, hb } = await callTool(typed, { scene: { wishes } });
     assertEquals([edited !== null, hb], [true, [command]]);
   }
 });
 
 Deno.test("crm resource bans, clears, and shows IPaddr2's parameters of an hb:vip", async () => {
-  assertEquals((await call("crm resource ban vip n2 PT5M")).hb, ["ban vip n2 --for 5m"]);
-  assertEquals((await call("crm resource clear vip")).hb, ["clear vip"]);
-  assertEquals((await call("crm resource param vip show ip")).said, ["10.0.0.100"]);
+  assertEquals((await callTool("crm resource ban vip n2 PT5M")).hb, ["ban vip n2 --for 5m"]);
+  assertEquals((await callTool("crm resource clear vip")).hb, ["clear vip"]);
+  assertEquals((await callTool("crm resource param vip show ip")).said, ["10.0.0.100"]);
 });
 
 Deno.test("every clear command removes the constraint that a converted ban left", async () => {
-  const config = `${CONFIG}[[location]]
+  const config = `${TOOL_CONFIG}[[location]]
 name = "cli-ban-vip-on-n2"
 resource = "vip"
 node = "n2"
@@ -88,8 +95,8 @@ score = "-INFINITY"
   for (
     const typed of ["pcs resource clear vip", "crm resource clear vip", "crm_resource -U -r vip"]
   ) {
-    const { edited, hb } = await call(typed, { config });
-    assertEquals([edited, hb], [CONFIG, ["clear vip"]], typed);
+    const { edited, hb } = await callTool(typed, { config });
+    assertEquals([edited, hb], [TOOL_CONFIG, ["clear vip"]], typed);
   }
-  assertEquals((await call("crm resource clear vip n1", { config })).edited, null);
+  assertEquals((await callTool("crm resource clear vip n1", { config })).edited, null);
 });

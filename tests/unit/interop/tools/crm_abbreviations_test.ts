@@ -1,6 +1,6 @@
 /** Abbreviated subcommands, as crmsh accepts them. */
 import { assertEquals } from "@std/assert";
-import { call } from "./desk.ts";
+import { callTool } from "./desk.ts";
 
 Deno.test("crm accepts a unique prefix of a level or a command", async () => {
   for (
@@ -10,9 +10,9 @@ Deno.test("crm accepts a unique prefix of a level or a command", async () => {
       ["crm res mig pg n2", "move pg n2"],
       ["crm clu start --all", "tool pcs cluster start --all"],
     ]
-  ) assertEquals((await call(typed)).hb, [command], typed);
+  ) assertEquals((await callTool(typed)).hb, [command], typed);
   for (const typed of ["crm res st vip", "crm c stop"]) {
-    const { hb, status } = await call(typed);
+    const { hb, status } = await callTool(typed);
     assertEquals([hb, status], [[], 1], typed);
   }
 });

@@ -1,11 +1,18 @@
 /** crm_mon's options and rare states. tests/system/e2e/status_commands_test.ts compares it with Pacemaker. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { unitName } from "../../../../src/model/mod.ts";
-import { FAILED_MONITOR, n1, n2, on, resource, unit } from "../../views/status/documents.ts";
+import {
+  FAILED_MONITOR,
+  n1,
+  n2,
+  reportOnNode,
+  resource,
+  unit,
+} from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
 import { ctime } from "../../../../src/interop/tools/mon/view.ts";
-import { call } from "./desk.ts";
+import { callTool } from "./desk.ts";
 
 /** A cluster in which `web` has failed on n2. */
 const SCENE = {
@@ -13,19 +20,26 @@ const SCENE = {
   units: [
     unit([
       {
-        ...resource("vip", "ocf:heartbeat:IPaddr2", [on(n1, "started"), on(n2, "stopped")]),
+        ...resource("vip", "ocf:heartbeat:IPaddr2", [
+          reportOnNode(n1, "started"),
+          reportOnNode(n2, "stopped"),
+        ]),
         targetRole: "started",
       },
       resource("web", "ocf:pcx:web", [
-        on(n1, "started"),
-        on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR, history: [FAILED_MONITOR] }),
+        reportOnNode(n1, "started"),
+        reportOnNode(n2, "stopped", {
+          failcount: 1,
+          lastFailure: FAILED_MONITOR,
+          history: [FAILED_MONITOR],
+        }),
       ]),
     ], { name: unitName("g-web") }),
   ],
 };
 
 const printed = async (typed: string): Promise<string> =>
-  (await call(typed, { scene: SCENE })).said.join("\n");
+  (await callTool(typed, { scene: SCENE })).said.join("\n");
 
 Deno.test("crm_mon's XML reports a failed operation with its task, result and time", async () => {
   const xml = await printed("crm_mon -1X");
@@ -78,23 +92,23 @@ Deno.test("crm_mon rejects unsupported options with one error and exit status 64
       "--include zork",
     ]
   ) {
-    const { status, complaints } = await call(`crm_mon ${typed}`);
+    const { status, complaints } = await callTool(`crm_mon ${typed}`);
     assertEquals([status, complaints.length], [64, 1], typed);
   }
 });
 
 Deno.test("crm_mon on a terminal keeps updating, unless -1 or XML output is requested", async () => {
   const watched = { watched: true };
-  assertEquals((await call("crm_mon -Afr", watched)).hb, [
+  assertEquals((await callTool("crm_mon -Afr", watched)).hb, [
     "status --watch --inactive --attributes --failcounts",
   ]);
-  assertEquals((await call("crm_mon -1Afr", watched)).hb, []);
-  assertEquals((await call("crm_mon -X", watched)).hb, []);
+  assertEquals((await callTool("crm_mon -1Afr", watched)).hb, []);
+  assertEquals((await callTool("crm_mon -X", watched)).hb, []);
 });
 
 Deno.test("crm_mon does not call a resource stopped while an unclean node may run it", async () => {
   const scene = { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
-  const text = (await call("crm_mon -1rR", { scene })).said.join("\n");
+  const text = (await callTool("crm_mon -1rR", { scene })).said.join("\n");
   assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");
   assertStringIncludes(text, "* gone\t(ocf:heartbeat:Dummy):\t Unknown\n");
   assertStringIncludes(text, "* pg\t(ocf:heartbeat:pgsql):\t Unknown\n");
@@ -103,7 +117,7 @@ Deno.test("crm_mon does not call a resource stopped while an unclean node may ru
     /Failed Fencing Actions:\n {2}\* reboot of n2 failed \(no answer within 60 s\)/,
   );
   assertMatch(text, /Pending Fencing Actions:\n {2}\* reboot of n2 pending: /);
-  const { status, said } = await call("crm_mon -s", { scene });
+  const { status, said } = await callTool("crm_mon -s", { scene });
   assertEquals([status, said], [1, ["CLUSTER WARN: offline node: n2"]]);
 });
 
@@ -111,12 +125,12 @@ Deno.test("a fence device is shown as failed only if it fails on every node", as
   const stateWith = async (first: "works" | "failed", second: "works" | "failed") => {
     const on = [{ node: n1, state: first, why: "" }, { node: n2, state: second, why: "" }];
     const fencing = { ...FENCING, devices: [{ ...FENCING.devices[0]!, on }] };
-    return (await call("pcs stonith status", { scene: { fencing } })).said;
+    return (await callTool("pcs stonith status", { scene: { fencing } })).said;
   };
   const device = "  * ipmi-n2\t(stonith:fence_ipmilan):\t";
   assertEquals(await stateWith("failed", "works"), [`${device} Started n2`]);
   assertEquals(await stateWith("failed", "failed"), [`${device} FAILED n1`]);
-  assertEquals((await call("pcs stonith status")).said, ["NO stonith devices configured"]);
+  assertEquals((await callTool("pcs stonith status")).said, ["NO stonith devices configured"]);
 });
 
 Deno.test("crm_mon reports a timeout as an action that could not be executed", async () => {
@@ -128,9 +142,11 @@ Deno.test("crm_mon reports a timeout as an action that could not be executed", a
     took: 20_003,
   };
   const lastFailure = { ...FAILED_MONITOR, ...timeout };
-  const units = [unit([resource("web", "ocf:pcx:web", [on(n1, "failed", { lastFailure })])])];
+  const units = [
+    unit([resource("web", "ocf:pcx:web", [reportOnNode(n1, "failed", { lastFailure })])]),
+  ];
   assertMatch(
-    (await call("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
+    (await callTool("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
     /\* web 1m30s-interval monitor on n1 could not be executed \(Timed Out\) at .* after 20\.003s$/,
   );
 });

@@ -3,18 +3,25 @@ import { runTool } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import { unitName } from "../../../../src/model/mod.ts";
 import type { Snapshot } from "../../../../src/engine/node/mod.ts";
-import { documentOf, on, ownView, peerView, resource, unit } from "../../views/status/documents.ts";
+import {
+  localNodeView,
+  peerView,
+  reportOnNode,
+  resource,
+  statusDocumentOf,
+  unit,
+} from "../../views/status/documents.ts";
 
-const N1 = ownView().name;
+const N1 = localNodeView().name;
 const N2 = peerView().name;
 
 /**
  * pg is promoted on n1 and unpromoted on n2, and vip runs on n1. Each node has its own attributes.
  */
-export const SCENE: Partial<Snapshot> = {
+export const TOOL_SNAPSHOT: Partial<Snapshot> = {
   properties: { "no-quorum-policy": "stop", pg_REPL_INFO: "n1|1" },
   nodes: [
-    ownView({
+    localNodeView({
       attributes: {
         transient: { "master-pg": "1000", "pg-status": "PRI" },
         permanent: { site: "north" },
@@ -26,14 +33,14 @@ export const SCENE: Partial<Snapshot> = {
     }),
   ],
   units: [
-    unit([resource("vip", "hb:vip", [on(N1, "started"), on(N2, "stopped")])], {
+    unit([resource("vip", "hb:vip", [reportOnNode(N1, "started"), reportOnNode(N2, "stopped")])], {
       name: unitName("vip"),
       isGroup: false,
     }),
     unit([
       resource("pg", "ocf:heartbeat:pgsql", [
-        on(N1, "started", { promoted: true }),
-        on(N2, "started", {
+        reportOnNode(N1, "started", { promoted: true }),
+        reportOnNode(N2, "started", {
           failures: [
             { action: "monitor", interval: 9000, role: "promoted", count: 2, wall: 0 },
             { action: "start", interval: 0, role: null, count: 1, wall: 0 },
@@ -45,7 +52,7 @@ export const SCENE: Partial<Snapshot> = {
       isGroup: false,
       clone: { of: unitName("pg"), promotable: true, unique: false, max: 2, promotedMax: 1 },
     }),
-    unit([resource("gone", "ocf:heartbeat:Dummy", [on(N1, "stopped")])], {
+    unit([resource("gone", "ocf:heartbeat:Dummy", [reportOnNode(N1, "stopped")])], {
       name: unitName("gone"),
       isGroup: false,
     }),
@@ -53,7 +60,7 @@ export const SCENE: Partial<Snapshot> = {
 };
 
 /** The cluster.toml of the same cluster. */
-export const CONFIG = `
+export const TOOL_CONFIG = `
 [cluster]
 name = "shop"
 [[node]]
@@ -100,7 +107,7 @@ first = "vip"
 then = "gone"
 `;
 
-export interface Answer {
+export interface ToolResult {
   readonly status: number | null;
   /** The hb commands to which the tool delegated. */
   readonly hb: readonly string[];
@@ -112,7 +119,7 @@ export interface Answer {
   readonly asked: readonly (readonly [string, unknown])[];
 }
 
-export interface Circumstances {
+export interface ToolTestOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Replaces `TOOL_CONFIG`. */
   readonly config?: string;
@@ -124,7 +131,7 @@ export interface Circumstances {
 }
 
 /** Runs a tool's command line, which is split at spaces. */
-export async function call(typed: string, around: Circumstances = {}): Promise<Answer> {
+export async function callTool(typed: string, options: ToolTestOptions = {}): Promise<ToolResult> {
   const said: string[] = [];
   const complaints: string[] = [];
   const asked: (readonly [string, unknown])[] = [];
@@ -132,26 +139,26 @@ export async function call(typed: string, around: Circumstances = {}): Promise<A
   const outcome = await runTool(name, args, {
     print: (text) => void said.push(...text.split("\n")),
     complain: (text) => void complaints.push(text),
-    environment: (variable) => ({ HB_NODE: "n1", ...around.env })[variable],
+    environment: (variable) => ({ HB_NODE: "n1", ...options.env })[variable],
     status: () =>
       Promise.resolve(
-        around.noDaemon
+        options.noDaemon
           ? refuse("there is no such socket")
-          : ok(documentOf({ ...SCENE, ...around.scene })),
+          : ok(statusDocumentOf({ ...TOOL_SNAPSHOT, ...options.scene })),
       ),
     config: () =>
       Promise.resolve(
-        around.noDaemon ? refuse("there is no such socket") : ok(around.config ?? CONFIG),
+        options.noDaemon ? refuse("there is no such socket") : ok(options.config ?? TOOL_CONFIG),
       ),
     ask: (path, body) => {
       asked.push([path, body]);
-      return Promise.resolve(around.refusal ?? null);
+      return Promise.resolve(options.refusal ?? null);
     },
-    watched: around.watched ?? false,
+    watched: options.watched ?? false,
   });
   const request = typeof outcome === "object" && outcome !== null ? outcome : { hb: [] };
   const instead = "hb" in request ? request.hb : request.afterwards ?? [];
-  const edited = "edit" in request ? request.edit(around.config ?? CONFIG) : null;
+  const edited = "edit" in request ? request.edit(options.config ?? TOOL_CONFIG) : null;
   return {
     status: typeof outcome === "number" ? outcome : null,
     hb: instead.map((words) => words.join(" ")),

@@ -17,7 +17,7 @@ const UNKNOWN = "UNKNOWN";
 /**
  * Returns the arguments of each call, with sample values that match the cluster of `call_tool.ts`.
  */
-export function extractCalls(source: string): readonly (readonly string[])[] {
+export function extractToolCalls(source: string): readonly (readonly string[])[] {
   const lines = logicalLines(source);
   const variables = new Map<string, string>();
   // A function may use a command variable that is assigned further down.

@@ -6,13 +6,13 @@ import fc from "fast-check";
 import { runTool, TOOL_NAMES, type ToolOutcome } from "../../../../src/interop/tools/mod.ts";
 import { ok } from "../../../../src/base/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../../model/foreign_text.ts";
-import { documentOf, ownView, peerView } from "../../views/status/documents.ts";
-import { call, CONFIG } from "./desk.ts";
+import { localNodeView, peerView, statusDocumentOf } from "../../views/status/documents.ts";
+import { callTool, TOOL_CONFIG } from "./desk.ts";
 
 /** The separators in the line of a resource or an attribute. Any further tab fails the tests. */
 const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;
 
-interface Said {
+interface ToolOutput {
   readonly status: ToolOutcome | null;
   readonly lines: readonly string[];
 }
@@ -21,17 +21,18 @@ interface Said {
  * Runs a tool on a cluster with two attributes, named "x" and `text`, that both have the value
  * `text`.
  */
-async function run(name: string, args: readonly string[], text: string): Promise<Said> {
+async function run(name: string, args: readonly string[], text: string): Promise<ToolOutput> {
   const lines: string[] = [];
   const values = { x: text, [text]: text };
   const attributes = { transient: values, permanent: values, utilization: {} };
-  const nodes = [ownView({ attributes }), peerView({ attributes })];
+  const nodes = [localNodeView({ attributes }), peerView({ attributes })];
   const status = await runTool(name, args, {
     print: (line) => void lines.push(line.replace(TABS_OF_CRM_MON, " ")),
     complain: (line) => void lines.push(line),
     environment: () => undefined,
-    status: () => Promise.resolve(ok(documentOf({ nodes, properties: values, warnings: [text] }))),
-    config: () => Promise.resolve(ok(CONFIG)),
+    status: () =>
+      Promise.resolve(ok(statusDocumentOf({ nodes, properties: values, warnings: [text] }))),
+    config: () => Promise.resolve(ok(TOOL_CONFIG)),
     ask: () => Promise.resolve(text),
     watched: false,
   });
@@ -90,11 +91,11 @@ Deno.test("Object.prototype keys are not mistaken for attributes, options or too
     for (
       const words of [`-n ${name} -G -q`, `-n ${name} -N n2 -l reboot`, `-n ${name} -l forever`]
     ) {
-      const { status, said } = await call(`crm_attribute ${words}`);
+      const { status, said } = await callTool(`crm_attribute ${words}`);
       assertEquals([status, said], [105, []]);
     }
-    assertEquals((await call(`attrd_updater -n ${name} -Q`)).status, 105);
-    assertEquals((await call(`crm_attribute --${name}`)).status, 64);
-    assertEquals((await call(name)).status, null);
+    assertEquals((await callTool(`attrd_updater -n ${name} -Q`)).status, 105);
+    assertEquals((await callTool(`crm_attribute --${name}`)).status, 64);
+    assertEquals((await callTool(name)).status, null);
   }
 });

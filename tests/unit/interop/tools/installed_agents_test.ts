@@ -5,8 +5,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { statOf } from "../../../../src/host/file/stat.ts";
 import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
-import { call } from "./desk.ts";
-import { extractCalls } from "./extract_calls.ts";
+import { callTool } from "./desk.ts";
+import { extractToolCalls } from "./extract_calls.ts";
 import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
 
 const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
@@ -20,7 +20,7 @@ const callsIn = (directory: string): readonly AgentCall[] =>
   [...Deno.readDirSync(directory)].flatMap(({ name, isDirectory, isFile }) => {
     const path = `${directory}/${name}`;
     if (isDirectory) return callsIn(path);
-    return isFile ? extractCalls(sourceOf(path)).map((words) => ({ agent: name, words })) : [];
+    return isFile ? extractToolCalls(sourceOf(path)).map((words) => ({ agent: name, words })) : [];
   });
 
 /** The MySQL agents use command variables that their library defines. */
@@ -49,7 +49,7 @@ const covers = (entry: AgentCall, { agent, words }: AgentCall): boolean =>
 async function isRefused({ words }: AgentCall): Promise<boolean> {
   if (!AGENT_TOOLS.includes(words[0] ?? "")) return true;
   const typed = words.map((word) => word.replaceAll(" ", "_")).join(" ");
-  const { status, complaints } = await call(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
+  const { status, complaints } = await callTool(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
   return status !== null && isRefusal(status, complaints);
 }
 
@@ -61,7 +61,7 @@ Deno.test("extractToolCalls finds calls through variables, in substitutions and 
     echo "crm_mon failed"
     helper._exec("crm_ticket",
       "--ticket", name)`;
-  assertEquals(extractCalls(source), [
+  assertEquals(extractToolCalls(source), [
     ["crm_attribute", "-l", "reboot", "-N", "n1", "-v", "a 1"],
     ["crm_node", "-n"],
     ["crm_ticket", "--ticket", "1"],

@@ -4,22 +4,22 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
-import { n2, ownView } from "../../views/status/documents.ts";
+import { localNodeView, n2 } from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
-import { call, type Circumstances } from "./desk.ts";
+import { callTool, type ToolTestOptions } from "./desk.ts";
 
 /**
  * Summarizes a call: its output, the hb commands and requests that it caused, and its exit status.
  */
-async function told(typed: string, around: Circumstances = {}): Promise<string> {
-  const { status, hb, said, asked } = await call(typed, around);
+async function summarize(typed: string, around: ToolTestOptions = {}): Promise<string> {
+  const { status, hb, said, asked } = await callTool(typed, around);
   const instead = hb.map((words) => `hb ${words}`);
   const changes = asked.map(([path, body]) => `${path} ${JSON.stringify(body)}`);
   return [...said, ...instead, ...changes, ...status === null ? [] : [`[${status}]`]].join(" | ");
 }
 
 async function check(table: readonly (readonly [typed: string, answer: string])[]): Promise<void> {
-  for (const [typed, answer] of table) assertEquals(await told(typed), answer, typed);
+  for (const [typed, answer] of table) assertEquals(await summarize(typed), answer, typed);
 }
 
 Deno.test("cl_status matches Heartbeat's output and exit statuses", async () => {
@@ -44,10 +44,10 @@ Deno.test("cl_status matches Heartbeat's output and exit statuses", async () => 
   ]);
   const alone = { noDaemon: true };
   assertEquals(
-    await told("cl_status hbstatus", alone),
+    await summarize("cl_status hbstatus", alone),
     "Heartbeat is stopped on this machine. | [1]",
   );
-  assertEquals(await told("cl_status listnodes", alone), "[1]");
+  assertEquals(await summarize("cl_status listnodes", alone), "[1]");
 });
 
 Deno.test("hb_standby and hb_takeover run hb move for the selected resources", async () => {
@@ -60,9 +60,9 @@ Deno.test("hb_standby and hb_takeover run hb move for the selected resources", a
     ["hb_standby all all", "[1]"],
   ]);
   const onN2 = { scene: { node: n2 } };
-  assertEquals(await told("hb_takeover local", onN2), "hb move vip n2");
+  assertEquals(await summarize("hb_takeover local", onN2), "hb move vip n2");
   assertEquals(
-    await told("hb_takeover foreign", onN2),
+    await summarize("hb_takeover foreign", onN2),
     "There are no resources to move (foreign) | [0]",
   );
 });
@@ -74,9 +74,9 @@ Deno.test("heartbeat -s reports the daemon's state, and -k refers to systemctl",
     ["haresources2cib", "hb convert /etc/ha.d"],
     ["haresources2cib --stdout -c /a/ha.cf /a/haresources", "hb convert /a/ha.cf /a/haresources"],
   ]);
-  assertStringIncludes((await call("heartbeat -k")).complaints.join(), "use systemctl stop hb");
+  assertStringIncludes((await callTool("heartbeat -k")).complaints.join(), "use systemctl stop hb");
   assertEquals(
-    await told("heartbeat -s", { noDaemon: true }),
+    await summarize("heartbeat -s", { noDaemon: true }),
     "heartbeat is stopped. No process | [3]",
   );
 });
@@ -120,15 +120,15 @@ Deno.test("crm subcommands map to hb commands and control requests", async () =>
   for (
     const typed of ["crm resource move", "crm resource", "crm configure primitive x", "pcs zork"]
   ) {
-    const { status, complaints } = await call(typed);
+    const { status, complaints } = await callTool(typed);
     assertEquals([status, complaints.length > 0], [1, true], typed);
   }
-  assertEquals(await told("pcs resource disable vip"), "hb stop vip");
-  assertEquals(await told("pcs cluster unstandby n2"), "hb online n2");
+  assertEquals(await summarize("pcs resource disable vip"), "hb stop vip");
+  assertEquals(await summarize("pcs cluster unstandby n2"), "hb online n2");
 });
 
 Deno.test("crm configure show prints crm's syntax and redacts secrets", async () => {
-  const { said } = await call("crm configure show");
+  const { said } = await callTool("crm configure show");
   const text = said.join("\n");
   for (
     const part of [
@@ -142,8 +142,8 @@ Deno.test("crm configure show prints crm's syntax and redacts secrets", async ()
       "property cib-bootstrap-options: \\\n",
     ]
   ) assertStringIncludes(text, part);
-  assertEquals((await call("crm configure show first-vip")).said.length, 1);
-  assertEquals(await told("crm configure show none"), "[1]");
+  assertEquals((await callTool("crm configure show first-vip")).said.length, 1);
+  assertEquals(await summarize("crm configure show none"), "[1]");
 });
 
 Deno.test("crm_attribute maps the standby and maintenance attributes to runtime settings", async () => {
@@ -182,7 +182,7 @@ Deno.test("crm_simulate, crm_verify and stonith_admin map to hb commands", async
     ["crmadmin -Dq", "n2 | [0]"],
   ]);
   const device = FENCING.devices[0]!;
-  const devices = await call("stonith_admin -L", { scene: { fencing: FENCING } });
+  const devices = await callTool("stonith_admin -L", { scene: { fencing: FENCING } });
   assertEquals([devices.said[0], devices.status], [device.name, 0]);
 });
 
@@ -200,23 +200,26 @@ Deno.test("crm_resource prints resources, parameters, operations and reasons", a
     ["crm_resource --restart -r vip", "hb restart vip"],
     ["crm_resource --wait", "[3]"],
   ]);
-  const operations = await call("crm_resource --list-operations -N n1 -r vip");
+  const operations = await callTool("crm_resource --list-operations -N n1 -r vip");
   assertMatch(
     operations.said.join(),
     /^vip \(hb:vip\): Started: vip_start_0 \(node=n1, .* rc=0, .*: complete$/,
   );
-  assertEquals((await call("crm_resource -L")).said[0], "Full List of Resources:");
+  assertEquals((await callTool("crm_resource -L")).said[0], "Full List of Resources:");
 });
 
 Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a resource", async () => {
-  assertEquals(await told("cibadmin --upgrade"), "[107]");
-  assertMatch(await told("cibadmin --upgrade --force"), /^There is nothing to upgrade: .* \[0\]$/);
-  const { said } = await call("cibadmin -Q -o resources");
+  assertEquals(await summarize("cibadmin --upgrade"), "[107]");
+  assertMatch(
+    await summarize("cibadmin --upgrade --force"),
+    /^There is nothing to upgrade: .* \[0\]$/,
+  );
+  const { said } = await callTool("cibadmin -Q -o resources");
   assertEquals([said[0], said.at(-1)], ["<resources>", "</resources>"]);
   assertStringIncludes(said.join("\n"), '<primitive id="pg" class="ocf" provider="heartbeat"');
   assertEquals(said.join().includes("Geheim1"), false);
   assertMatch(
-    (await call("cibadmin -Q --xpath //primitive[@id='vip']")).said[0]!,
+    (await callTool("cibadmin -Q --xpath //primitive[@id='vip']")).said[0]!,
     /^<primitive id="vip"/,
   );
 });
@@ -224,9 +227,9 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
 Deno.test("no tool fails silently on unknown or missing arguments", async () => {
   for (const name of TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
-      const { status, hb, said, complaints } = await call(`${name}${args}`);
-      const isTold = hb.length > 0 || status === 0 || said.length + complaints.length > 0;
-      assertEquals(isTold, true, `${name}${args}`);
+      const { status, hb, said, complaints } = await callTool(`${name}${args}`);
+      const hasResponded = hb.length > 0 || status === 0 || said.length + complaints.length > 0;
+      assertEquals(hasResponded, true, `${name}${args}`);
     }
   }
 });
@@ -238,13 +241,13 @@ Deno.test("the force options of crm and crm_resource override a readiness refusa
     ["crm --force node standby n1", "hb standby n1 --force"],
   ]);
   const readiness = { verified: true, failed: [], inconclusive: [], excluded: [] };
-  const current = { scene: { nodes: [ownView({ readiness })] } };
+  const current = { scene: { nodes: [localNodeView({ readiness })] } };
   for (const command of ["crm_resource -M -r vip", "crm_resource -B -r vip -N n1"]) {
     const answers = [
-      await told(`${command} -f`, current),
-      await told(command, current),
+      await summarize(`${command} -f`, current),
+      await summarize(command, current),
       // This node runs an older daemon, which would reject the force field.
-      await told(`${command} -f`),
+      await summarize(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);
   }

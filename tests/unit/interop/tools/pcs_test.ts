@@ -8,8 +8,8 @@ import { type EditRequest, type HbCommands, runTool } from "../../../../src/inte
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import { type ClusterConfig, NO_OVERRIDES, nodeName } from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
-import { documentOf } from "../../views/status/documents.ts";
-import { CONFIG, SCENE } from "./desk.ts";
+import { statusDocumentOf } from "../../views/status/documents.ts";
+import { TOOL_CONFIG, TOOL_SNAPSHOT } from "./desk.ts";
 
 const APP = {
   name: "ocf:test:App",
@@ -22,8 +22,8 @@ const FENCE_AGENTS = ["stonith:fence_x", "stonith:fence_scsi"].map((name) =>
 );
 
 class Cluster {
-  text = CONFIG;
-  scene = SCENE;
+  text = TOOL_CONFIG;
+  scene = TOOL_SNAPSHOT;
   readonly files = new Map<string, string>();
   /** The edits, hb commands and waits of the last pcs command. */
   effects: string[] = [];
@@ -66,7 +66,7 @@ class Cluster {
       print: (line) => void output.push(line),
       complain: (line) => void output.push(line),
       environment: () => undefined,
-      status: () => query(documentOf(this.scene)),
+      status: () => query(statusDocumentOf(this.scene)),
       config: () => query(this.text),
       ask: () => Promise.reject(new Error("unexpected request")),
       watched: false,
@@ -185,7 +185,10 @@ Deno.test("pcs stores parameter values as strings and keeps them out of the hist
 
 Deno.test("pcs resource meta resets the runtime setting that would override the new value", async () => {
   const cluster = new Cluster();
-  cluster.scene = { ...SCENE, wishes: { ...NO_OVERRIDES, targetRoles: { vip: "stopped" } } };
+  cluster.scene = {
+    ...TOOL_SNAPSHOT,
+    wishes: { ...NO_OVERRIDES, targetRoles: { vip: "stopped" } },
+  };
   await cluster.pcs("resource meta vip target-role=Started");
   assertMatch(cluster.effects.join("; "), /^run pcs resource meta vip; start vip/);
 });
@@ -230,7 +233,7 @@ Deno.test("pcs cluster cib-push refuses to undo a concurrent change", async () =
   await cluster.pcs("resource defaults update migration-threshold=1");
   await cluster.refuses("cluster cib-push new", /has changed since new/);
   await cluster.refuses("cluster cib-push new diff-against=old", /has changed since old/);
-  cluster.text = CONFIG;
+  cluster.text = TOOL_CONFIG;
   await cluster.pcs("cluster cib-push new diff-against=old");
   assertNotMatch(cluster.text, /gone/);
 });
@@ -281,7 +284,10 @@ const tomlBatch = (text: string): string =>
   "# hb batch file for pcs -f, based on configuration " +
   `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
 
-const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"');
+const COMMENTED = TOOL_CONFIG.replace(
+  "[cluster]",
+  '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"',
+);
 
 Deno.test("every kind of batch file keeps comments, hb's own keys and passwords", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
@@ -320,7 +326,7 @@ Deno.test("pcs cluster cib prints XML without secrets", async () => {
   assertNotMatch(xml, /Geheim1|\[cluster]/);
   assertMatch(await cluster.pcs("cluster cib scope=constraints"), /^<constraints>.*s>$/s);
   await cluster.refuses("cluster cib scope=none", /no section 'none'/);
-  cluster.files.set("f", tomlBatch(CONFIG.replace("[cluster]", "[cluster")));
+  cluster.files.set("f", tomlBatch(TOOL_CONFIG.replace("[cluster]", "[cluster")));
   await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
 });
 
@@ -414,7 +420,7 @@ Deno.test("an XML edit that hb cannot convert is refused, and the error names th
 
 Deno.test("pcs cluster cib names the settings that Pacemaker cannot express", async () => {
   const cluster = new Cluster();
-  cluster.text = CONFIG.replace('interface = "eth0" }', 'conflict = "refuse" }');
+  cluster.text = TOOL_CONFIG.replace('interface = "eth0" }', 'conflict = "refuse" }');
   assertMatch(
     await cluster.pcs("cluster cib f"),
     /^pcs: inexact CIB: resource vip: params.conflict/,
@@ -490,7 +496,7 @@ Deno.test("pcs quorum unblock confirms the nodes that wait_for_all waits for", a
   await cluster.refuses("quorum unblock --force", /not waiting for nodes/);
   await cluster.refuses("quorum expected-votes 1", /--override-quorum/);
   const waitsFor = [nodeName("n2")];
-  cluster.scene = { ...SCENE, quorum: { held: false, votes: 1, of: 2, waitsFor } };
+  cluster.scene = { ...TOOL_SNAPSHOT, quorum: { held: false, votes: 1, of: 2, waitsFor } };
   await cluster.pcs("quorum unblock");
   assertEquals(cluster.effects, ["fence confirm n2"]);
   await cluster.pcs("quorum unblock --force");

@@ -2,11 +2,11 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { FENCING } from "../../views/status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
-import { call } from "./desk.ts";
+import { callTool } from "./desk.ts";
 
 /** Returns a tool's output, followed by its exit status in brackets. */
-async function told(typed: string, env: Record<string, string> = {}): Promise<string> {
-  const { status, said } = await call(typed, { env });
+async function outputOf(typed: string, env: Record<string, string> = {}): Promise<string> {
+  const { status, said } = await callTool(typed, { env });
   return [...said, `[${status}]`].join(" ");
 }
 
@@ -36,9 +36,9 @@ Deno.test("crm_attribute queries node attributes and cluster properties, and exi
       ["--constructor", "[64]"],
       ["-N", "[64]"],
     ] as const
-  ) assertEquals(await told(`crm_attribute ${typed}`), answer, typed);
+  ) assertEquals(await outputOf(`crm_attribute ${typed}`), answer, typed);
   const env = { OCF_RESOURCE_INSTANCE: "pg" };
-  assertEquals(await told("crm_attribute -N n2 --promotion -G -q", env), "100 [0]");
+  assertEquals(await outputOf("crm_attribute -N n2 --promotion -G -q", env), "100 [0]");
 });
 
 Deno.test("crm_attribute sends updates and deletions to the daemon, and reports a refusal", async () => {
@@ -68,16 +68,18 @@ Deno.test("crm_attribute sends updates and deletions to the daemon, and reports 
       }]]],
     ] as const
   ) {
-    const answer = await call(`crm_attribute ${typed}`, { env });
+    const answer = await callTool(`crm_attribute ${typed}`, { env });
     assertEquals([answer.status, answer.said, answer.asked], [0, [], asked], typed);
   }
-  const refused = await call("crm_attribute -N n9 -n x -v 5", { refusal: "There is no node n9" });
+  const refused = await callTool("crm_attribute -N n9 -n x -v 5", {
+    refusal: "There is no node n9",
+  });
   assertEquals([refused.status, refused.complaints], [1, ["crm_attribute: There is no node n9"]]);
 });
 
 Deno.test("crm_master sets a permanent promotion score unless -l reboot is given", async () => {
   const env = { OCF_RESOURCE_INSTANCE: "pg" };
-  const scope = async (typed: string) => (await call(typed, { env })).asked[0]?.[1];
+  const scope = async (typed: string) => (await callTool(typed, { env })).asked[0]?.[1];
   const score = { node: "n1", name: "master-pg", value: "5" };
   assertEquals(await scope("crm_master -v 5"), { ...score, scope: "forever", fromAgent: true });
   assertEquals(await scope("crm_master -Q -l reboot -v 5"), { ...score, scope: "reboot" });
@@ -87,12 +89,12 @@ Deno.test("crm_master sets a permanent promotion score unless -l reboot is given
     value: null,
     scope: "reboot",
   });
-  assertEquals(await told("crm_master -l reboot -G --quiet", env), "1000 [0]");
-  assertEquals(await told("crm_master -G"), "[1]");
+  assertEquals(await outputOf("crm_master -l reboot -G --quiet", env), "1000 [0]");
+  assertEquals(await outputOf("crm_master -G"), "[1]");
 });
 
 Deno.test("attrd_updater sets transient attributes, and prints one line per node for a query", async () => {
-  const asked = async (typed: string) => (await call(`attrd_updater ${typed}`)).asked[0]?.[1];
+  const asked = async (typed: string) => (await callTool(`attrd_updater ${typed}`)).asked[0]?.[1];
   const pingd = { node: "n1", name: "pingd", scope: "reboot" };
   assertEquals(await asked("-n pingd -B 100 -d 5s -q"), { ...pingd, value: "100", delay: 5000 });
   assertEquals(await asked("-n pingd -v 0 -d 5s"), { ...pingd, value: "0", delay: 5000 });
@@ -100,41 +102,44 @@ Deno.test("attrd_updater sets transient attributes, and prints one line per node
   const other = await asked("-p --name pingd --node n2 --update 3");
   assertEquals(other, { ...pingd, node: "n2", value: "3" });
   assertEquals(
-    await told("attrd_updater -Q -n master-pg"),
+    await outputOf("attrd_updater -Q -n master-pg"),
     'name="master-pg" host="n1" value="1000" [0]',
   );
   assertEquals(
-    await told("attrd_updater -QA -n master-pg"),
+    await outputOf("attrd_updater -QA -n master-pg"),
     'name="master-pg" host="n1" value="1000" name="master-pg" host="n2" value="100" [0]',
   );
-  assertEquals(await told("attrd_updater -Q -n pg-status -N n2"), "[0]");
-  assertEquals(await told("attrd_updater -Q -n none"), "[105]");
-  assertEquals(await told("attrd_updater -U 5"), "[64]");
+  assertEquals(await outputOf("attrd_updater -Q -n pg-status -N n2"), "[0]");
+  assertEquals(await outputOf("attrd_updater -Q -n none"), "[105]");
+  assertEquals(await outputOf("attrd_updater -U 5"), "[64]");
 });
 
 Deno.test("crm_node prints node names, IDs, membership and quorum", async () => {
-  assertEquals(await told("crm_node -n"), "n1 [0]");
-  assertEquals(await told("crm_node -l"), "1 n1 member 2 n2 member [0]");
-  assertEquals(await told("crm_node -p"), "n1 n2  [0]");
-  assertEquals(await told("crm_node -q"), "1 [0]");
-  assertEquals(await told("crm_node -i"), "1 [0]");
-  assertEquals(await told("crm_node --name-for-id 2"), "n2 [0]");
-  const alone = await call("crm_node -n", { noDaemon: true });
+  assertEquals(await outputOf("crm_node -n"), "n1 [0]");
+  assertEquals(await outputOf("crm_node -l"), "1 n1 member 2 n2 member [0]");
+  assertEquals(await outputOf("crm_node -p"), "n1 n2  [0]");
+  assertEquals(await outputOf("crm_node -q"), "1 [0]");
+  assertEquals(await outputOf("crm_node -i"), "1 [0]");
+  assertEquals(await outputOf("crm_node --name-for-id 2"), "n2 [0]");
+  const alone = await callTool("crm_node -n", { noDaemon: true });
   assertEquals([alone.status, alone.said], [0, ["n1"]], "it knows that by itself");
 });
 
 Deno.test("crm_resource locates resources, reads attributes and sends control requests", async () => {
-  assertEquals(await told("crm_resource --locate -r vip"), "resource vip is running on: n1 [0]");
   assertEquals(
-    await told("crm_resource -W -r pg-clone"),
+    await outputOf("crm_resource --locate -r vip"),
+    "resource vip is running on: n1 [0]",
+  );
+  assertEquals(
+    await outputOf("crm_resource -W -r pg-clone"),
     "resource pg-clone is running on: n1 Promoted resource pg-clone is running on: n2 [0]",
   );
-  assertEquals(await told("crm_resource --quiet -W -r pg"), "n1 n2 [0]");
-  assertEquals(await told("crm_resource -W -r gone"), "[0]");
-  assertEquals(await told("crm_resource -W -r none"), "[105]");
-  assertEquals(await told("crm_resource -r pg --meta -g promotable"), "true [0]");
-  assertEquals(await told("crm_resource -r vip -g ip"), "10.0.0.100 [0]");
-  assertEquals((await call("crm_resource -B -r pg -N n1 -Q")).status, 0);
+  assertEquals(await outputOf("crm_resource --quiet -W -r pg"), "n1 n2 [0]");
+  assertEquals(await outputOf("crm_resource -W -r gone"), "[0]");
+  assertEquals(await outputOf("crm_resource -W -r none"), "[105]");
+  assertEquals(await outputOf("crm_resource -r pg --meta -g promotable"), "true [0]");
+  assertEquals(await outputOf("crm_resource -r vip -g ip"), "10.0.0.100 [0]");
+  assertEquals((await callTool("crm_resource -B -r pg -N n1 -Q")).status, 0);
   for (
     const [typed, path] of [
       ["-m -p target-role -v Stopped", "/control/stop"],
@@ -144,33 +149,33 @@ Deno.test("crm_resource locates resources, reads attributes and sends control re
       ["-m -d is-managed", "/control/manage"],
     ] as const
   ) {
-    const { asked, status } = await call(`crm_resource -r pg ${typed}`);
+    const { asked, status } = await callTool(`crm_resource -r pg ${typed}`);
     assertEquals([status, asked], [0, [[path, { resource: "pg" }]]], typed);
   }
-  assertEquals((await call("crm_resource --cleanup -r pg -N n2")).asked, [
+  assertEquals((await callTool("crm_resource --cleanup -r pg -N n2")).asked, [
     ["/control/cleanup", { resource: "pg", node: "n2" }],
   ]);
 });
 
 Deno.test("crm_failcount counts one operation or all, and crm_standby reads and sets standby", async () => {
   assertEquals(
-    await told("crm_failcount -G -r pg"),
+    await outputOf("crm_failcount -G -r pg"),
     "scope=status  name=fail-count-pg value=0 [0]",
   );
-  assertEquals(await told("crm_failcount -Gq -r pg -N n2"), "3 [0]");
+  assertEquals(await outputOf("crm_failcount -Gq -r pg -N n2"), "3 [0]");
   assertEquals(
-    await told("crm_failcount -G -r pg -N n2 -n monitor -I 9s"),
+    await outputOf("crm_failcount -G -r pg -N n2 -n monitor -I 9s"),
     "scope=status  name=fail-count-pg#monitor_9000 value=2 [0]",
   );
-  assertEquals(await told("crm_standby -G"), "scope=nodes  name=standby value=off [0]");
-  assertEquals((await call("crm_standby -N n2 -v on")).asked, [["/control/standby", {
+  assertEquals(await outputOf("crm_standby -G"), "scope=nodes  name=standby value=off [0]");
+  assertEquals((await callTool("crm_standby -N n2 -v on")).asked, [["/control/standby", {
     node: "n2",
   }]]);
 });
 
 Deno.test("crm_mon's XML has each resource and node on one line, as agents grep for them", async () => {
   for (const form of ["-1 --output-as=xml", "-1X", "-n1X", "-r --as-xml"]) {
-    const lines = (await call(`crm_mon ${form}`)).said;
+    const lines = (await callTool(`crm_mon ${form}`)).said;
     const count = (pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
     assertEquals(count(/<resource id="pg" .* role="Promoted".* active="true".* failed="false"/), 1);
     assertEquals(count(/<resource id="pg" .* role="Unpromoted"/), 1);
@@ -178,21 +183,21 @@ Deno.test("crm_mon's XML has each resource and node on one line, as agents grep 
     assertEquals(count(/<node name="n\d" .*type="member"/), 2);
     assertEquals(count(/<attribute name="master-pg" value="1000"/), 1);
   }
-  assertMatch((await call("crm_mon -1X")).said[0]!, /^<crm_mon version=/);
-  assertMatch((await call("crm_mon -1 --output-as=xml")).said.at(-1)!, /^<\/pacemaker-result>/);
-  assertStringIncludes((await call("crm_mon -1")).said.join("\n"), "Node List");
-  assertEquals((await call("crm_mon --daemonize")).status, 64);
+  assertMatch((await callTool("crm_mon -1X")).said[0]!, /^<crm_mon version=/);
+  assertMatch((await callTool("crm_mon -1 --output-as=xml")).said.at(-1)!, /^<\/pacemaker-result>/);
+  assertStringIncludes((await callTool("crm_mon -1")).said.join("\n"), "Node List");
+  assertEquals((await callTool("crm_mon --daemonize")).status, 64);
 });
 
 Deno.test("crm_mon shows an unclean node and its fencing attempts, and crm_node -p omits it", async () => {
   const unclean = { scene: { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING } };
-  const xml = (await call("crm_mon -1 --output-as=xml", unclean)).said.join("\n");
+  const xml = (await callTool("crm_mon -1 --output-as=xml", unclean)).said.join("\n");
   assertMatch(xml, /<node name="n2" .* online="false" .* unclean="true"/);
   assertMatch(xml, /<node name="n1" .* online="true" .* unclean="false"/);
   assertMatch(xml, /<fence_event action="reboot" target="n2" .* status="pending"/);
   assertMatch(xml, /<fence_event .* status="failed" exit-reason="no answer within 60 s"/);
-  assertEquals((await call("crm_node -p", unclean)).said, ["n1 n3 "]);
-  const text = async (typed: string) => (await call(typed, unclean)).said.join("\n");
+  assertEquals((await callTool("crm_node -p", unclean)).said, ["n1 n3 "]);
+  const text = async (typed: string) => (await callTool(typed, unclean)).said.join("\n");
   assertStringIncludes(await text("crm_mon -1"), "* Node n2: UNCLEAN (offline)");
   assertNotMatch(await text("crm_mon -1m1"), /Fencing History/);
   assertStringIncludes(await text("crm_mon -1m3"), "Fencing History");
@@ -202,7 +207,7 @@ Deno.test("crm_mon shows an unclean node and its fencing attempts, and crm_node 
 Deno.test("cibadmin answers the XPath queries for attributes that agents use", async () => {
   const pair = (node: string, value: string) =>
     `<nvpair id="status-${node}-master-pg" name="master-pg" value="${value}"/>`;
-  const query = async (path: string) => (await call(`cibadmin -Q --xpath ${path}`)).said;
+  const query = async (path: string) => (await callTool(`cibadmin -Q --xpath ${path}`)).said;
   assertEquals(await query("//node_state[@crmd='online']//nvpair[@name='master-pg']"), [
     "<xpath-query>",
     `  ${pair("n1", "1000")}`,
@@ -212,18 +217,21 @@ Deno.test("cibadmin answers the XPath queries for attributes that agents use", a
   assertEquals(await query("//node_state[@uname='n2']//nvpair[@name='master-pg']"), [
     pair("n2", "100"),
   ]);
-  assertEquals((await call("cibadmin -Q --xpath //node_state//nvpair[@name='none']")).status, 105);
-  assertEquals((await call("cibadmin -Q --xpath //primitive")).status, 3);
-  assertEquals((await call("cibadmin --delete")).status, 3);
-  assertStringIncludes((await call("cibadmin -Q")).said.join(""), '<node id="2" uname="n2">');
+  assertEquals(
+    (await callTool("cibadmin -Q --xpath //node_state//nvpair[@name='none']")).status,
+    105,
+  );
+  assertEquals((await callTool("cibadmin -Q --xpath //primitive")).status, 3);
+  assertEquals((await callTool("cibadmin --delete")).status, 3);
+  assertStringIncludes((await callTool("cibadmin -Q")).said.join(""), '<node id="2" uname="n2">');
 });
 
 Deno.test("pacemakerd -$ prints the Pacemaker version that agents use to detect features", async () => {
-  assertEquals((await call("pacemakerd -$")).said[0]?.split(" ").slice(0, 2), [
+  assertEquals((await callTool("pacemakerd -$")).said[0]?.split(" ").slice(0, 2), [
     "Pacemaker",
     "2.1.5",
   ]);
-  assertEquals((await call("crm_nothing -1")).status, null);
+  assertEquals((await callTool("crm_nothing -1")).status, null);
 });
 
 Deno.test("every tool that needs the daemon exits with 102 if it is not running", async () => {
@@ -243,7 +251,7 @@ Deno.test("every tool that needs the daemon exits with 102 if it is not running"
       "stonith_admin -L",
     ]
   ) {
-    const { status, complaints } = await call(typed, { noDaemon: true });
+    const { status, complaints } = await callTool(typed, { noDaemon: true });
     assertEquals([status, complaints.length], [102, typed === "crm_mon -1" ? 2 : 1], typed);
     assertStringIncludes(complaints[0]!, "there is no such socket");
   }

@@ -10,8 +10,15 @@ import {
 import { plain } from "../../../../src/base/mod.ts";
 import { nodeName, unitName } from "../../../../src/model/mod.ts";
 import type { ResourceOnNode, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
-import { rowsOf } from "../../../../src/views/status/mod.ts";
-import { on, ownView, peerView, resource, snapshotOf, unit } from "../status/documents.ts";
+import { clusterRowsOf } from "../../../../src/views/status/mod.ts";
+import {
+  localNodeView,
+  peerView,
+  reportOnNode,
+  resource,
+  snapshotOf,
+  unit,
+} from "../status/documents.ts";
 
 const LAYOUT = { depth: 2, paint: plain, inactive: true, columns: null };
 
@@ -23,7 +30,7 @@ const dummy = (
   place: ResourceOnNode,
   changes: Partial<ResourceView> = {},
 ): ResourceView => ({
-  ...resource(id, "ocf:pacemaker:Dummy", [place, on(node2, "stopped")]),
+  ...resource(id, "ocf:pacemaker:Dummy", [place, reportOnNode(node2, "stopped")]),
   ...changes,
 });
 
@@ -35,15 +42,17 @@ Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in 
   const [, list = ""] = /Full List of Resources:\n([\s\S]*?)\n\n/
     .exec(await Deno.readTextFile(golden)) ?? [];
   const left = { managed: false, targetRole: "stopped" } as const;
-  const { units } = rowsOf(snapshotOf({
+  const { units } = clusterRowsOf(snapshotOf({
     node: node1,
-    nodes: [ownView({ name: node1 }), peerView({ name: node2 })],
+    nodes: [localNodeView({ name: node1 }), peerView({ name: node2 })],
     units: [
-      alone(dummy("a", on(node1, "failed"))),
-      alone(dummy("b", on(node1, "failed")), { blocked: "it has failed, and on_fail is block" }),
-      alone(dummy("c", on(node1, "stopped"), { managed: false })),
-      alone(dummy("d", on(node1, "started"), { targetRole: "stopped" })),
-      unit([dummy("g1", on(node1, "started"), left)], { name: unitName("g"), ...left }),
+      alone(dummy("a", reportOnNode(node1, "failed"))),
+      alone(dummy("b", reportOnNode(node1, "failed")), {
+        blocked: "it has failed, and on_fail is block",
+      }),
+      alone(dummy("c", reportOnNode(node1, "stopped"), { managed: false })),
+      alone(dummy("d", reportOnNode(node1, "started"), { targetRole: "stopped" })),
+      unit([dummy("g1", reportOnNode(node1, "started"), left)], { name: unitName("g"), ...left }),
     ],
   }));
   // An hb snapshot has no "failure ignored" state.

@@ -14,7 +14,7 @@ import {
 } from "../../interop/cib/small_cib.ts";
 
 /** Returns the simulation's lines for the current resources and the planned actions. */
-function told(parts: CibParts): readonly string[] {
+function simulatedLines(parts: CibParts): readonly string[] {
   const text = simulationLines(simulate(readSmallCib(parts))).join("\n").replaceAll(/[ \t]+/g, " ");
   const [, now = ""] = text.split("Full List of Resources:\n");
   return now.split("Revised Cluster Status")[0]?.match(/(?<=^ \* ).+/gm) ?? [];
@@ -28,17 +28,17 @@ const resources = dummyPrimitiveXml("a");
 
 Deno.test("shutdown-lock keeps a resource stopped until shutdown-lock-limit expires", () => {
   const properties = "stonith-enabled=false shutdown-lock=true";
-  assertEquals(told({ properties, resources, status }), [
+  assertEquals(simulatedLines({ properties, resources, status }), [
     "a (ocf:pacemaker:Dummy): Stopped node1 (LOCKED)",
   ]);
   const expired = `${properties} shutdown-lock-limit=30s`;
-  assertEquals(told({ properties: expired, resources, status }), [
+  assertEquals(simulatedLines({ properties: expired, resources, status }), [
     "a (ocf:pacemaker:Dummy): Stopped",
     "Start a ( node2 )",
     "Resource action: a start on node2",
     "Cluster action: lrm_delete for a on node1",
   ]);
-  assertEquals(told({ resources, status })[1], "Start a ( node2 )");
+  assertEquals(simulatedLines({ resources, status })[1], "Start a ( node2 )");
 });
 
 Deno.test("restart-type decides whether an optional order restarts the dependent resource", () => {
@@ -55,7 +55,8 @@ Deno.test("restart-type decides whether an optional order restarts the dependent
           historyXml("b", { task: "monitor", exit: 7 }),
       ),
   });
-  const restarted = (type: string) => told(parts(type)).filter((line) => /^Re.* b /.test(line));
+  const restarted = (type: string) =>
+    simulatedLines(parts(type)).filter((line) => /^Re.* b /.test(line));
   assertEquals(restarted("restart").slice(0, 1), ["Restart b ( node1 ) due to required a start"]);
   assertEquals(restarted("ignore"), []);
 });
@@ -64,7 +65,7 @@ Deno.test("a failure inside a container restarts the container unless on-fail ov
   const runs = historyXml("vm", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const changes = (more: string) =>
-    told({
+    simulatedLines({
       resources: dummyPrimitiveXml("vm") + dummyPrimitiveXml(
         "a",
         `${

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { knownBy } from "../../../../src/cli/inspect/cluster_source.ts";
+import { simulatedClusterOf } from "../../../../src/cli/inspect/cluster_source.ts";
 import { type ClusterNodeState, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import {
   configuredInstancesOf,
@@ -21,7 +21,8 @@ import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.t
 import { randomCluster } from "../../engine/scheduler/drawn_cluster.ts";
 import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
 
-const simulated = (input: ScheduleInput): Simulation => knownBy(input).simulate([], true);
+const simulated = (input: ScheduleInput): Simulation =>
+  simulatedClusterOf(input).simulate([], true);
 
 const line = (action: string, earlier: readonly string[]): string =>
   `${action} after [${earlier.toSorted().join(", ")}]`;

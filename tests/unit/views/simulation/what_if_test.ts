@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
 import { fakeWorld } from "../../cli/fake_world.ts";
-import { documentOf } from "../status/documents.ts";
+import { statusDocumentOf } from "../status/documents.ts";
 import { TWO_NODES } from "../../../support/cluster_config.ts";
 
 const operation = (id: string, task: string, interval: number, rc: number) =>
@@ -34,8 +34,8 @@ async function ask(...typed: readonly string[]) {
   return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
 }
 
-async function summary(...supposed: readonly string[]): Promise<string> {
-  const { code, text, complaints } = await ask("simulate", "--cib", "/cib.xml", ...supposed);
+async function summary(...options: readonly string[]): Promise<string> {
+  const { code, text, complaints } = await ask("simulate", "--cib", "/cib.xml", ...options);
   assertEquals([code, complaints], [0, ""]);
   return /Transition Summary:\n([\s\S]*?)\n?\nExecuting/.exec(text)?.[1]?.replaceAll(/ +/g, " ")
     .trim() ?? "";
@@ -136,10 +136,10 @@ interval = "10s"
 ${monitor}
 `;
 
-async function ownSummary(monitor: string, ...supposed: readonly string[]): Promise<string> {
-  const files = { "/c.toml": tomlOf(monitor), "/state": JSON.stringify(documentOf()) };
+async function ownSummary(monitor: string, ...options: readonly string[]): Promise<string> {
+  const files = { "/c.toml": tomlOf(monitor), "/state": JSON.stringify(statusDocumentOf()) };
   const world = fakeWorld({ files });
-  const code = await main(["simulate", "/c.toml", "--state", "/state", ...supposed], world);
+  const code = await main(["simulate", "/c.toml", "--state", "/state", ...options], world);
   assertEquals([code, world.complaints], [0, []]);
   return world.printed.join("\n").replaceAll(/[ \t]+/g, " ");
 }

@@ -10,11 +10,15 @@ import {
 } from "../../../../src/views/status/mod.ts";
 import { dummyResource, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
 import { resource } from "../../engine/executor/agents.ts";
-import { documentOf, n1, n2, ownView, peerView } from "./documents.ts";
+import { localNodeView, n1, n2, peerView, statusDocumentOf } from "./documents.ts";
 
-const { snapshot } = documentOf({ nodes: [ownView(), peerView()] });
+const { snapshot } = statusDocumentOf({ nodes: [localNodeView(), peerView()] });
 /** The same cluster as its second node sees it. */
-const second = { ...snapshot, node: n2, nodes: [peerView({ name: n1 }), ownView({ name: n2 })] };
+const second = {
+  ...snapshot,
+  node: n2,
+  nodes: [peerView({ name: n1 }), localNodeView({ name: n2 })],
+};
 
 Deno.test("only the first online node sends the alert when another node is lost or joins", () => {
   const gone = nodeName("n3");
@@ -90,22 +94,22 @@ Deno.test("both successful and failed fencing cause an alert", () => {
   assertEquals(alertOf(failed, snapshot)?.facts["rc"], "1");
 });
 
-const TOLD: Alert = {
+const ALERT: Alert = {
   kind: "resource",
   facts: { node: "n1", rsc: "web", timestamp: "2026-11-22T08:52:13.000Z" },
   text: "[shop] n1: monitor of web: <!channel> größer\u2028",
 };
 
 Deno.test("a webhook body has the alert variables and a text that cannot notify a channel", () => {
-  assertEquals(JSON.parse(webhookBody(TOLD)), {
+  assertEquals(JSON.parse(webhookBody(ALERT)), {
     text: "[shop] n1: monitor of web: ‹!channel› größer\u2028",
     kind: "resource",
-    ...TOLD.facts,
+    ...ALERT.facts,
   });
 });
 
 Deno.test("an alert email has the event, node, resource, time and a command to run", () => {
-  const [head = "", body = ""] = formatAlertMail(TOLD, ["a@example.org", "root"]).split(
+  const [head = "", body = ""] = formatAlertMail(ALERT, ["a@example.org", "root"]).split(
     /\n\n([^]*)/,
   );
   assertEquals(head.split("\n").slice(0, 3), [
@@ -113,7 +117,7 @@ Deno.test("an alert email has the event, node, resource, time and a command to r
     "Subject: [shop] n1: monitor of web: <!channel> gr??er?",
     "Auto-Submitted: auto-generated",
   ]);
-  for (const part of [TOLD.text, "Node:      n1", "web", "08:52:13", "hb status -rf"]) {
+  for (const part of [ALERT.text, "Node:      n1", "web", "08:52:13", "hb status -rf"]) {
     assertStringIncludes(body, part);
   }
 });

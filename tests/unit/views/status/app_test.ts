@@ -2,18 +2,18 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import { statusApp } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
-  documentOf,
   eth0,
   eth1,
   FAILED_MONITOR,
+  localNodeView,
   n1,
   n2,
-  on,
-  ownView,
   peerView,
+  reportOnNode,
   resource,
+  statusDocumentOf,
   unit,
-  webOn,
+  webResourcesOn,
 } from "./documents.ts";
 
 interface Init {
@@ -30,13 +30,15 @@ async function statusOf(document: StatusDocument, path: string): Promise<number>
   return response.status;
 }
 
-const well = documentOf();
-const holderIsPeer = documentOf({
-  units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })],
+const healthyCluster = statusDocumentOf();
+const activeOnPeer = statusDocumentOf({
+  units: [
+    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+  ],
 });
 
 Deno.test("/ returns the text of hb status -1Afr to a client that does not ask for HTML", async () => {
-  const response = await ask(well, "/", { headers: { accept: "*/*" } });
+  const response = await ask(healthyCluster, "/", { headers: { accept: "*/*" } });
   assertEquals(response.status, 200);
   assertMatch(response.headers.get("content-type") ?? "", /^text\/plain/);
   const text = await response.text();
@@ -48,13 +50,16 @@ Deno.test("/ returns the text of hb status -1Afr to a client that does not ask f
 Deno.test("/status returns the same response as /", async () => {
   for (const accept of ["*/*", "text/html"]) {
     const init = { headers: { accept } };
-    const [root, alias] = [await ask(well, "/", init), await ask(well, "/status", init)];
+    const [root, alias] = [
+      await ask(healthyCluster, "/", init),
+      await ask(healthyCluster, "/status", init),
+    ];
     assertEquals([alias.status, await alias.text()], [200, await root.text()]);
   }
 });
 
 Deno.test("/ returns the HTML page to a browser", async () => {
-  const response = await ask(well, "/", { headers: { accept: "text/html,*/*;q=0.8" } });
+  const response = await ask(healthyCluster, "/", { headers: { accept: "text/html,*/*;q=0.8" } });
   assertMatch(response.headers.get("content-type") ?? "", /^text\/html/);
   assertMatch(await response.text(), /^<!DOCTYPE html>/);
 });
@@ -70,7 +75,7 @@ Deno.test("every response has its time and node, and forbids caching and framing
     "/metrics",
   ];
   for (const path of paths) {
-    const { headers, body } = await ask(well, path);
+    const { headers, body } = await ask(healthyCluster, path);
     await body?.cancel();
     assertEquals(headers.get("cache-control"), "no-store", path);
     assertEquals(headers.get("x-hb-made-at"), "2026-11-22T08:52:13.000Z", path);
@@ -85,14 +90,14 @@ Deno.test("every response has its time and node, and forbids caching and framing
 
 Deno.test("the health endpoints return 200 on a healthy active node", async () => {
   for (const path of ["/livez", "/readyz", "/health", "/active", "/active/web", "/cluster"]) {
-    const response = await ask(well, path);
+    const response = await ask(healthyCluster, path);
     assertEquals(response.status, 200, path);
     assertEquals(await response.text(), "ok\ngenerated 2026-11-22T08:52:13.000Z by n1\n", path);
   }
 });
 
 Deno.test("/livez returns 503 if the main loop has not run within deadtime", async () => {
-  const stuck = documentOf({}, { loopTurnedAgo: 10_000 });
+  const stuck = statusDocumentOf({}, { loopTurnedAgo: 10_000 });
   const response = await ask(stuck, "/livez");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "last ran 10s ago (deadtime 10s)");
@@ -100,47 +105,51 @@ Deno.test("/livez returns 503 if the main loop has not run within deadtime", asy
 
 Deno.test("/readyz returns 503 before joining, with all links down, and in standby", async () => {
   const cases = [
-    documentOf({ phase: "starting", coordinator: null }),
-    documentOf({
+    statusDocumentOf({ phase: "starting", coordinator: null }),
+    statusDocumentOf({
       links: [{ link: eth0, up: false, why: "no carrier" }, { link: eth1, up: false, why: "" }],
     }),
-    documentOf({ nodes: [ownView({ standing: "standby", standby: true }), peerView()] }),
+    statusDocumentOf({
+      nodes: [localNodeView({ standing: "standby", standby: true }), peerView()],
+    }),
   ];
   for (const document of cases) assertEquals(await statusOf(document, "/readyz"), 503);
 });
 
 Deno.test("/readyz?verbose lists passed and failed checks", async () => {
-  const alone = documentOf({ links: [{ link: eth0, up: false, why: "no carrier" }] });
+  const alone = statusDocumentOf({ links: [{ link: eth0, up: false, why: "no carrier" }] });
   const text = await (await ask(alone, "/readyz?verbose")).text();
   assertStringIncludes(text, "[+] membership: ok\n[-] links: no link is up on this node\n");
 });
 
 Deno.test("/health returns 503 while a resource has failed on this node", async () => {
-  const failed = on(n1, "failed", { lastFailure: FAILED_MONITOR });
-  const document = documentOf({ units: [unit(webOn(failed))] });
+  const failed = reportOnNode(n1, "failed", { lastFailure: FAILED_MONITOR });
+  const document = statusDocumentOf({ units: [unit(webResourcesOn(failed))] });
   const response = await ask(document, "/health");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "vip and nginx failed on this node");
 });
 
 Deno.test("/active returns 503 on the passive node and names the active node", async () => {
-  const response = await ask(holderIsPeer, "/active/web");
+  const response = await ask(activeOnPeer, "/active/web");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "web is not active on n1; it is active on n2");
-  assertEquals(await statusOf(holderIsPeer, "/active"), 503);
+  assertEquals(await statusOf(activeOnPeer, "/active"), 503);
 });
 
 Deno.test("/active returns 503 as soon as a group member is stopping", async () => {
-  const stopping = documentOf({ units: [unit(webOn(on(n1, "started", { busy: "stop" })))] });
+  const stopping = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "started", { busy: "stop" })))],
+  });
   assertEquals(await statusOf(stopping, "/active/web"), 503);
 });
 
 Deno.test("/active returns 503 while only part of the group is started", async () => {
-  const half = documentOf({
+  const half = statusDocumentOf({
     units: [
       unit([
-        resource("vip", "hb:vip", [on(n1, "started")]),
-        resource("nginx", "lsb:nginx", [on(n1, "stopped")]),
+        resource("vip", "hb:vip", [reportOnNode(n1, "started")]),
+        resource("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
       ]),
     ],
   });
@@ -148,36 +157,41 @@ Deno.test("/active returns 503 while only part of the group is started", async (
 });
 
 Deno.test("/standby returns 200 only on a healthy node that does not run the group", async () => {
-  assertEquals(await statusOf(holderIsPeer, "/standby"), 200);
-  assertEquals(await statusOf(holderIsPeer, "/standby/web"), 200);
-  assertEquals(await statusOf(well, "/standby/web"), 503);
+  assertEquals(await statusOf(activeOnPeer, "/standby"), 200);
+  assertEquals(await statusOf(activeOnPeer, "/standby/web"), 200);
+  assertEquals(await statusOf(healthyCluster, "/standby/web"), 503);
 });
 
 Deno.test("/standby returns 503 at the migration threshold or if the node is in standby", async () => {
-  const banned = documentOf({
+  const banned = statusDocumentOf({
     units: [unit(
-      webOn(on(n1, "stopped", { failcount: 1_000_000 }), on(n2, "started")),
+      webResourcesOn(
+        reportOnNode(n1, "stopped", { failcount: 1_000_000 }),
+        reportOnNode(n2, "started"),
+      ),
       { holder: n2 },
     )],
   });
   assertEquals(await statusOf(banned, "/standby/web"), 503);
-  const set = documentOf({
-    nodes: [ownView({ standing: "standby", standby: true }), peerView()],
-    units: holderIsPeer.snapshot.units,
+  const set = statusDocumentOf({
+    nodes: [localNodeView({ standing: "standby", standby: true }), peerView()],
+    units: activeOnPeer.snapshot.units,
   });
   assertEquals(await statusOf(set, "/standby/web"), 503);
 });
 
 Deno.test("/cluster returns 503 without quorum or without an active resource", async () => {
-  const lost = documentOf({ quorum: { held: false, votes: 1, of: 3, waitsFor: [] } });
+  const lost = statusDocumentOf({ quorum: { held: false, votes: 1, of: 3, waitsFor: [] } });
   assertEquals(await statusOf(lost, "/cluster"), 503);
-  const idle = documentOf({ units: [unit(webOn(on(n1, "stopped")), { holder: null })] });
+  const idle = statusDocumentOf({
+    units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
+  });
   assertEquals(await statusOf(idle, "/cluster"), 503);
 });
 
 Deno.test("an unknown group returns 404 with the configured names", async () => {
   for (const path of ["/active/wbe", "/standby/wbe"]) {
-    const response = await ask(well, path);
+    const response = await ask(healthyCluster, path);
     assertEquals(response.status, 404);
     assertStringIncludes(
       await response.text(),
@@ -187,7 +201,7 @@ Deno.test("an unknown group returns 404 with the configured names", async () => 
 });
 
 Deno.test("an unknown path returns 404 with the available paths", async () => {
-  const response = await ask(well, "/nowhere");
+  const response = await ask(healthyCluster, "/nowhere");
   assertEquals(response.status, 404);
   const text = await response.text();
   assertStringIncludes(text, "/livez");
@@ -195,16 +209,16 @@ Deno.test("an unknown path returns 404 with the available paths", async () => {
 });
 
 Deno.test("HEAD returns no body, and OPTIONS returns the allowed methods", async () => {
-  const head = await ask(well, "/active/web", { method: "HEAD" });
+  const head = await ask(healthyCluster, "/active/web", { method: "HEAD" });
   assertEquals([head.status, await head.text()], [200, ""]);
-  const options = await ask(well, "/active/web", { method: "OPTIONS" });
+  const options = await ask(healthyCluster, "/active/web", { method: "OPTIONS" });
   assertEquals([options.status, options.headers.get("allow")], [204, "GET, HEAD, OPTIONS"]);
 });
 
 Deno.test("the status port rejects POST, PUT, DELETE and PATCH with 405", async () => {
   for (const method of ["POST", "PUT", "DELETE", "PATCH"]) {
     for (const path of ["/", "/control/standby", "/api/v1/status"]) {
-      const response = await ask(well, path, { method });
+      const response = await ask(healthyCluster, path, { method });
       await response.body?.cancel();
       assertEquals(response.status, 405, `${method} ${path}`);
       assertEquals(response.headers.get("allow"), "GET, HEAD, OPTIONS");
@@ -213,7 +227,8 @@ Deno.test("the status port rejects POST, PUT, DELETE and PATCH with 405", async 
 });
 
 Deno.test("/api/v1/status returns the status document with its warnings", async () => {
-  const body = await (await ask(documentOf({ warnings: ["look here"] }), "/api/v1/status")).json();
+  const body = await (await ask(statusDocumentOf({ warnings: ["look here"] }), "/api/v1/status"))
+    .json();
   assertEquals(body.made, { at: "2026-11-22T08:52:13.000Z", by: "n1" });
   assertEquals(body.warnings, [{ severity: "warning", text: "look here" }]);
   assertEquals(body.snapshot.units[0].resources[1].id, "nginx");
@@ -221,7 +236,7 @@ Deno.test("/api/v1/status returns the status document with its warnings", async 
 });
 
 Deno.test("/api/v1/events returns each event as data and as a message", async () => {
-  const body = await (await ask(well, "/api/v1/events")).json();
+  const body = await (await ask(healthyCluster, "/api/v1/events")).json();
   assertEquals(body.events[0], {
     at: "2026-11-22T08:51:12.000Z",
     level: "info",
@@ -231,7 +246,7 @@ Deno.test("/api/v1/events returns each event as data and as a message", async ()
 });
 
 Deno.test("/metrics uses the Prometheus text format", async () => {
-  const text = await (await ask(well, "/metrics")).text();
+  const text = await (await ask(healthyCluster, "/metrics")).text();
   assertStringIncludes(text, '\nhb_resource_started{resource="nginx",node="n1"} 1\n');
   assertStringIncludes(text, '\nhb_resource_started{resource="nginx",node="n2"} 0\n');
   assertStringIncludes(text, '\nhb_events_total{kind="junk.badSignature"} 2\n');

@@ -1,6 +1,10 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios, statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import { documentOf, textOf } from "./documents.ts";
+import {
+  nagiosResultOf,
+  statusApp,
+  type StatusDocument,
+} from "../../../../src/views/status/mod.ts";
+import { statusDocumentOf, statusTextOf } from "./documents.ts";
 import { ARBITER } from "./guarded.ts";
 
 async function metricOf(document: StatusDocument): Promise<string | undefined> {
@@ -9,11 +13,11 @@ async function metricOf(document: StatusDocument): Promise<string | undefined> {
 }
 
 Deno.test("an unwritable arbiter appears in the status, Nagios output and metrics", async () => {
-  const unknown = documentOf({ arbiter: ARBITER });
+  const unknown = statusDocumentOf({ arbiter: ARBITER });
   const healthy = { ...unknown, arbiterWriteCheck: { problem: null } };
   const full = { ...unknown, arbiterWriteCheck: { problem: "no space" } };
-  assertEquals(nagios(healthy).code, 0);
-  assertMatch(nagios(full).line, /^CLUSTER WARN: Arbiter not writable: no space/);
-  assertMatch(textOf(full), /Arbiter \(etcd .*NOT WRITABLE/);
+  assertEquals(nagiosResultOf(healthy).code, 0);
+  assertMatch(nagiosResultOf(full).line, /^CLUSTER WARN: Arbiter not writable: no space/);
+  assertMatch(statusTextOf(full), /Arbiter \(etcd .*NOT WRITABLE/);
   assertEquals(await Promise.all([unknown, healthy, full].map(metricOf)), [undefined, "1", "0"]);
 });

@@ -1,11 +1,15 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios, statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import { documentOf, textOf } from "./documents.ts";
+import {
+  nagiosResultOf,
+  statusApp,
+  type StatusDocument,
+} from "../../../../src/views/status/mod.ts";
+import { statusDocumentOf, statusTextOf } from "./documents.ts";
 
 const DAY = 86_400_000;
 
 function withCertificate(lifetimeInDays: number, daysLeft: number): StatusDocument {
-  const document = documentOf({});
+  const document = statusDocumentOf({});
   const notAfter = document.madeAt + daysLeft * DAY;
   const certificate = { notBefore: notAfter - lifetimeInDays * DAY, notAfter };
   const check = { name: "https://shop/", state: "passing", detail: "", certificate } as const;
@@ -22,14 +26,18 @@ function withCertificate(lifetimeInDays: number, daysLeft: number): StatusDocume
 Deno.test("a certificate causes a warning in its last 14 days, or the last quarter of a short lifetime", () => {
   const cases = [[90, 15, 0], [90, 13, 1], [6, 2, 0], [6, 1, 1]] as const;
   for (const [lifetime, left, code] of cases) {
-    assertEquals(nagios(withCertificate(lifetime, left)).code, code, `${left} of ${lifetime} days`);
+    assertEquals(
+      nagiosResultOf(withCertificate(lifetime, left)).code,
+      code,
+      `${left} of ${lifetime} days`,
+    );
   }
 });
 
 Deno.test("a certificate's expiry appears in the status and the metrics", async () => {
   const document = withCertificate(90, 3);
   assertMatch(
-    textOf(document),
+    statusTextOf(document),
     /Certificate expires soon: https:\/\/shop\/ of \S+ on \S+ has 3d 0h/,
   );
   const metrics = await (await statusApp(() => document).request("/metrics")).text();

@@ -2,9 +2,19 @@
 import { NO_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
-import { documentOf, n1, n2, n3, on, ownView, peerView, resource, unit } from "./documents.ts";
+import {
+  localNodeView,
+  n1,
+  n2,
+  n3,
+  peerView,
+  reportOnNode,
+  resource,
+  statusDocumentOf,
+  unit,
+} from "./documents.ts";
 
-export const THREE = [ownView(), peerView(), peerView({ name: n3 })];
+export const THREE_NODE_VIEWS = [localNodeView(), peerView(), peerView({ name: n3 })];
 
 const clone = (of: string, changes: Partial<CloneView> = {}): CloneView => ({
   of: resourceId(of),
@@ -23,44 +33,64 @@ const cloned = (
 ): UnitView =>
   unit(resources, { name: unitName(name), isGroup: false, clone: view, holder: null, ...changes });
 
-export const DBS = cloned(
+export const PROMOTABLE_CLONE_VIEW = cloned(
   "dbs",
   clone("db", { promotable: true, promotedMax: 1 }),
   [resource("db", "ocf:heartbeat:pgsql", [
-    on(n1, "started"),
-    on(n2, "started", { promoted: true }),
-    on(n3, "stopped"),
+    reportOnNode(n1, "started"),
+    reportOnNode(n2, "started", { promoted: true }),
+    reportOnNode(n3, "stopped"),
   ])],
   { holder: n2 },
 );
 
-export const CLONES: readonly UnitView[] = [
-  DBS,
+export const CLONE_VIEWS: readonly UnitView[] = [
+  PROMOTABLE_CLONE_VIEW,
   cloned("pings", clone("ping"), [
     resource("ping", "ocf:pacemaker:ping", [
-      on(n1, "started"),
-      on(n2, "failed"),
-      on(n3, "stopped", { busy: "start" }),
+      reportOnNode(n1, "started"),
+      reportOnNode(n2, "failed"),
+      reportOnNode(n3, "stopped", { busy: "start" }),
     ]),
   ]),
   cloned("webs", clone("web"), [
-    resource("vip", "hb:vip", [on(n1, "started"), on(n2, "started"), on(n3, "unknown")]),
-    resource("nginx", "lsb:nginx", [on(n1, "started"), on(n2, "stopped"), on(n3, "unknown")]),
+    resource("vip", "hb:vip", [
+      reportOnNode(n1, "started"),
+      reportOnNode(n2, "started"),
+      reportOnNode(n3, "unknown"),
+    ]),
+    resource("nginx", "lsb:nginx", [
+      reportOnNode(n1, "started"),
+      reportOnNode(n2, "stopped"),
+      reportOnNode(n3, "unknown"),
+    ]),
   ], { isGroup: true }),
   cloned("ips", clone("ip", { unique: true, max: 2 }), [
-    resource("ip:0", "hb:vip", [on(n1, "started"), on(n2, "stopped"), on(n3, "stopped")]),
-    resource("ip:1", "hb:vip", [on(n1, "stopped"), on(n2, "stopped"), on(n3, "stopped")]),
+    resource("ip:0", "hb:vip", [
+      reportOnNode(n1, "started"),
+      reportOnNode(n2, "stopped"),
+      reportOnNode(n3, "stopped"),
+    ]),
+    resource("ip:1", "hb:vip", [
+      reportOnNode(n1, "stopped"),
+      reportOnNode(n2, "stopped"),
+      reportOnNode(n3, "stopped"),
+    ]),
   ]),
 ];
 
 const stopped = { targetRole: "stopped" } as const;
 
-const places = [on(n1, "stopped"), on(n2, "stopped"), on(n3, "stopped")];
+const places = [
+  reportOnNode(n1, "stopped"),
+  reportOnNode(n2, "stopped"),
+  reportOnNode(n3, "stopped"),
+];
 
 /** A cluster with a disabled group, an unmanaged clone and a resource on a node in maintenance. */
-export const LEFT: StatusDocument = documentOf({
+export const STATUS_WITH_OVERRIDES: StatusDocument = statusDocumentOf({
   nodes: [
-    ownView(),
+    localNodeView(),
     peerView(),
     peerView({ name: n3, standing: "maintenance", maintenance: true }),
   ],
@@ -76,16 +106,16 @@ export const LEFT: StatusDocument = documentOf({
     ], { holder: null, ...stopped }),
     cloned("pings", clone("ping"), [{
       ...resource("ping", "ocf:pacemaker:ping", [
-        on(n1, "started"),
-        on(n2, "started"),
-        on(n3, "stopped"),
+        reportOnNode(n1, "started"),
+        reportOnNode(n2, "started"),
+        reportOnNode(n3, "stopped"),
       ]),
       managed: false,
     }], { managed: false }),
     unit([resource("app", "lsb:app", [
-      on(n1, "stopped"),
-      on(n2, "stopped"),
-      on(n3, "started"),
+      reportOnNode(n1, "stopped"),
+      reportOnNode(n2, "stopped"),
+      reportOnNode(n3, "started"),
     ])], { name: unitName("app"), isGroup: false, holder: n3 }),
   ],
 });

@@ -2,38 +2,46 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { Snapshot } from "../../../../src/engine/node/mod.ts";
 import {
-  nagios,
+  nagiosResultOf,
   renderHtml,
   statusApp,
   type StatusDocument,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
-import { documentOf, n1, n2, n3, ownView, peerView, textOf } from "./documents.ts";
+import {
+  localNodeView,
+  n1,
+  n2,
+  n3,
+  peerView,
+  statusDocumentOf,
+  statusTextOf,
+} from "./documents.ts";
 import { assertGolden } from "./golden.ts";
 
 const texts = (document: StatusDocument): readonly string[] =>
   warningsOf(document).map(({ text }) => text);
 
 const nextOf = (next: Snapshot["config"]["next"], changes: Partial<Snapshot> = {}) =>
-  documentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
+  statusDocumentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
 
 const CHANGES = ["nodes", "deadtime"];
 const UNREAD = "the node has not loaded the new configuration. Run there: systemctl reload hb";
 
 const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] }, {
   coordinator: n1,
-  nodes: [ownView(), peerView(), peerView({ name: n3 })],
+  nodes: [localNodeView(), peerView(), peerView({ name: n3 })],
 });
 
 Deno.test("the DC's status names the nodes that a pending configuration waits for, and the remedy", async () => {
   assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
-  assertEquals(nagios(waiting).code, 1);
+  assertEquals(nagiosResultOf(waiting).code, 1);
   const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
   assertStringIncludes(renderHtml(waiting, "UTC"), `(nodes, deadtime): n3: ${marked}`);
   await assertGolden(
     "new_configuration",
     "n1 and n2 have read a new configuration, n3 has not",
-    textOf(waiting, {}, { zone: "UTC" }),
+    statusTextOf(waiting, {}, { zone: "UTC" }),
   );
 });
 
@@ -55,17 +63,17 @@ Deno.test("a pending configuration that awaits no node refers to the DC, or is a
 });
 
 Deno.test("an outdated configuration is critical", () => {
-  const document = documentOf({ config: { outdated: true, next: null, keyless: [] } });
+  const document = statusDocumentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertEquals(texts(document), [
     "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
     "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
   ]);
-  assertEquals(nagios(document).code, 2);
+  assertEquals(nagiosResultOf(document).code, 2);
 });
 
 Deno.test("the status distinguishes a quorum configuration mismatch from other mismatches", () => {
   const differing = (changes: Parameters<typeof peerView>[0]) =>
-    documentOf({ nodes: [ownView(), peerView({ sameConfig: false, ...changes })] });
+    statusDocumentOf({ nodes: [localNodeView(), peerView({ sameConfig: false, ...changes })] });
   assertEquals(texts(differing({ sameTerms: false })), [
     "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
     "arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
@@ -75,7 +83,7 @@ Deno.test("the status distinguishes a quorum configuration mismatch from other m
     "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
     "identical",
   ]);
-  const shown = (document: StatusDocument) => `${textOf(document, { attributes: true })}\n`;
+  const shown = (document: StatusDocument) => `${statusTextOf(document, { attributes: true })}\n`;
   assertStringIncludes(
     shown(differing({ sameTerms: false })),
     ": DIFFERENT (quorum configuration)\n",
@@ -87,13 +95,13 @@ Deno.test("/metrics reports a pending and an outdated configuration", async () =
   const metrics = async (document: StatusDocument) =>
     await (await statusApp(() => document).request("/metrics")).text();
   assertStringIncludes(await metrics(waiting), "\nhb_config_waits 1\n");
-  assertStringIncludes(await metrics(documentOf({})), "\nhb_config_waits 0\n");
-  const behind = documentOf({ config: { outdated: true, next: null, keyless: [] } });
+  assertStringIncludes(await metrics(statusDocumentOf({})), "\nhb_config_waits 0\n");
+  const behind = statusDocumentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertStringIncludes(await metrics(behind), "\nhb_config_outdated 1\n");
 });
 
 Deno.test("a pending key rotation names the node that does not accept the new key", () => {
-  const document = documentOf({ config: { outdated: false, next: null, keyless: [n2] } });
+  const document = statusDocumentOf({ config: { outdated: false, next: null, keyless: [n2] } });
   assertEquals(texts(document), [
     "Key rotation pending: n2 does not accept the new key yet, so messages are still " +
     "signed with the old key. Copy the keys file to n2 and run there: systemctl reload hb",

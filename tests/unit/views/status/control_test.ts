@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { controlApp, statusApp } from "../../../../src/views/status/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
-import { documentOf } from "./documents.ts";
+import { statusDocumentOf } from "./documents.ts";
 
 interface Answer {
   readonly status: number;
@@ -13,7 +13,7 @@ const INSIDE = { config: () => "", picture: () => null, uid: 7 };
 
 async function post(path: string, body: string, refusal: string | null = null): Promise<Answer> {
   const asked: Request[] = [];
-  const app = controlApp(() => documentOf(), (request) => {
+  const app = controlApp(() => statusDocumentOf(), (request) => {
     asked.push(request);
     return Promise.resolve(refusal);
   }, INSIDE);
@@ -77,7 +77,7 @@ Deno.test("a request that the engine refuses returns 409 with the reason", async
 });
 
 Deno.test("only root or the daemon's user may replace cluster.toml", async () => {
-  const app = controlApp(() => documentOf(), () => Promise.resolve(null), INSIDE);
+  const app = controlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
   const body = JSON.stringify({ text: "[cluster]" });
   const statusFor = async (uid: number | null) =>
     (await app.request("/control/give-file", { method: "POST", body }, { by: null, uid })).status;
@@ -86,14 +86,14 @@ Deno.test("only root or the daemon's user may replace cluster.toml", async () =>
 });
 
 Deno.test("the control socket also serves the status routes, and rejects wrong methods", async () => {
-  const app = controlApp(() => documentOf(), () => Promise.resolve(null), INSIDE);
+  const app = controlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
   assertEquals((await app.request("/active/web")).status, 200);
   assertEquals((await app.request("/control/move")).status, 405);
   assertEquals((await app.request("/", { method: "POST" })).status, 405);
 });
 
 Deno.test("only the control socket serves the active configuration", async () => {
-  const source = () => documentOf();
+  const source = () => statusDocumentOf();
   const app = controlApp(source, () => Promise.resolve(null), {
     config: () => "[cluster]\n# \u001b\n",
     picture: () => null,

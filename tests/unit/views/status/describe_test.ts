@@ -7,8 +7,8 @@ import {
   pingName,
   resourceId,
 } from "../../../../src/model/mod.ts";
-import { describe } from "../../../../src/views/status/mod.ts";
-import { CONFIG_EVENTS, type Told } from "./config_events.ts";
+import { describeEvent } from "../../../../src/views/status/mod.ts";
+import { CONFIG_EVENTS, type EventDescriptionCases } from "./config_events.ts";
 import { n1, n2, web } from "./documents.ts";
 
 const vip = resourceId("vip");
@@ -17,7 +17,7 @@ const ipmi = fenceDeviceName("ipmi");
 const gateway = pingName("192.0.2.1");
 
 /** At least one case for each kind of event. A missing kind is a type error. */
-const TABLE: Told = {
+const TABLE: EventDescriptionCases = {
   ...CONFIG_EVENTS,
   sameName: [[
     { node: n2, generation: 3 },
@@ -500,7 +500,7 @@ const TABLE: Told = {
 for (const [kind, cases] of Object.entries(TABLE)) {
   Deno.test(`the event "${kind}" has the expected log level and one-line message`, () => {
     for (const [fields, level, text] of cases) {
-      assertEquals(describe({ kind, ...fields } as Event), { level, text });
+      assertEquals(describeEvent({ kind, ...fields } as Event), { level, text });
       assertMatch(text, /^[^\n]+[^.\n]$/);
     }
   });
@@ -508,7 +508,7 @@ for (const [kind, cases] of Object.entries(TABLE)) {
 
 Deno.test("an unknown event from a newer daemon is described by its kind", () => {
   const event = { kind: "solved", by: 3 } as unknown as Event;
-  assertEquals(describe(event), {
+  assertEquals(describeEvent(event), {
     level: "info",
     text: "Unknown event: solved (not supported by this hb version)",
   });

@@ -17,10 +17,10 @@ import type {
   ResourceView,
   Snapshot,
 } from "../../../../src/engine/node/mod.ts";
-import { renderText, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { renderStatusText, type StatusDocument } from "../../../../src/views/status/mod.ts";
 
 /** Sun Nov 22 2026 08:52:13 UTC */
-export const WALL = Date.UTC(2026, 10, 22, 8, 52, 13);
+export const FIXTURE_TIME = Date.UTC(2026, 10, 22, 8, 52, 13);
 
 export const n1 = nodeName("n1");
 export const n2 = nodeName("n2");
@@ -30,11 +30,11 @@ export const eth0 = linkName("bcast:eth0");
 export const eth1 = linkName("ucast:eth1");
 
 /** Renders the status as a single string. */
-export const textOf = (...drawn: Parameters<typeof renderText>): string =>
-  renderText(...drawn).join("\n");
+export const statusTextOf = (...drawn: Parameters<typeof renderStatusText>): string =>
+  renderStatusText(...drawn).join("\n");
 
 /** The view of the local node, which generates the document. */
-export function ownView(changes: Partial<NodeView> = {}): NodeView {
+export function localNodeView(changes: Partial<NodeView> = {}): NodeView {
   return {
     name: n1,
     standing: "online",
@@ -94,7 +94,7 @@ export function peerView(changes: Partial<NodeView> = {}): NodeView {
   };
 }
 
-export function entry(changes: Partial<HistoryEntry> = {}): HistoryEntry {
+export function operationEntry(changes: Partial<HistoryEntry> = {}): HistoryEntry {
   return {
     action: "start",
     interval: 0,
@@ -102,28 +102,30 @@ export function entry(changes: Partial<HistoryEntry> = {}): HistoryEntry {
     status: 0,
     meaning: "ok",
     reason: "",
-    wall: WALL - 60_000,
+    wall: FIXTURE_TIME - 60_000,
     took: 37,
     ...changes,
   };
 }
 
-export const FAILED_MONITOR = entry({
+export const FAILED_MONITOR = operationEntry({
   action: "monitor",
   interval: 10_000,
   status: 7,
   meaning: "not running",
   reason: "no process matches /run/nginx.pid",
-  wall: WALL - 5000,
+  wall: FIXTURE_TIME - 5000,
   took: 13,
 });
 
-export function on(
+export function reportOnNode(
   node: NodeView["name"],
   state: ResourceState,
   changes: Partial<ResourceOnNode> & { readonly busy?: AgentAction | null } = {},
 ): ResourceOnNode {
-  const history = state === "started" ? [entry()] : [entry({ action: "stop", took: 86 })];
+  const history = state === "started"
+    ? [operationEntry()]
+    : [operationEntry({ action: "stop", took: 86 })];
   const failures = { failcount: 0, lastFailure: null, failures: [] };
   return { node, state, promoted: false, busy: null, ...failures, history, ...changes };
 }
@@ -144,7 +146,7 @@ export function resource(id: string, agent: string, places: readonly ResourceOnN
 }
 
 /** The resources vip and nginx, both with the given reports. */
-export const webOn = (...places: readonly ResourceOnNode[]): readonly ResourceView[] => [
+export const webResourcesOn = (...places: readonly ResourceOnNode[]): readonly ResourceView[] => [
   resource("vip", "hb:vip", places),
   resource("nginx", "lsb:nginx", places),
 ];
@@ -188,8 +190,8 @@ export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
     configDigest: "5f2c",
     level: 1,
     config: { outdated: false, next: null, keyless: [] },
-    nodes: [ownView(), peerView()],
-    units: [unit(webOn(on(n1, "started"), on(n2, "stopped")))],
+    nodes: [localNodeView(), peerView()],
+    units: [unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")))],
     links: [{ link: eth0, up: true, why: "" }, { link: eth1, up: true, why: "" }],
     pace: { worstLateness: 0, agentsAtOnce: 4 },
     maintenance: false,
@@ -203,7 +205,7 @@ export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
 }
 
 /** The first two guarantees of a two-node cluster without fencing. */
-const PROMISES: StatusDocument["promises"] = [
+const GUARANTEES: StatusDocument["promises"] = [
   {
     fault: "crash",
     atMostOne: true,
@@ -223,23 +225,26 @@ const PROMISES: StatusDocument["promises"] = [
 ];
 
 /** Builds the status document of a healthy cluster, with the given changes. */
-export function documentOf(
+export function statusDocumentOf(
   changes: Partial<Snapshot> = {},
   more: Partial<StatusDocument> = {},
 ): StatusDocument {
   return {
-    madeAt: WALL,
+    madeAt: FIXTURE_TIME,
     madeBy: n1,
     version: "0.1.0",
     snapshot: snapshotOf(changes),
     events: [
-      { wall: WALL - 61_000, event: { kind: "started", generation: 4 } },
-      { wall: WALL - 60_500, event: { kind: "coordinator", node: n2, epoch: 7 } },
+      { wall: FIXTURE_TIME - 61_000, event: { kind: "started", generation: 4 } },
+      { wall: FIXTURE_TIME - 60_500, event: { kind: "coordinator", node: n2, epoch: 7 } },
     ],
-    activity: [{ unit: web, spans: [{ from: WALL - 3_600_000, to: WALL - 5000, on: [n1] }] }],
+    activity: [{
+      unit: web,
+      spans: [{ from: FIXTURE_TIME - 3_600_000, to: FIXTURE_TIME - 5000, on: [n1] }],
+    }],
     loopTurnedAgo: 20,
     deadtime: 10_000,
-    promises: PROMISES,
+    promises: GUARANTEES,
     ...more,
   };
 }

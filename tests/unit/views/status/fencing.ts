@@ -1,13 +1,13 @@
 /** Fencing fixtures: two kinds of device, with past and pending actions. */
 import { type FenceAttempt, fenceDeviceName } from "../../../../src/model/mod.ts";
 import type { FencingView } from "../../../../src/engine/node/mod.ts";
-import { n1, n2, n3, WALL } from "./documents.ts";
+import { FIXTURE_TIME, n1, n2, n3 } from "./documents.ts";
 
 export const ipmi = fenceDeviceName("ipmi-n2");
 const pdu = fenceDeviceName("pdu");
 
 /** Builds a fencing attempt, by default a successful reboot of n2 through its IPMI device. */
-export function attempt(serial: number, changes: Partial<FenceAttempt> = {}): FenceAttempt {
+export function fenceAttemptOf(serial: number, changes: Partial<FenceAttempt> = {}): FenceAttempt {
   return {
     id: { epoch: { counter: 7, node: n2, generation: 9 }, serial },
     target: n2,
@@ -18,7 +18,7 @@ export function attempt(serial: number, changes: Partial<FenceAttempt> = {}): Fe
     because: "it has been silent for 10 s",
     state: "done",
     why: "",
-    wall: WALL - 60_000,
+    wall: FIXTURE_TIME - 60_000,
     took: 3200,
     ...changes,
   };
@@ -49,13 +49,13 @@ export const FENCING: FencingView = {
     problem: "ipmi-n2 on n1: no answer within 60 s",
   }],
   history: [
-    attempt(3, { state: "underWay", device: pdu, wall: WALL - 2000, took: 0 }),
-    attempt(2, {
+    fenceAttemptOf(3, { state: "underWay", device: pdu, wall: FIXTURE_TIME - 2000, took: 0 }),
+    fenceAttemptOf(2, {
       state: "failed",
       why: "no answer within 60 s",
-      wall: WALL - 62_000,
+      wall: FIXTURE_TIME - 62_000,
       took: 60_000,
     }),
-    attempt(1, { target: n3, action: "off", device: pdu, wall: WALL - 3_600_000 }),
+    fenceAttemptOf(1, { target: n3, action: "off", device: pdu, wall: FIXTURE_TIME - 3_600_000 }),
   ],
 };

@@ -7,9 +7,9 @@ import { withToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
 import { controlApp, statusApp } from "../../../../src/views/status/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
-import { documentOf } from "./documents.ts";
+import { statusDocumentOf } from "./documents.ts";
 
-const document = documentOf();
+const document = statusDocumentOf();
 const submitted: unknown[] = [];
 const control = controlApp(() => document, (request) => {
   submitted.push(request);

@@ -1,7 +1,7 @@
 /** A cluster with every safeguard: two votes, a witness, fencing, an arbiter, watchdogs, ping nodes. */
 import { pingName } from "../../../../src/model/mod.ts";
 import type { ArbiterView, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";
-import { documentOf, n3, ownView, peerView } from "./documents.ts";
+import { localNodeView, n3, peerView, statusDocumentOf } from "./documents.ts";
 import { FENCING } from "./fencing.ts";
 
 export const ARBITER: ArbiterView = {
@@ -9,7 +9,7 @@ export const ARBITER: ArbiterView = {
   key: "/hb/shop",
   held: true,
   leaseFor: 6200,
-  holder: ownView().name,
+  holder: localNodeView().name,
   problem: null,
 };
 
@@ -18,7 +18,7 @@ const reached = { [pingName("gateway")]: true, [pingName("dns")]: true };
 const all = { watchdog: armed, pings: reached };
 
 const nodes: readonly NodeView[] = [
-  ownView({ votes: 2, ...all }),
+  localNodeView({ votes: 2, ...all }),
   peerView(all),
   peerView({ name: n3, witness: true, ...all }),
 ];
@@ -32,7 +32,7 @@ const fencing: FencingView = { enabled: true, devices, history: [], pending: [] 
 const quorum = { held: true, votes: 5, of: 5, waitsFor: [] };
 
 /** A cluster in which all safeguards work. */
-export const GUARDED = documentOf({
+export const HEALTHY_SAFEGUARDS = statusDocumentOf({
   nodes,
   fencing,
   quorum,
@@ -40,12 +40,12 @@ export const GUARDED = documentOf({
 });
 
 /** n2 is being fenced, and the witness has no watchdog and cannot reach the gateway. */
-export const ALL_SAFEGUARDS = documentOf({
+export const ALL_SAFEGUARDS = statusDocumentOf({
   quorum: { ...quorum, votes: 4 },
   arbiter: ARBITER,
   fencing: FENCING,
   nodes: [
-    ownView({ votes: 2, ...all }),
+    localNodeView({ votes: 2, ...all }),
     peerView({
       ...all,
       standing: "unclean",

@@ -4,7 +4,17 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
 import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
 import { renderHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
+import {
+  localNodeView,
+  n1,
+  n2,
+  peerView,
+  reportOnNode,
+  statusDocumentOf,
+  unit,
+  web,
+  webResourcesOn,
+} from "./documents.ts";
 
 const silent = peerView({
   standing: "offline",
@@ -20,54 +30,54 @@ const failover = (state: UnitFailover["state"], to: UnitFailover["to"] = n2) => 
 };
 
 const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
-  ["a daemon that does not assess failover", documentOf(), "ok", "web runs on n1"],
+  ["a daemon that does not assess failover", statusDocumentOf(), "ok", "web runs on n1"],
   [
     "a pending assessment",
-    documentOf({}, { failover: null }),
+    statusDocumentOf({}, { failover: null }),
     "ok",
     "web runs on n1; failover readiness is not known yet",
   ],
   [
     "a pending or inconclusive verification",
-    documentOf({}, failover("unverified")),
+    statusDocumentOf({}, failover("unverified")),
     "ok",
     "web runs on n1; the readiness of n2 is not verified",
   ],
   [
     "a failed verification",
-    documentOf({}, failover("unready")),
+    statusDocumentOf({}, failover("unready")),
     "warning",
     "web runs on n1; n2 is NOT ready to take over",
   ],
   [
     "a standby that cannot take over",
-    documentOf({}, failover("impossible", null)),
+    statusDocumentOf({}, failover("impossible", null)),
     "warning",
     "web runs on n1; no node is ready to take over",
   ],
-  ["a pinned group", documentOf({}, failover("pinned", null)), "ok", "web runs on n1"],
+  ["a pinned group", statusDocumentOf({}, failover("pinned", null)), "ok", "web runs on n1"],
   [
     "a healthy cluster",
-    documentOf({}, failover("ready")),
+    statusDocumentOf({}, failover("ready")),
     "ok",
     "web runs on n1; n2 is ready to take over",
   ],
   [
     "an assessment from before the last move",
-    documentOf({}, failover("ready", n1)),
+    statusDocumentOf({}, failover("ready", n1)),
     "ok",
     "web runs on n1",
   ],
   [
     "a fenced peer",
-    documentOf({ nodes: [ownView(), { ...silent, stopEvidence: "fenced" }] }),
+    statusDocumentOf({ nodes: [localNodeView(), { ...silent, stopEvidence: "fenced" }] }),
     "warning",
     "n2 is offline; web runs on n1",
   ],
   [
     "an unreachable standby",
-    documentOf({
-      nodes: [ownView(), silent],
+    statusDocumentOf({
+      nodes: [localNodeView(), silent],
       quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
     }, failover("impossible", null)),
     "warning",
@@ -75,13 +85,15 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "an ongoing split brain",
-    documentOf({ units: [unit(webOn(on(n1, "started"), on(n2, "started")))] }),
+    statusDocumentOf({
+      units: [unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started")))],
+    }),
     "critical",
     "SPLIT BRAIN: web runs on n1 and n2",
   ],
   [
     "a resolved split brain",
-    documentOf({}, {
+    statusDocumentOf({}, {
       ...failover("ready"),
       events: [{
         wall: 0,
@@ -93,18 +105,18 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "a partition without quorum",
-    documentOf({
-      nodes: [ownView(), silent],
+    statusDocumentOf({
+      nodes: [localNodeView(), silent],
       quorum: { held: false, votes: 1, of: 3, waitsFor: [] },
-      units: [unit(webOn(on(n1, "stopped")), { holder: null })],
+      units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
     }),
     "critical",
     "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
   ],
   [
     "a blocked group",
-    documentOf({
-      units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), {
+    statusDocumentOf({
+      units: [unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
         holder: null,
         blocked: "vip failed; run: hb cleanup vip",
       })],
@@ -114,7 +126,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "maintenance",
-    documentOf({ maintenance: true, wishes: { ...NO_OVERRIDES, maintenance: true } }),
+    statusDocumentOf({ maintenance: true, wishes: { ...NO_OVERRIDES, maintenance: true } }),
     "maintenance",
     "maintenance mode: resource management is disabled; web runs on n1",
   ],

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { ALL_METRICS as full } from "./all_metrics.ts";
-import { documentOf } from "./documents.ts";
+import { statusDocumentOf } from "./documents.ts";
 
 async function metrics(document: StatusDocument, query = ""): Promise<string> {
   return await (await statusApp(() => document).request(`/metrics${query}`)).text();
@@ -33,7 +33,7 @@ Deno.test("every metric has its HELP and TYPE, once and before its samples", asy
 });
 
 Deno.test("/metrics?names=ha_cluster uses the names and labels of ha_cluster_exporter", async () => {
-  const text = await metrics(documentOf(), "?names=ha_cluster");
+  const text = await metrics(statusDocumentOf(), "?names=ha_cluster");
   for (
     const line of [
       'ha_cluster_pacemaker_nodes{node="n2",type="member",status="dc"} 1',

@@ -3,8 +3,8 @@ import { Ajv2020 } from "ajv/2020";
 import { assert, assertEquals } from "@std/assert";
 import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { openApi } from "../../../../src/views/status/http/openapi.ts";
-import { CLONES, THREE } from "./clones.ts";
-import { documentOf, n1, on, unit, webOn } from "./documents.ts";
+import { CLONE_VIEWS, THREE_NODE_VIEWS } from "./clones.ts";
+import { n1, reportOnNode, statusDocumentOf, unit, webResourcesOn } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 interface Answers {
@@ -19,16 +19,21 @@ const paths = openApi("0")["paths"] as Readonly<Record<string, Answers>>;
 const ajv = new Ajv2020({ allErrors: true, allowUnionTypes: true, formats: { "date-time": true } });
 
 const DOCUMENTS: readonly StatusDocument[] = [
-  documentOf(),
-  documentOf({
+  statusDocumentOf(),
+  statusDocumentOf({
     phase: "starting",
     coordinator: null,
     quorum: { held: false, votes: 1, of: 3, waitsFor: [n1] },
-    units: [unit(webOn(on(n1, "stopFailed")), { holder: null, blocked: "n1 has failed" })],
+    units: [
+      unit(webResourcesOn(reportOnNode(n1, "stopFailed")), {
+        holder: null,
+        blocked: "n1 has failed",
+      }),
+    ],
     warnings: ["look here"],
   }),
   ALL_SAFEGUARDS,
-  documentOf({ nodes: THREE, units: CLONES }),
+  statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
 ];
 
 Deno.test("every response has a status, content type and schema that the OpenAPI document describes", async () => {
@@ -55,7 +60,7 @@ Deno.test("every response has a status, content type and schema that the OpenAPI
 });
 
 Deno.test("the OpenAPI document describes exactly the paths that are served", () => {
-  const { routes } = statusApp(() => documentOf(), [], () => new Blob([]).stream());
+  const { routes } = statusApp(() => statusDocumentOf(), [], () => new Blob([]).stream());
   const answered = routes.filter(({ method }) => method === "GET")
     .map(({ path }) => path.replace(/:(\w+)/, "{$1}"));
   assertEquals([...new Set(answered)].toSorted(), Object.keys(paths).toSorted());

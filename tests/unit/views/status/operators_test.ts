@@ -4,25 +4,30 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
-  nagios,
+  nagiosResultOf,
   renderHtml,
   statusApp,
   type StatusDocument,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
-import { CLONES, DBS, LEFT, THREE } from "./clones.ts";
 import {
-  documentOf,
+  CLONE_VIEWS,
+  PROMOTABLE_CLONE_VIEW,
+  STATUS_WITH_OVERRIDES,
+  THREE_NODE_VIEWS,
+} from "./clones.ts";
+import {
+  localNodeView,
   n1,
   n2,
   n3,
-  on,
-  ownView,
   peerView,
+  reportOnNode,
   resource,
-  textOf,
+  statusDocumentOf,
+  statusTextOf,
   unit,
-  webOn,
+  webResourcesOn,
 } from "./documents.ts";
 
 async function probe(document: StatusDocument, path: string): Promise<string> {
@@ -31,7 +36,7 @@ async function probe(document: StatusDocument, path: string): Promise<string> {
   return response.status === 200 ? "200" : `${response.status} ${why}`;
 }
 
-const withClones = documentOf({ nodes: THREE, units: CLONES });
+const withClones = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS });
 /** Returns the document as n2 would generate it. */
 const onN2 = (document: StatusDocument): StatusDocument => ({
   ...document,
@@ -40,14 +45,14 @@ const onN2 = (document: StatusDocument): StatusDocument => ({
     node: n2,
     nodes: document.snapshot.nodes.map((node) =>
       node.name === n2
-        ? { ...ownView({ ...node, name: n2 }), because: "self" as const }
+        ? { ...localNodeView({ ...node, name: n2 }), because: "self" as const }
         : { ...node, because: "heard" as const }
     ),
   },
 });
 
 Deno.test("a promotable clone is /active on the promoted node and /standby on the others", async () => {
-  const document = documentOf({ nodes: THREE, units: [DBS] });
+  const document = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [PROMOTABLE_CLONE_VIEW] });
   assertEquals(
     await probe(document, "/active/dbs"),
     "503 dbs is not active on n1; it is active on n2",
@@ -72,19 +77,19 @@ Deno.test("a clone is /active on each node that runs a complete instance", async
 });
 
 Deno.test("a clone on several nodes is a split brain only if too many instances are promoted", () => {
-  const several = documentOf({ nodes: THREE, units: [CLONES[2]!] });
-  assertNotMatch(nagios(several).line, /same time/);
-  const promoted = (node: typeof n1) => on(node, "started", { promoted: true });
+  const several = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [CLONE_VIEWS[2]!] });
+  assertNotMatch(nagiosResultOf(several).line, /same time/);
+  const promoted = (node: typeof n1) => reportOnNode(node, "started", { promoted: true });
   const db = resource("db", "ocf:heartbeat:pgsql", [promoted(n1), promoted(n2)]);
-  const split = documentOf({ units: [{ ...DBS, resources: [db] }] });
+  const split = statusDocumentOf({ units: [{ ...PROMOTABLE_CLONE_VIEW, resources: [db] }] });
   assertMatch(
-    nagios(split).line,
+    nagiosResultOf(split).line,
     /CRIT: Split brain detected: dbs is promoted on n1 and n2 at the same time/,
   );
 });
 
 Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and still reports OK", () => {
-  assertEquals(nagios(LEFT), {
+  assertEquals(nagiosResultOf(STATUS_WITH_OVERRIDES), {
     code: 0,
     line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
       "Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
@@ -94,54 +99,59 @@ Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and st
 });
 
 Deno.test("Nagios requires the earlier members of a group to run if a later member is disabled", () => {
-  const vip = (state: "started" | "stopped") => resource("vip", "hb:vip", [on(n1, state)]);
+  const vip = (state: "started" | "stopped") =>
+    resource("vip", "hb:vip", [reportOnNode(n1, state)]);
   const nginx = {
-    ...resource("nginx", "lsb:nginx", [on(n1, "stopped")]),
+    ...resource("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
     targetRole: "stopped" as const,
   };
   const group = (state: "started" | "stopped") =>
-    documentOf({ units: [unit([vip(state), nginx], { holder: null })] });
-  assertEquals(nagios(group("started")).code, 0);
-  assertEquals(nagios(group("stopped")).code, 2);
+    statusDocumentOf({ units: [unit([vip(state), nginx], { holder: null })] });
+  assertEquals(nagiosResultOf(group("started")).code, 0);
+  assertEquals(nagiosResultOf(group("stopped")).code, 2);
 });
 
 Deno.test("Nagios reports CRITICAL for a failed unmanaged resource", () => {
-  const places = [on(n1, "failed"), on(n2, "stopped")];
-  const resources = webOn(...places).map((one) => ({ ...one, managed: false }));
-  const { code } = nagios(documentOf({ units: [unit(resources, { managed: false })] }));
+  const places = [reportOnNode(n1, "failed"), reportOnNode(n2, "stopped")];
+  const resources = webResourcesOn(...places).map((one) => ({ ...one, managed: false }));
+  const { code } = nagiosResultOf(
+    statusDocumentOf({ units: [unit(resources, { managed: false })] }),
+  );
   assertEquals(code, 2);
 });
 
 Deno.test("the health endpoints return 503 with the reason for a disabled or unmanaged group, or maintenance", async () => {
   const stopped = unit(
-    webOn(on(n1, "stopped"), on(n2, "stopped")).map((one) => ({
+    webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")).map((one) => ({
       ...one,
       targetRole: "stopped" as const,
     })),
     { holder: null, targetRole: "stopped" },
   );
-  const document = documentOf({ units: [stopped] });
+  const document = statusDocumentOf({ units: [stopped] });
   assertEquals(
     await probe(document, "/active/web"),
     "503 web is not active on n1 because it is disabled",
   );
   assertEquals(await probe(document, "/standby/web"), "503 web is disabled");
-  const elsewhere = unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 });
-  const unmanaged = documentOf({ units: [{ ...elsewhere, managed: false }] });
+  const elsewhere = unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+    holder: n2,
+  });
+  const unmanaged = statusDocumentOf({ units: [{ ...elsewhere, managed: false }] });
   assertEquals(
     await probe(unmanaged, "/standby/web"),
     "503 web is unmanaged and does not fail over",
   );
-  const resting = documentOf({
-    nodes: [ownView({ standing: "maintenance", maintenance: true }), peerView()],
+  const inMaintenance = statusDocumentOf({
+    nodes: [localNodeView({ standing: "maintenance", maintenance: true }), peerView()],
     units: [elsewhere],
   });
   assertEquals(
-    await probe(resting, "/standby/web"),
+    await probe(inMaintenance, "/standby/web"),
     "503 this node is in maintenance and cannot take over",
   );
-  assertEquals(await probe(resting, "/readyz"), "503 this node is in maintenance");
-  const all = documentOf({
+  assertEquals(await probe(inMaintenance, "/readyz"), "503 this node is in maintenance");
+  const all = statusDocumentOf({
     maintenance: true,
     wishes: { ...NO_OVERRIDES, maintenance: true },
     units: [elsewhere],
@@ -153,10 +163,10 @@ Deno.test("the health endpoints return 503 with the reason for a disabled or unm
 });
 
 Deno.test("the notice of a time-limited setting shows the remaining time", () => {
-  const document = documentOf({
+  const document = statusDocumentOf({
     maintenance: true,
     wishes: { ...NO_OVERRIDES, maintenance: true },
-    nodes: [ownView(), peerView({ maintenance: true })],
+    nodes: [localNodeView(), peerView({ maintenance: true })],
     limited: [
       { wish: "maintenance", node: null, left: 90_000 },
       { wish: "standby", node: n1, left: 7_200_000 },
@@ -171,8 +181,8 @@ Deno.test("the notice of a time-limited setting shows the remaining time", () =>
 });
 
 Deno.test("an expired time limit that this node cannot end is shown as expired", () => {
-  const document = documentOf({
-    nodes: [ownView({ maintenance: true }), peerView()],
+  const document = statusDocumentOf({
+    nodes: [localNodeView({ maintenance: true }), peerView()],
     limited: [{ wish: "maintenance", node: n1, left: 0 }],
   });
   assertEquals(warningsOf(document).map(({ text }) => text), [
@@ -182,17 +192,20 @@ Deno.test("an expired time limit that this node cannot end is shown as expired",
 });
 
 Deno.test("the page shows clones, disabled groups and the maintenance banner as the text status does", () => {
-  const page = renderHtml(documentOf({ nodes: THREE, units: CLONES, maintenance: true }), "UTC");
+  const page = renderHtml(
+    statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS, maintenance: true }),
+    "UTC",
+  );
   assertStringIncludes(page, "<h3>Clone Set: dbs [db] (promotable)</h3>");
   assertMatch(page, / Promoted <span class="good">n2<\/span>/);
   assertMatch(page, / Unpromoted <span class="good">n1<\/span>/);
   assertStringIncludes(page, '<span class="bad">FAILED n2</span>');
   assertStringIncludes(page, "*** Resource management is DISABLED ***");
-  assertStringIncludes(renderHtml(LEFT, "UTC"), "Resource Group: web (disabled)");
+  assertStringIncludes(renderHtml(STATUS_WITH_OVERRIDES, "UTC"), "Resource Group: web (disabled)");
 });
 
 Deno.test("the metrics show disabled and unmanaged resources and node maintenance", async () => {
-  const response = await statusApp(() => LEFT).request("/metrics");
+  const response = await statusApp(() => STATUS_WITH_OVERRIDES).request("/metrics");
   const text = await response.text();
   assertStringIncludes(text, 'hb_resource_disabled{resource="vip"} 1');
   assertStringIncludes(text, 'hb_resource_managed{resource="ping"} 0');
@@ -202,7 +215,7 @@ Deno.test("the metrics show disabled and unmanaged resources and node maintenanc
 });
 
 Deno.test("the JSON status includes target roles, overrides and node maintenance", async () => {
-  const response = await statusApp(() => LEFT).request("/api/v1/status");
+  const response = await statusApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
   const { snapshot, warnings } = await response.json();
   assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
     "stopped",
@@ -217,16 +230,16 @@ Deno.test("the JSON status includes target roles, overrides and node maintenance
 });
 
 Deno.test("a resource that depends on a disabled group causes no alarm, and is named in its notice", async () => {
-  const app = unit([resource("app", "lsb:app", [on(n1, "stopped")])], {
+  const app = unit([resource("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,
     holder: null,
     lacks: "web",
   });
-  const [web] = LEFT.snapshot.units;
-  const { wishes } = LEFT.snapshot;
-  const document = documentOf({ units: [web!, app], wishes });
-  const { code, line } = nagios(document);
+  const [web] = STATUS_WITH_OVERRIDES.snapshot.units;
+  const { wishes } = STATUS_WITH_OVERRIDES.snapshot;
+  const document = statusDocumentOf({ units: [web!, app], wishes });
+  const { code, line } = nagiosResultOf(document);
   assertEquals(code, 0);
   assertMatch(line, /an administrator stopped web, which also stops app \(hb start web\)/);
   assertEquals(
@@ -241,16 +254,22 @@ Deno.test("a resource that depends on a disabled group causes no alarm, and is n
 
 Deno.test("the status gives the remedy for a resource that a node's unknown state blocks", () => {
   const why = "the state of nginx on n2 is not known yet";
-  const said = (node: Parameters<typeof peerView>[0]) =>
-    warningsOf(documentOf({
-      nodes: [ownView(), peerView(node)],
-      units: [unit(webOn(on(n1, "stopped")), { holder: null, blocked: why, unsureOf: n2 })],
+  const blockedWarnings = (node: Parameters<typeof peerView>[0]) =>
+    warningsOf(statusDocumentOf({
+      nodes: [localNodeView(), peerView(node)],
+      units: [
+        unit(webResourcesOn(reportOnNode(n1, "stopped")), {
+          holder: null,
+          blocked: why,
+          unsureOf: n2,
+        }),
+      ],
     })).flatMap(({ text }) => text.startsWith("Resource blocked: web") ? text : []);
-  assertEquals(said({ standing: "offline", because: "silent", heardAgo: 60_000 }), [
+  assertEquals(blockedWarnings({ standing: "offline", because: "silent", heardAgo: 60_000 }), [
     `Resource blocked: web: ${why}; restore the links to n2 or start hb there. If you are ` +
     "sure that the node is powered off, run: hb fence confirm n2",
   ]);
-  assertEquals(said({ standing: "pending" }), [
+  assertEquals(blockedWarnings({ standing: "pending" }), [
     `Resource blocked: web: ${why}; n2 sends heartbeats but has not joined. Check hb ` +
     "status on that node, or run there: systemctl restart hb",
   ]);
@@ -259,8 +278,14 @@ Deno.test("the status gives the remedy for a resource that a node's unknown stat
 Deno.test("a failed resource with on_fail = block is shown and counted as blocked, with the remedy", () => {
   const why = 'db failed on n2 and automatic recovery is disabled (on_fail = "block"); fix the ' +
     "resource on that node, then run: hb cleanup db";
-  const db = resource("db", "hb:vip", [on(n1, "stopped"), on(n2, "failed", { failcount: 1 })]);
-  const text = textOf(documentOf({ units: [unit([db], { holder: null, blocked: why })] }), {});
+  const db = resource("db", "hb:vip", [
+    reportOnNode(n1, "stopped"),
+    reportOnNode(n2, "failed", { failcount: 1 }),
+  ]);
+  const text = statusTextOf(
+    statusDocumentOf({ units: [unit([db], { holder: null, blocked: why })] }),
+    {},
+  );
   assertStringIncludes(text, "FAILED n2 (blocked)");
   assertStringIncludes(text, "(1 BLOCKED from further action)");
   assertStringIncludes(text, `Resource blocked: web: ${why}`);
@@ -269,11 +294,17 @@ Deno.test("a failed resource with on_fail = block is shown and counted as blocke
 Deno.test("a resource that a node left running at shutdown is shown as started", () => {
   const gone = peerView({ standing: "offline", because: "left" });
   const vip = (state: "started" | "stopped") =>
-    resource("vip", "hb:vip", [on(n1, "stopped"), ...state === "started" ? [on(n2, state)] : []]);
+    resource("vip", "hb:vip", [
+      reportOnNode(n1, "stopped"),
+      ...state === "started" ? [reportOnNode(n2, state)] : [],
+    ]);
   const shown = (state: "started" | "stopped") =>
-    textOf(documentOf({ nodes: [ownView(), gone], units: [unit([vip(state)])] }), {
-      inactive: true,
-    });
+    statusTextOf(
+      statusDocumentOf({ nodes: [localNodeView(), gone], units: [unit([vip(state)])] }),
+      {
+        inactive: true,
+      },
+    );
   assertMatch(shown("started"), /vip .*Started n2/);
   assertMatch(shown("stopped"), /vip .*Stopped/);
 });

@@ -1,19 +1,31 @@
 import { assert, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { renderHtml } from "../../../../src/views/status/mod.ts";
 import { resourceId } from "../../../../src/model/mod.ts";
-import { documentOf, FAILED_MONITOR, n1, n2, on, unit, WALL, webOn } from "./documents.ts";
+import {
+  FAILED_MONITOR,
+  FIXTURE_TIME,
+  n1,
+  n2,
+  reportOnNode,
+  statusDocumentOf,
+  unit,
+  webResourcesOn,
+} from "./documents.ts";
 
 const EVIL = `<script>alert("x")</script>&'`;
 
 Deno.test("the page escapes HTML in untrusted text", () => {
   const page = renderHtml(
-    documentOf({
+    statusDocumentOf({
       cluster: EVIL,
       warnings: [EVIL],
       units: [
         unit(
-          webOn(
-            on(n1, "failed", { failcount: 1, lastFailure: { ...FAILED_MONITOR, reason: EVIL } }),
+          webResourcesOn(
+            reportOnNode(n1, "failed", {
+              failcount: 1,
+              lastFailure: { ...FAILED_MONITOR, reason: EVIL },
+            }),
           ),
           { blocked: EVIL },
         ),
@@ -21,7 +33,7 @@ Deno.test("the page escapes HTML in untrusted text", () => {
     }, {
       version: EVIL,
       events: [{
-        wall: WALL,
+        wall: FIXTURE_TIME,
         event: { kind: "releasing", why: EVIL, resources: [resourceId(EVIL)] },
       }],
     }),
@@ -32,7 +44,7 @@ Deno.test("the page escapes HTML in untrusted text", () => {
 });
 
 Deno.test("the static page has no scripts or external resources, and reloads itself", () => {
-  const page = renderHtml(documentOf(), "UTC");
+  const page = renderHtml(statusDocumentOf(), "UTC");
   assertNotMatch(page, /<script|<img|@import|url\(|https?:|\son\w+=|\sstyle=/);
   assertMatch(page, /<link rel="icon" href="data:/);
   assertMatch(page, /<meta http-equiv="refresh" content="\d+"\/?>/);
@@ -40,14 +52,16 @@ Deno.test("the static page has no scripts or external resources, and reloads its
 });
 
 Deno.test("the page shows warnings above the nodes, and omits the section if there are none", () => {
-  const page = renderHtml(documentOf({ warnings: ["look here"] }), "UTC");
+  const page = renderHtml(statusDocumentOf({ warnings: ["look here"] }), "UTC");
   assert(page.indexOf("look here") < page.indexOf("<h2>Nodes"));
-  assertNotMatch(renderHtml(documentOf(), "UTC"), /<h2>Warnings/);
+  assertNotMatch(renderHtml(statusDocumentOf(), "UTC"), /<h2>Warnings/);
 });
 
 Deno.test("the page shows the active node, and when and on which node it was generated", () => {
   const page = renderHtml(
-    documentOf({ units: [unit(webOn(on(n1, "stopped"), on(n2, "started")))] }),
+    statusDocumentOf({
+      units: [unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")))],
+    }),
     "UTC",
   );
   assertStringIncludes(page, '<span class="good">Started n2</span>');

@@ -1,7 +1,7 @@
 /** Supervised programs ([[run]]) in the status. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type ProgramView, warningsOf } from "../../../../src/views/status/mod.ts";
-import { documentOf, textOf } from "./documents.ts";
+import { statusDocumentOf, statusTextOf } from "./documents.ts";
 
 const program = (changes: Partial<ProgramView>): ProgramView => ({
   name: "watch-disk",
@@ -16,7 +16,7 @@ const program = (changes: Partial<ProgramView>): ProgramView => ({
 const failing = { name: "typo", state: "waits", why: "there is no /x; install it" } as const;
 
 Deno.test("the status lists each supervised program, and warns after three exits in a row", () => {
-  const document = documentOf({}, {
+  const document = statusDocumentOf({}, {
     programs: [
       program({}),
       program({ ...failing, ends: 3 }),
@@ -24,7 +24,7 @@ Deno.test("the status lists each supervised program, and warns after three exits
     ],
   });
   assertStringIncludes(
-    textOf(document),
+    statusTextOf(document),
     `Supervised Programs ([[run]]) on This Node:
   * watch-disk (user hacluster): running for 1m 30s
   * typo (user hacluster): exited: there is no /x; install it
@@ -34,5 +34,8 @@ Deno.test("the status lists each supervised program, and warns after three exits
   assertEquals(warningsOf(document).map(({ text }) => text), [
     "Program keeps exiting: typo ([[run]]) exited 3 times in a row: there is no /x; install it",
   ]);
-  assertEquals(warningsOf(documentOf({}, { programs: [program({ ...failing, ends: 2 })] })), []);
+  assertEquals(
+    warningsOf(statusDocumentOf({}, { programs: [program({ ...failing, ends: 2 })] })),
+    [],
+  );
 });

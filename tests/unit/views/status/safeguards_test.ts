@@ -8,16 +8,27 @@ import {
 } from "@std/assert";
 import { pingName } from "../../../../src/model/mod.ts";
 import {
-  nagios,
+  nagiosResultOf,
   renderHtml,
   statusApp,
   type StatusDocument,
   type Warning,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
-import { documentOf, n1, n2, n3, on, ownView, peerView, textOf, unit, webOn } from "./documents.ts";
-import { attempt, FENCING } from "./fencing.ts";
-import { ALL_SAFEGUARDS, ARBITER, GUARDED } from "./guarded.ts";
+import {
+  localNodeView,
+  n1,
+  n2,
+  n3,
+  peerView,
+  reportOnNode,
+  statusDocumentOf,
+  statusTextOf,
+  unit,
+  webResourcesOn,
+} from "./documents.ts";
+import { fenceAttemptOf, FENCING } from "./fencing.ts";
+import { ALL_SAFEGUARDS, ARBITER, HEALTHY_SAFEGUARDS } from "./guarded.ts";
 
 const unclean = peerView({
   standing: "unclean",
@@ -35,24 +46,24 @@ const texts = (document: StatusDocument, wanted: Warning["severity"]): readonly 
   warningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
 Deno.test("an unclean node causes a critical warning with the reason, the last failure and the remedy", () => {
-  const nodes = [ownView(), unclean];
-  assertEquals(critical(documentOf({ nodes, fencing: waiting })), [
+  const nodes = [localNodeView(), unclean];
+  assertEquals(critical(statusDocumentOf({ nodes, fencing: waiting })), [
     "Node UNCLEAN: n2 must be fenced because it stopped sending heartbeats. If you are " +
     "sure that the node is powered off, run: hb fence confirm n2",
   ]);
-  const failed = documentOf({ nodes, fencing: FENCING });
+  const failed = statusDocumentOf({ nodes, fencing: FENCING });
   assertMatch(
     critical(failed)[0] ?? "",
     /Fencing has FAILED so far \(ipmi-n2 on n1: no answer within 60 s\)\. If you are sure/,
   );
-  assertEquals(nagios(failed).code, 2);
+  assertEquals(nagiosResultOf(failed).code, 2);
   assertEquals(texts(failed, "warning").filter((text) => text.includes("dead")), []);
 });
 
 Deno.test("a node other than the DC shows a fencing failure from the history", () => {
-  const history = [attempt(2, { state: "failed", why: "no route" }), attempt(1)];
-  const document = documentOf({
-    nodes: [ownView(), unclean],
+  const history = [fenceAttemptOf(2, { state: "failed", why: "no route" }), fenceAttemptOf(1)];
+  const document = statusDocumentOf({
+    nodes: [localNodeView(), unclean],
     fencing: { ...waiting, history },
   });
   assertStringIncludes(critical(document)[0] ?? "", "FAILED so far (ipmi-n2 on n1: no route)");
@@ -65,51 +76,58 @@ Deno.test("a reachable node that must be fenced is shown as UNCLEAN (online), as
     because: "nginx could not be stopped there",
     problem: null,
   }];
-  const document = documentOf({ fencing: { ...waiting, pending } });
-  const text = textOf(document);
+  const document = statusDocumentOf({ fencing: { ...waiting, pending } });
+  const text = statusTextOf(document);
   assertStringIncludes(text, "* Node n2: UNCLEAN (online)");
   assertStringIncludes(text, "* off of n2, because nginx could not be stopped there");
   assertNotMatch(text, /hb fence confirm/);
 
-  const history = [attempt(1, { state: "underWay", because: "nginx could not be stopped there" })];
-  const elsewhere = documentOf({ fencing: { ...waiting, pending: [], history } });
-  assertStringIncludes(textOf(elsewhere), "* Node n2: UNCLEAN (online)");
+  const history = [
+    fenceAttemptOf(1, { state: "underWay", because: "nginx could not be stopped there" }),
+  ];
+  const elsewhere = statusDocumentOf({ fencing: { ...waiting, pending: [], history } });
+  assertStringIncludes(statusTextOf(elsewhere), "* Node n2: UNCLEAN (online)");
 });
 
 Deno.test("a resource's state is unknown until the unclean node is off", () => {
-  const units = [unit(webOn(on(n1, "stopped")), { holder: null })];
-  const waits = documentOf({ nodes: [ownView(), unclean], fencing: waiting, units });
-  assertStringIncludes(textOf(waits), "unknown: n2 may be running it and must be fenced");
+  const units = [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })];
+  const waits = statusDocumentOf({ nodes: [localNodeView(), unclean], fencing: waiting, units });
+  assertStringIncludes(statusTextOf(waits), "unknown: n2 may be running it and must be fenced");
   const off = peerView({ standing: "offline", because: "silent", heardAgo: 12_300 });
-  const over = textOf(documentOf({ nodes: [ownView(), off], units }), { inactive: true });
+  const over = statusTextOf(statusDocumentOf({ nodes: [localNodeView(), off], units }), {
+    inactive: true,
+  });
   assertStringIncludes(over, "Stopped");
 });
 
 Deno.test("a failed fencing attempt is shown until one succeeds, or the node restarts or is confirmed off", () => {
-  const failed = attempt(2, { state: "failed", why: "no route", wall: 2000 });
-  const done = attempt(3, { device: failed.device, wall: 3000 });
-  const shown = (nodes: readonly ReturnType<typeof ownView>[], history: typeof FENCING.history) =>
-    textOf(documentOf({ nodes, fencing: { ...waiting, history } }))
+  const failed = fenceAttemptOf(2, { state: "failed", why: "no route", wall: 2000 });
+  const done = fenceAttemptOf(3, { device: failed.device, wall: 3000 });
+  const shown = (
+    nodes: readonly ReturnType<typeof localNodeView>[],
+    history: typeof FENCING.history,
+  ) =>
+    statusTextOf(statusDocumentOf({ nodes, fencing: { ...waiting, history } }))
       .includes("Failed Fencing Actions");
-  assert(shown([ownView(), unclean], [failed]));
+  assert(shown([localNodeView(), unclean], [failed]));
   assert(
-    shown([ownView(), peerView()], [failed]),
+    shown([localNodeView(), peerView()], [failed]),
     "the node still runs after a failed manual fence",
   );
-  assert(!shown([ownView(), unclean], [done, failed]));
+  assert(!shown([localNodeView(), unclean], [done, failed]));
   assert(
-    !shown([ownView(), peerView({ generation: 10 })], [failed]),
+    !shown([localNodeView(), peerView({ generation: 10 })], [failed]),
     "the node has a new generation",
   );
   const off = peerView({ standing: "offline", because: "silent" });
-  assert(!shown([ownView(), off], [failed]), "an operator confirmed that the node is off");
+  assert(!shown([localNodeView(), off], [failed]), "an operator confirmed that the node is off");
 });
 
 Deno.test("the quorum status names the nodes that wait_for_all waits for", () => {
-  const document = documentOf({ quorum: { held: false, votes: 1, of: 2, waitsFor: [n2] } });
+  const document = statusDocumentOf({ quorum: { held: false, votes: 1, of: 2, waitsFor: [n2] } });
   const said = "1 of 2 votes, wait_for_all waits for n2";
   assertEquals(critical(document), [`No quorum: this partition has ${said}`]);
-  assertStringIncludes(textOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
+  assertStringIncludes(statusTextOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
 Deno.test("wait_for_all becomes critical and gives the remedy once the awaited node is offline", () => {
@@ -117,7 +135,11 @@ Deno.test("wait_for_all becomes critical and gives the remedy once the awaited n
   const quorum = { held: false, votes: 0, of: 2, waitsFor: [n2] };
   const unseen = { because: "unseen" as const, heardAgo: null, links: [] };
   const waits = (standing: "pending" | "offline") =>
-    documentOf({ ...alone, quorum, nodes: [ownView(), peerView({ ...unseen, standing })] });
+    statusDocumentOf({
+      ...alone,
+      quorum,
+      nodes: [localNodeView(), peerView({ ...unseen, standing })],
+    });
   assertEquals(critical(waits("pending")), []);
   assertEquals(critical(waits("offline")), [
     "Waiting for all nodes (wait_for_all): resources cannot start without n2. Start hb " +
@@ -128,7 +150,7 @@ Deno.test("wait_for_all becomes critical and gives the remedy once the awaited n
 Deno.test("the no-quorum warning explains why the arbiter's vote is missing", () => {
   const quorum = { held: false, votes: 1, of: 3, waitsFor: [] };
   const said = (arbiter: Partial<typeof ARBITER>) =>
-    critical(documentOf({ quorum, arbiter: { ...ARBITER, held: false, ...arbiter } }));
+    critical(statusDocumentOf({ quorum, arbiter: { ...ARBITER, held: false, ...arbiter } }));
   const without = "No quorum: this partition has 1 of 3 votes";
   assertEquals(said({ holder: n2 }), [`${without}; n2 has the arbiter's vote`]);
   assertEquals(said({ holder: null }), [without]);
@@ -138,10 +160,12 @@ Deno.test("the no-quorum warning explains why the arbiter's vote is missing", ()
 });
 
 Deno.test("a failed arbiter, watchdog or fence device causes a warning", () => {
-  const document = documentOf({
+  const document = statusDocumentOf({
     arbiter: { ...ARBITER, problem: "connection refused" },
     nodes: [
-      ownView({ watchdog: { armed: false, timeout: 0, problem: "there is no /dev/watchdog" } }),
+      localNodeView({
+        watchdog: { armed: false, timeout: 0, problem: "there is no /dev/watchdog" },
+      }),
       peerView(),
     ],
     fencing: { ...FENCING, history: [], pending: [] },
@@ -151,15 +175,15 @@ Deno.test("a failed arbiter, watchdog or fence device causes a warning", () => {
     "Arbiter unreachable: connection refused",
     "Watchdog not armed on n1: there is no /dev/watchdog",
   ]);
-  assertEquals(nagios(document).code, 1);
+  assertEquals(nagiosResultOf(document).code, 1);
 });
 
 Deno.test("the warnings distinguish a node's lost connectivity from an unreachable ping node", () => {
   const [gateway, dns] = [pingName("gateway"), pingName("dns")];
   const of = (...pings: readonly (readonly [boolean, boolean])[]) =>
     texts(
-      documentOf({
-        nodes: [ownView(), peerView(), peerView({ name: n3 })].map((node, index) => {
+      statusDocumentOf({
+        nodes: [localNodeView(), peerView(), peerView({ name: n3 })].map((node, index) => {
           const [one, other] = pings[index] ?? [true, true];
           return { ...node, pings: { [gateway]: one, [dns]: other } };
         }),
@@ -179,8 +203,8 @@ Deno.test("the warnings distinguish a node's lost connectivity from an unreachab
 });
 
 Deno.test("a cluster whose safeguards all work has no warnings", () => {
-  assertEquals(warningsOf(GUARDED), []);
-  assertEquals(nagios(GUARDED).code, 0);
+  assertEquals(warningsOf(HEALTHY_SAFEGUARDS), []);
+  assertEquals(nagiosResultOf(HEALTHY_SAFEGUARDS).code, 0);
 });
 
 Deno.test("/metrics has a metric for each safeguard", async () => {
@@ -226,10 +250,17 @@ Deno.test("/health fails on an unclean node, and /standby fails on a witness", a
     const response = await statusApp(() => document).request(path);
     return [response.status, (await response.text()).split("\n")[1]];
   };
-  const doomed = documentOf({ nodes: [ownView({ unclean: "a stop failed" }), peerView()] });
+  const doomed = statusDocumentOf({
+    nodes: [localNodeView({ unclean: "a stop failed" }), peerView()],
+  });
   assertEquals(await ask(doomed, "/health"), [503, "this node must be fenced: a stop failed"]);
-  const idle = [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })];
-  const witness = documentOf({ nodes: [ownView({ witness: true }), peerView()], units: idle });
+  const idle = [
+    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+  ];
+  const witness = statusDocumentOf({
+    nodes: [localNodeView({ witness: true }), peerView()],
+    units: idle,
+  });
   assertEquals((await ask(witness, "/health"))[0], 200);
   assertEquals(await ask(witness, "/standby/web"), [
     503,

@@ -1,28 +1,28 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { type ScreenFlags, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
-  documentOf,
-  entry,
   eth0,
   eth1,
   FAILED_MONITOR,
+  FIXTURE_TIME,
+  localNodeView,
   n1,
   n2,
   n3,
-  on,
-  ownView,
+  operationEntry,
   peerView,
+  reportOnNode,
   resource,
-  textOf,
+  statusDocumentOf,
+  statusTextOf,
   unit,
-  WALL,
   web,
-  webOn,
+  webResourcesOn,
 } from "./documents.ts";
 import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
-import { CLONES, LEFT, THREE } from "./clones.ts";
+import { CLONE_VIEWS, STATUS_WITH_OVERRIDES, THREE_NODE_VIEWS } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
-import { ALL_SAFEGUARDS, GUARDED } from "./guarded.ts";
+import { ALL_SAFEGUARDS, HEALTHY_SAFEGUARDS } from "./guarded.ts";
 import { assertGolden } from "./golden.ts";
 
 const ALL: ScreenFlags = { attributes: true, failcounts: true, inactive: true };
@@ -41,7 +41,10 @@ const silent = peerView({
 });
 
 const alone = unit(
-  [resource("backup", "ocf:heartbeat:Dummy", [on(n1, "stopped"), on(n2, "stopped")])],
+  [resource("backup", "ocf:heartbeat:Dummy", [
+    reportOnNode(n1, "stopped"),
+    reportOnNode(n2, "stopped"),
+  ])],
   { name: unitName("backup"), isGroup: false, holder: null },
 );
 
@@ -53,19 +56,24 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { name: "well", about: "hb status: all is well on two nodes", flags: {}, document: documentOf() },
+  {
+    name: "well",
+    about: "hb status: all is well on two nodes",
+    flags: {},
+    document: statusDocumentOf(),
+  },
   {
     name: "standby",
     about: "hb status -1Afr: the peer is set to standby after a failure there",
     flags: ALL,
-    document: documentOf({
-      nodes: [ownView(), peerView({ standing: "standby", standby: true })],
+    document: statusDocumentOf({
+      nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
       units: [
         unit([
-          resource("vip", "hb:vip", [on(n1, "started"), on(n2, "stopped")]),
+          resource("vip", "hb:vip", [reportOnNode(n1, "started"), reportOnNode(n2, "stopped")]),
           resource("nginx", "lsb:nginx", [
-            on(n1, "started"),
-            on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR }),
+            reportOnNode(n1, "started"),
+            reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR }),
           ]),
         ]),
         alone,
@@ -76,26 +84,31 @@ const CASES: readonly Case[] = [
     name: "by_node",
     about: "hb status -rnot: by node, with operations and their times",
     flags: { inactive: true, byNode: true, operations: true, timing: true },
-    document: documentOf({
+    document: statusDocumentOf({
       units: [
         unit([
           resource("vip", "hb:vip", [
-            on(n1, "started", {
+            reportOnNode(n1, "started", {
               history: [
-                entry({ took: 111 }),
-                entry({ action: "monitor", interval: 10_000, took: 1 }),
+                operationEntry({ took: 111 }),
+                operationEntry({ action: "monitor", interval: 10_000, took: 1 }),
               ],
             }),
-            on(n2, "stopped"),
+            reportOnNode(n2, "stopped"),
           ]),
           resource("nginx", "lsb:nginx", [
-            on(n1, "started"),
-            on(n2, "stopped", {
+            reportOnNode(n1, "started"),
+            reportOnNode(n2, "stopped", {
               failcount: 1,
               lastFailure: FAILED_MONITOR,
               history: [
                 FAILED_MONITOR,
-                entry({ action: "stop", status: null, meaning: "timed out", took: 20_000 }),
+                operationEntry({
+                  action: "stop",
+                  status: null,
+                  meaning: "timed out",
+                  took: 20_000,
+                }),
               ],
             }),
           ]),
@@ -108,14 +121,21 @@ const CASES: readonly Case[] = [
     name: "two_holders",
     about: "hb status -r: the partition has healed, both nodes run the group, one releases all",
     flags: { inactive: true },
-    document: documentOf(
+    document: statusDocumentOf(
       {
-        units: [unit(webOn(on(n1, "started"), on(n2, "started", { busy: "stop" })))],
+        units: [
+          unit(
+            webResourcesOn(
+              reportOnNode(n1, "started"),
+              reportOnNode(n2, "started", { busy: "stop" }),
+            ),
+          ),
+        ],
       },
       {
         events: [
           {
-            wall: WALL - 500,
+            wall: FIXTURE_TIME - 500,
             event: {
               kind: "severalHolders",
               unit: web,
@@ -132,14 +152,14 @@ const CASES: readonly Case[] = [
     name: "overlapping_move",
     about: "hb status: nginx starts on n2, and the address goes there after that",
     flags: {},
-    document: documentOf({
+    document: statusDocumentOf({
       units: [
         unit([
-          resource("vip", "hb:vip", [on(n1, "started"), on(n2, "stopped")]),
+          resource("vip", "hb:vip", [reportOnNode(n1, "started"), reportOnNode(n2, "stopped")]),
           {
             ...resource("nginx", "lsb:nginx", [
-              on(n1, "started"),
-              on(n2, "stopped", { busy: "start" }),
+              reportOnNode(n1, "started"),
+              reportOnNode(n2, "stopped", { busy: "start" }),
             ]),
             overlaps: true,
           },
@@ -151,13 +171,13 @@ const CASES: readonly Case[] = [
     name: "no_quorum",
     about: "hb status -r: one of three nodes, cut off; what the others run it cannot know",
     flags: { inactive: true },
-    document: documentOf({
+    document: statusDocumentOf({
       phase: "apart",
       coordinator: null,
       epoch: null,
       quorum: { held: false, votes: 1, of: 3, waitsFor: [] },
       nodes: [
-        ownView(),
+        localNodeView(),
         silent,
         peerView({
           name: n3,
@@ -170,7 +190,7 @@ const CASES: readonly Case[] = [
           ],
         }),
       ],
-      units: [unit(webOn(on(n1, "stopped")), { holder: null })],
+      units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
       links: [
         { link: eth0, up: false, why: "no carrier on eth0" },
         { link: eth1, up: true, why: "" },
@@ -181,23 +201,23 @@ const CASES: readonly Case[] = [
     name: "stop_failed",
     about: "hb status: a stop failed on the peer, the group is blocked; other warnings below",
     flags: {},
-    document: documentOf({
+    document: statusDocumentOf({
       nodes: [
-        ownView(),
+        localNodeView(),
         peerView({ late: true, heardAgo: 6200, hearsUs: false, worstSilence: 6200 }),
       ],
       units: [
         unit([
-          resource("vip", "hb:vip", [on(n1, "stopped"), on(n2, "started")]),
+          resource("vip", "hb:vip", [reportOnNode(n1, "stopped"), reportOnNode(n2, "started")]),
           resource("nginx", "lsb:nginx", [
-            on(n1, "stopped"),
-            on(n2, "stopFailed", {
+            reportOnNode(n1, "stopped"),
+            reportOnNode(n2, "stopFailed", {
               failcount: 1_000_000,
-              lastFailure: entry({
+              lastFailure: operationEntry({
                 action: "stop",
                 status: null,
                 meaning: "timed out",
-                wall: WALL - 30_000,
+                wall: FIXTURE_TIME - 30_000,
                 took: 20_000,
               }),
             }),
@@ -211,13 +231,13 @@ const CASES: readonly Case[] = [
     name: "starting",
     about: "hb status -r: this node has just started and knows nothing yet",
     flags: { inactive: true },
-    document: documentOf({
+    document: statusDocumentOf({
       phase: "starting",
       coordinator: null,
       epoch: null,
       quorum: { held: false, votes: 1, of: 2, waitsFor: [] },
       nodes: [
-        ownView({ standing: "pending" }),
+        localNodeView({ standing: "pending" }),
         peerView({
           standing: "pending",
           because: "unseen",
@@ -232,43 +252,47 @@ const CASES: readonly Case[] = [
           ],
         }),
       ],
-      units: [unit(webOn(on(n1, "unknown", { busy: "probe", history: [] })), { holder: null })],
+      units: [
+        unit(webResourcesOn(reportOnNode(n1, "unknown", { busy: "probe", history: [] })), {
+          holder: null,
+        }),
+      ],
     }),
   },
   {
     name: "clones",
     about: "hb status -r: clones of each kind; one instance failed, one is on its way up",
     flags: { inactive: true },
-    document: documentOf({ nodes: THREE, units: CLONES }),
+    document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
   {
     name: "clones_active",
     about: "hb status: the same clones without what is stopped",
     flags: {},
-    document: documentOf({ nodes: THREE, units: CLONES }),
+    document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
   {
     name: "clones_by_node",
     about: "hb status -nr: the same clones by node",
     flags: { inactive: true, byNode: true },
-    document: documentOf({ nodes: THREE, units: CLONES }),
+    document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
   {
     name: "left_by_operators",
     about: "hb status -r: a stopped group, an unmanaged clone, a node in maintenance",
     flags: { inactive: true },
-    document: LEFT,
+    document: STATUS_WITH_OVERRIDES,
   },
   {
     name: "maintenance",
     about: "hb status -r: the whole cluster is in maintenance, and one node is in standby",
     flags: { inactive: true },
-    document: documentOf({
+    document: statusDocumentOf({
       maintenance: true,
       wishes: { ...NO_OVERRIDES, maintenance: true },
-      nodes: [ownView(), peerView({ standing: "standby", standby: true })],
+      nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
       units: [unit(
-        webOn(on(n1, "started"), on(n2, "stopped")).map((one) => ({
+        webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")).map((one) => ({
           ...one,
           managed: false,
           maintenance: true,
@@ -281,8 +305,8 @@ const CASES: readonly Case[] = [
     name: "fencing",
     about: "hb status -m: a node is to be fenced, its first device does not answer",
     flags: { fencing: true },
-    document: documentOf({
-      nodes: [ownView(), {
+    document: statusDocumentOf({
+      nodes: [localNodeView(), {
         ...silent,
         standing: "unclean",
         unclean: "it has been silent for 10 s",
@@ -294,7 +318,7 @@ const CASES: readonly Case[] = [
     name: "safeguards",
     about: "hb status -A: every safeguard there is, and all is well",
     flags: { attributes: true },
-    document: GUARDED,
+    document: HEALTHY_SAFEGUARDS,
   },
   {
     name: "safeguards_failing",
@@ -306,31 +330,34 @@ const CASES: readonly Case[] = [
 
 for (const { name, about, flags, document } of CASES) {
   Deno.test(`the text status matches its golden file: ${name}`, async () => {
-    await assertGolden(name, about, textOf(document, flags, { zone: "UTC" }));
+    await assertGolden(name, about, statusTextOf(document, flags, { zone: "UTC" }));
   });
 }
 
 Deno.test("the text status of a healthy cluster has no warnings", () => {
-  assertNotMatch(textOf(documentOf()), /WARNINGS/);
+  assertNotMatch(statusTextOf(statusDocumentOf()), /WARNINGS/);
 });
 
 Deno.test("the colour option adds colour codes and changes nothing else", () => {
   for (const { document, flags } of CASES) {
-    const painted = textOf(document, flags, { zone: "UTC", colour: true });
+    const painted = statusTextOf(document, flags, { zone: "UTC", colour: true });
     assertStringIncludes(painted, "\x1b[");
     // deno-lint-ignore no-control-regex
     const bare = painted.replace(/\x1b\[\d+m/g, "");
-    assertEquals(bare, textOf(document, flags, { zone: "UTC" }));
+    assertEquals(bare, statusTextOf(document, flags, { zone: "UTC" }));
   }
 });
 
 Deno.test("hb status without -r omits stopped resources", () => {
-  const text = textOf(documentOf({ units: [alone] }));
+  const text = statusTextOf(statusDocumentOf({ units: [alone] }));
   assertStringIncludes(text, "Active Resources:\n  * No active resources");
 });
 
 Deno.test("hb status -m reports that no fence device is configured", () => {
-  assertStringIncludes(textOf(documentOf(), { fencing: true }), "No device is configured");
+  assertStringIncludes(
+    statusTextOf(statusDocumentOf(), { fencing: true }),
+    "No device is configured",
+  );
 });
 
 Deno.test("hb status -A lists node attributes, and transient values override permanent ones", () => {
@@ -339,8 +366,8 @@ Deno.test("hb status -A lists node attributes, and transient values override per
     transient: { role: "new", "master-db": "10" },
     utilization: { cpu: "4" },
   };
-  const document = documentOf({ nodes: [ownView({ attributes: said }), peerView()] });
-  const text = textOf(document, { attributes: true });
+  const document = statusDocumentOf({ nodes: [localNodeView({ attributes: said }), peerView()] });
+  const text = statusTextOf(document, { attributes: true });
   const rows = text.split("\n").flatMap((line) =>
     /^ {4}\* (\S+) +: (\S+)$/.exec(line)?.slice(1) ?? []
   );
@@ -351,10 +378,10 @@ Deno.test("hb status -A lists node attributes, and transient values override per
 });
 
 Deno.test("an unmonitored resource is marked as not monitored only while it runs", () => {
-  const shown = (place: ReturnType<typeof on>) => {
-    const resources = webOn(place).map((one) => ({ ...one, unmonitored: true } as const));
-    return textOf(documentOf({ units: [unit(resources)] }), ALL);
+  const shown = (place: ReturnType<typeof reportOnNode>) => {
+    const resources = webResourcesOn(place).map((one) => ({ ...one, unmonitored: true } as const));
+    return statusTextOf(statusDocumentOf({ units: [unit(resources)] }), ALL);
   };
-  assertStringIncludes(shown(on(n1, "started")), "Started n1 (not monitored)");
-  assertNotMatch(shown(on(n1, "stopped")), /not monitored/);
+  assertStringIncludes(shown(reportOnNode(n1, "started")), "Started n1 (not monitored)");
+  assertNotMatch(shown(reportOnNode(n1, "stopped")), /not monitored/);
 });

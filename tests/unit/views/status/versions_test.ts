@@ -1,8 +1,13 @@
 /** Mixed hb versions in every status view. The label MIXED-VERSION comes from crm_mon. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { NodeView } from "../../../../src/engine/node/mod.ts";
-import { nagios, renderHtml, statusApp, warningsOf } from "../../../../src/views/status/mod.ts";
-import { documentOf, n3, ownView, peerView, textOf } from "./documents.ts";
+import {
+  nagiosResultOf,
+  renderHtml,
+  statusApp,
+  warningsOf,
+} from "../../../../src/views/status/mod.ts";
+import { localNodeView, n3, peerView, statusDocumentOf, statusTextOf } from "./documents.ts";
 import { assertGolden } from "./golden.ts";
 
 const hb = (version: string | null, lowest = 1, highest = 1, understood = true) => ({
@@ -12,7 +17,7 @@ const hb = (version: string | null, lowest = 1, highest = 1, understood = true) 
   understood,
 });
 const documentWith = (peer: Partial<NodeView>, third: Partial<NodeView> = {}) =>
-  documentOf({ nodes: [ownView(), peerView(peer), peerView({ name: n3, ...third })] });
+  statusDocumentOf({ nodes: [localNodeView(), peerView(peer), peerView({ name: n3, ...third })] });
 
 const MIXED = documentWith({ hb: hb("0.2.0", 1, 2) });
 const APART = documentWith({
@@ -21,24 +26,24 @@ const APART = documentWith({
   heardAgo: 12_000,
   hb: hb("3.0.0", 3, 4, false),
 });
-const SAID =
+const MIXED_WARNING =
   "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2. Upgrade all nodes to the same " +
   "version";
 
 Deno.test("the text status matches its golden file during a rolling upgrade", async () => {
   const about = "hb status: a rolling upgrade has come half way";
-  await assertGolden("mixed_version", about, textOf(MIXED, {}, { zone: "UTC" }));
+  await assertGolden("mixed_version", about, statusTextOf(MIXED, {}, { zone: "UTC" }));
 });
 
 Deno.test("every view warns of mixed versions and lists the version of each node", async () => {
-  assertEquals(warningsOf(MIXED), [{ severity: "warning", text: SAID }]);
+  assertEquals(warningsOf(MIXED), [{ severity: "warning", text: MIXED_WARNING }]);
   const page = renderHtml(MIXED, "UTC");
-  assertStringIncludes(page, SAID);
+  assertStringIncludes(page, MIXED_WARNING);
   assertStringIncludes(page, "MIXED-VERSION partition");
-  assertEquals(nagios(MIXED).code, 1);
+  assertEquals(nagiosResultOf(MIXED).code, 1);
   const app = statusApp(() => MIXED);
   const json = await (await app.request("/api/v1/status")).json();
-  assertEquals(json.warnings, [{ severity: "warning", text: SAID }]);
+  assertEquals(json.warnings, [{ severity: "warning", text: MIXED_WARNING }]);
   assertEquals(json.snapshot.nodes[1].hb, hb("0.2.0", 1, 2));
   const metrics = await (await app.request("/metrics")).text();
   assertStringIncludes(metrics, "\nhb_mixed_version 1\n");
@@ -47,25 +52,28 @@ Deno.test("every view warns of mixed versions and lists the version of each node
 
 Deno.test("offline nodes and unknown versions cause no mixed-version warning", async () => {
   const calm = [
-    documentOf(),
+    statusDocumentOf(),
     documentWith({ hb: null }),
     documentWith({ hb: hb("0.2.0"), standing: "offline", because: "left" }),
     documentWith({ hb: hb("0.2.0"), standing: "offline", because: "silent" }),
   ];
   for (const document of calm) {
-    assertNotMatch(textOf(document), /MIXED-VERSION/);
+    assertNotMatch(statusTextOf(document), /MIXED-VERSION/);
     const metrics = await (await statusApp(() => document).request("/metrics")).text();
     assertStringIncludes(metrics, "\nhb_mixed_version 0\n");
   }
 });
 
 Deno.test("the status of an older daemon without version fields is still rendered", () => {
-  const { hb: _, ...own } = ownView();
+  const { hb: _, ...own } = localNodeView();
   const { hb: __, ...peer } = peerView();
-  const { level: ___, ...snapshot } = documentOf().snapshot;
+  const { level: ___, ...snapshot } = statusDocumentOf().snapshot;
   const nodes = [own, peer] as NodeView[];
-  const document = { ...documentOf(), snapshot: { ...snapshot, nodes } } as unknown as typeof MIXED;
-  assertNotMatch(textOf(document, { attributes: true, inactive: true }), /MIXED|undefined/);
+  const document = {
+    ...statusDocumentOf(),
+    snapshot: { ...snapshot, nodes },
+  } as unknown as typeof MIXED;
+  assertNotMatch(statusTextOf(document, { attributes: true, inactive: true }), /MIXED|undefined/);
 });
 
 Deno.test("a node without a common protocol level causes a critical warning", () => {
@@ -75,5 +83,5 @@ Deno.test("a node without a common protocol level causes a critical warning", ()
     text: "Incompatible versions: n2 runs hb 3.0.0 (protocol levels 3 to 4) and cannot " +
       "communicate with this node. Upgrade the older node",
   });
-  assertNotMatch(textOf(APART), /MIXED-VERSION/);
+  assertNotMatch(statusTextOf(APART), /MIXED-VERSION/);
 });

@@ -3,7 +3,10 @@
  * cluster.toml.
  */
 import { readCib } from "../../../../../src/interop/cib/mod.ts";
-import { knownBy, pictureFrom } from "../../../../../src/cli/inspect/cluster_source.ts";
+import {
+  clusterStateFromStatus,
+  simulatedClusterOf,
+} from "../../../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import type {
   NodeInput,
@@ -75,7 +78,7 @@ const settled = (resource: PrimitiveInput): PrimitiveInput => ({
 export function planOfConfig(toml: string): readonly string[] {
   const { config, problems } = parseConfig(toml, "cluster.toml");
   if (config === null) throw new Error(JSON.stringify(problems));
-  return planOf(knownBy(pictureFrom(config, null, NOW)).input);
+  return planOf(simulatedClusterOf(clusterStateFromStatus(config, null, NOW)).input);
 }
 
 /**

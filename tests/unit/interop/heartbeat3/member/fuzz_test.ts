@@ -11,7 +11,7 @@ import {
   ReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { fuzzRuns, TRICKY_STRINGS } from "../../../../support/fuzz.ts";
-import { HB_KEY, KEYS, N1, N2, Pair, pairConfig } from "./pair.ts";
+import { HEARTBEAT_KEYS, HeartbeatPair, N1, N2, NATIVE_KEY, pairConfig } from "./pair.ts";
 
 const TYPES = [
   "status",
@@ -30,7 +30,7 @@ const TYPES = [
   "NS_nak_rexmit",
 ];
 
-const WORDS: Readonly<Record<string, readonly string[]>> = {
+const FIELD_VALUES: Readonly<Record<string, readonly string[]>> = {
   st: ["init", "up", "active", "dead"],
   dt: ["3e8", "0", "ffffffffff"],
   hb: ["member", "leaves"],
@@ -53,17 +53,17 @@ const odd = fc.constantFrom(...TRICKY_STRINGS.filter((text) => text.length < 500
 const message = fc.record({
   t: fc.oneof({ weight: 20, arbitrary: fc.constantFrom(...TYPES) }, odd),
   ...Object.fromEntries(
-    Object.entries(WORDS).map(([name, words]) => [
+    Object.entries(FIELD_VALUES).map(([name, words]) => [
       name,
       fc.option(fc.oneof({ weight: 8, arbitrary: fc.constantFrom(...words) }, odd)),
     ]),
   ),
 }) as fc.Arbitrary<Record<string, string | null>>;
 
-const RELOAD = ({ config }: Pair) => ({
+const RELOAD = ({ config }: HeartbeatPair) => ({
   kind: "reconfigure",
   config: { ...config, heartbeat: null },
-  keys: [HB_KEY],
+  keys: [NATIVE_KEY],
   agents: new Map(),
   text: "",
 } as const);
@@ -80,11 +80,11 @@ Deno.test("no sequence of peer messages crashes a member or stops its heartbeats
         { maxLength: 60 },
       ),
       fc.boolean(),
-      (said, legacy) => {
-        const pair = new Pair(pairConfig({ legacy }));
-        const other = new ReliableChannel(N2, [N1], 7, KEYS);
+      (steps, legacy) => {
+        const pair = new HeartbeatPair(pairConfig({ legacy }));
+        const other = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
         pair.start(N1);
-        for (const { message, pause, deed } of said) {
+        for (const { message, pause, deed } of steps) {
           if (deed === "give" || deed === "take") {
             pair.ask(N1, { kind: "standby", node: deed === "give" ? N1 : N2, on: true });
           }
@@ -92,9 +92,9 @@ Deno.test("no sequence of peer messages crashes a member or stops its heartbeats
             ["n1 stop a1", "n1 start b2"].forEach((one) => pair.failing.add(one));
           }
           if (deed === "mend") pair.failing.clear();
-          if (deed === "reload") pair.tell(N1, RELOAD(pair));
+          if (deed === "reload") pair.deliver(N1, RELOAD(pair));
           const bytes = other.write(buildHeartbeatMessage(message), 1_800_000_000_000);
-          pair.tell(N1, { kind: "datagram", link: "bcast:eth0" as never, bytes });
+          pair.deliver(N1, { kind: "datagram", link: "bcast:eth0" as never, bytes });
           pair.run(pause);
         }
         const { member, ended } = pair.host(N1);

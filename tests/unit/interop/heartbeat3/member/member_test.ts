@@ -18,7 +18,15 @@ import {
 import type { Input } from "../../../../../src/engine/node/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
-import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair.ts";
+import {
+  HEARTBEAT_KEYS,
+  HeartbeatPair,
+  N1,
+  N2,
+  NATIVE_KEY,
+  pairConfig,
+  type PairOptions,
+} from "./pair.ts";
 
 /**
  * Long enough for Heartbeat's startup delay if both nodes start together, and for the resources to
@@ -27,8 +35,8 @@ import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair
 const START = 12_000;
 const SOON = 1000;
 
-function started(options: PairOptions = {}): Pair {
-  const pair = new Pair(pairConfig(options));
+function started(options: PairOptions = {}): HeartbeatPair {
+  const pair = new HeartbeatPair(pairConfig(options));
   pair.start(N1);
   pair.start(N2);
   pair.run(START);
@@ -42,17 +50,17 @@ for (const legacy of [false, true]) {
   const way = legacy ? "auto_failback legacy" : "auto_failback off";
   Deno.test(`${way}: each node runs its own groups, and all groups if the peer leaves or crashes`, () => {
     const pair = started({ legacy });
-    assertEquals(pair.holders(), OWN);
-    pair.tell(N1, { kind: "leave" });
+    assertEquals(pair.activeNodes(), OWN);
+    pair.deliver(N1, { kind: "leave" });
     pair.run(SOON + 500);
-    assertEquals([pair.holders(), pair.host(N1).ended], [ALL("n2"), [0]]);
+    assertEquals([pair.activeNodes(), pair.host(N1).ended], [ALL("n2"), [0]]);
     pair.start(N1);
     pair.run(START);
-    assertEquals(pair.holders(), legacy ? OWN : ALL("n2"));
+    assertEquals(pair.activeNodes(), legacy ? OWN : ALL("n2"));
     pair.crash(N2);
     pair.run(SOON + 500);
-    assertEquals(pair.holders(), ALL("n1"));
-    assertEquals(pair.together, []);
+    assertEquals(pair.activeNodes(), ALL("n1"));
+    assertEquals(pair.splitBrains, []);
   });
 }
 
@@ -60,11 +68,11 @@ Deno.test("auto_failback on: groups fail back when their crashed node returns", 
   const pair = started({ autoFailback: true });
   pair.crash(N1);
   pair.run(SOON + 500);
-  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.activeNodes(), ALL("n2"));
   pair.start(N1);
   pair.run(3000);
-  assertEquals(pair.holders(), OWN);
-  assertEquals(pair.together, []);
+  assertEquals(pair.activeNodes(), OWN);
+  assertEquals(pair.splitBrains, []);
 });
 
 Deno.test("standby and move requests hand over groups, whichever node receives them", () => {
@@ -75,20 +83,20 @@ Deno.test("standby and move requests hand over groups, whichever node receives t
     /transition is in progress/,
   );
   pair.run(SOON);
-  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.activeNodes(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
   pair.run(SOON);
   // Heartbeat can only move all groups that prefer a node together, so c moves with a.
-  assertEquals(pair.holders(), OWN);
+  assertEquals(pair.activeNodes(), OWN);
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
-  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.activeNodes(), ALL("n2"));
   assertMatch(
     pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "",
     /no persistent standby/,
   );
   assertMatch(pair.ask(N1, { kind: "property", name: "a", value: "b" }) ?? "", /Heartbeat 3/);
-  assertEquals(pair.together, []);
+  assertEquals(pair.splitBrains, []);
 });
 
 Deno.test("a failed stop is retried, and the peer takes over only after it succeeds", () => {
@@ -99,26 +107,26 @@ Deno.test("a failed stop is retried, and the peer takes over only after it succe
   assertEquals([pair.host(N1).runs.has("a1"), pair.host(N2).runs.has("a1")], [true, false]);
   pair.failing.clear();
   pair.run(7000);
-  assertEquals([pair.holders(), pair.together], [ALL("n2"), []]);
+  assertEquals([pair.activeNodes(), pair.splitBrains], [ALL("n2"), []]);
 });
 
 Deno.test("a group that fails to start is stopped completely, and the peer takes it over", () => {
-  const pair = new Pair(pairConfig({}));
+  const pair = new HeartbeatPair(pairConfig({}));
   pair.failing.add("n1 start a2");
   pair.start(N1);
   pair.start(N2);
   pair.run(START + SOON);
-  assertEquals(pair.holders(), { ...OWN, a: "" });
+  assertEquals(pair.activeNodes(), { ...OWN, a: "" });
   assertEquals(pair.host(N1).runs.has("a1"), false);
   pair.run(32_000);
-  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.activeNodes(), ALL("n2"));
 });
 
 Deno.test("a member restarts a service that has died", () => {
   const pair = started();
   pair.host(N1).runs.delete("a1");
   pair.run(25_000);
-  assertEquals([pair.holders(), pair.together], [OWN, []]);
+  assertEquals([pair.activeNodes(), pair.splitBrains], [OWN, []]);
 });
 
 Deno.test("after a partition heals, each node stops the peer's groups and the virtual IP is announced", () => {
@@ -126,10 +134,10 @@ Deno.test("after a partition heals, each node stops the peer's groups and the vi
     const pair = started({ legacy });
     pair.cut(true);
     pair.run(3000);
-    assertEquals(pair.holders(), ALL("n1 n2"));
+    assertEquals(pair.activeNodes(), ALL("n1 n2"));
     pair.cut(false);
     pair.run(SOON);
-    assertEquals(pair.holders(), OWN);
+    assertEquals(pair.activeNodes(), OWN);
     const gone = pair.now;
     pair.run(2000);
     assert((pair.host(N1).announcedAt ?? 0) > gone, "nobody knows which of two hosts it is on");
@@ -142,20 +150,26 @@ Deno.test("a restarted daemon keeps its running groups, unless the peer has take
   pair.run(400);
   pair.start(N1);
   pair.run(START);
-  assertEquals(pair.holders(), OWN);
+  assertEquals(pair.activeNodes(), OWN);
   pair.kill(N1);
   pair.run(3000);
-  assertEquals(pair.holders(), { a: "n1 n2", b: "n2", c: "n1 n2" });
+  assertEquals(pair.activeNodes(), { a: "n1 n2", b: "n2", c: "n1 n2" });
   pair.start(N1);
   pair.run(3000);
-  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.activeNodes(), ALL("n2"));
 });
 
 Deno.test("a reload adds and removes groups, but refuses a change to the node list", () => {
   const pair = started();
   const read = (config: ClusterConfig) => {
     for (const node of [N1, N2]) {
-      pair.tell(node, { kind: "reconfigure", config, keys: [HB_KEY], agents: new Map(), text: "" });
+      pair.deliver(node, {
+        kind: "reconfigure",
+        config,
+        keys: [NATIVE_KEY],
+        agents: new Map(),
+        text: "",
+      });
     }
     pair.run(SOON);
   };
@@ -166,39 +180,39 @@ Deno.test("a reload adds and removes groups, but refuses a change to the node li
     groups: groups.filter(({ name }) => name !== "c"),
     resources: resources.filter(({ id }) => !without.includes(id)),
   });
-  assertEquals(pair.holders(), { ...OWN, c: "" });
+  assertEquals(pair.activeNodes(), { ...OWN, c: "" });
   read(pair.config);
-  assertEquals(pair.holders(), OWN);
+  assertEquals(pair.activeNodes(), OWN);
   read({ ...pair.config, nodes: nodes.toReversed() });
   assertEquals(pair.host(N1).events.at(-1)?.kind, "configRefused");
-  assertEquals([pair.holders(), pair.together], [OWN, []]);
+  assertEquals([pair.activeNodes(), pair.splitBrains], [OWN, []]);
 });
 
-const reload = ({ config }: Pair) => ({
+const reload = ({ config }: HeartbeatPair) => ({
   kind: "reconfigure",
   config: { ...config, heartbeat: null },
-  keys: [HB_KEY],
+  keys: [NATIVE_KEY],
   agents: new Map(),
   text: "",
 } as const);
 
 Deno.test("both nodes switch to the native engine, keeping their groups, once both drop heartbeat3", () => {
   const pair = started();
-  pair.tell(N1, reload(pair));
+  pair.deliver(N1, reload(pair));
   pair.run(5000);
   assertEquals(pair.host(N1).ended, []);
   assertMatch(
     pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "",
     /Run there: systemctl reload hb/,
   );
-  pair.tell(N2, reload(pair));
+  pair.deliver(N2, reload(pair));
   pair.run(1000);
   assertEquals([pair.host(N1).ended, pair.host(N2).ended], [["again"], ["again"]]);
-  assertEquals([pair.holders(), pair.together], [OWN, []]);
+  assertEquals([pair.activeNodes(), pair.splitBrains], [OWN, []]);
 });
 
 /** Returns a datagram in hb's native protocol. */
-function ownWord(from: NodeName, key = HB_KEY): Input {
+function nativeDatagram(from: NodeName, key = NATIVE_KEY): Input {
   const release = { version: "1", lowest: 1, highest: 1 };
   const codec = new MessageCodec("t", from, 9, [key], new Set(), release);
   const [bytes = new Uint8Array()] =
@@ -212,20 +226,20 @@ Deno.test("a member follows a peer to the native protocol as soon as its own fil
   pair.kill(N1);
   pair.run(300);
   const warnings = () => pair.host(N2).member?.snapshot(pair.now).warnings.join() ?? "";
-  pair.tell(N2, ownWord(N1, { ...HB_KEY, secret: new Uint8Array(16).fill(1) }));
+  pair.deliver(N2, nativeDatagram(N1, { ...NATIVE_KEY, secret: new Uint8Array(16).fill(1) }));
   assertEquals(warnings().includes("hb's native protocol"), false);
-  pair.tell(N2, ownWord(N1));
+  pair.deliver(N2, nativeDatagram(N1));
   assertMatch(warnings(), /n1 has switched to hb's native protocol .* Remove heartbeat3/);
   assertEquals(pair.host(N2).ended, []);
-  pair.tell(N2, reload(pair));
+  pair.deliver(N2, reload(pair));
   assertEquals(pair.host(N2).ended, ["again"]);
 });
 
-type Deed = "crash" | "leave" | "start" | "give" | "take" | "wait";
+type TestAction = "crash" | "leave" | "start" | "give" | "take" | "wait";
 
 Deno.test("under random faults and packet loss, no resource runs twice and all eventually run", () => {
   const deed = fc.record({
-    deed: fc.constantFrom<Deed>("crash", "leave", "start", "give", "take", "wait"),
+    deed: fc.constantFrom<TestAction>("crash", "leave", "start", "give", "take", "wait"),
     on: fc.constantFrom(N1, N2),
     pause: fc.integer({ min: 0, max: 4000 }),
   });
@@ -242,7 +256,7 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
         for (const { deed, on, pause } of deeds) {
           const isUp = pair.host(on).member !== null;
           if (deed === "crash") pair.crash(on);
-          if (deed === "leave") pair.tell(on, { kind: "leave" });
+          if (deed === "leave") pair.deliver(on, { kind: "leave" });
           if (deed === "start" && !isUp) pair.start(on);
           if (deed === "give") pair.ask(on, { kind: "standby", node: on, on: true });
           if (deed === "take") {
@@ -256,8 +270,8 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
           if (pair.host(name).member === null) pair.start(name);
         }
         pair.run(70_000);
-        assertEquals(pair.together, []);
-        for (const holder of Object.values(pair.holders())) assertMatch(holder, /^n[12]$/);
+        assertEquals(pair.splitBrains, []);
+        for (const holder of Object.values(pair.activeNodes())) assertMatch(holder, /^n[12]$/);
       },
     ),
     fuzzRuns(25),
@@ -265,27 +279,27 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
 });
 
 Deno.test("a handover that the Heartbeat peer begins and abandons times out", () => {
-  const pair = new Pair(pairConfig({}));
-  const heartbeat = new ReliableChannel(N2, [N1], 7, KEYS);
-  const say = (fields: Readonly<Record<string, string>>) => {
+  const pair = new HeartbeatPair(pairConfig({}));
+  const heartbeat = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
+  const sendFromPeer = (fields: Readonly<Record<string, string>>) => {
     const bytes = heartbeat.write(buildHeartbeatMessage(fields), 1_800_000_000_000);
-    pair.tell(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });
+    pair.deliver(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });
   };
   const live = (length: number) => {
     for (let past = 0; past < length; past += 200) {
-      say({ t: "status", st: "active", dt: "3e8", protocol: "1" });
+      sendFromPeer({ t: "status", st: "active", dt: "3e8", protocol: "1" });
       pair.run(200);
     }
   };
   pair.start(N1);
   live(200);
-  say({ t: "repnodes", dest: "n1", nodelist: "n1 n2 ", delnodelist: " " });
-  say({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
+  sendFromPeer({ t: "repnodes", dest: "n1", nodelist: "n1 n2 ", delnodelist: " " });
+  sendFromPeer({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
   live(400);
-  say({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
+  sendFromPeer({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
   live(1000);
-  assertEquals(pair.holders(), { a: "n1", b: "", c: "n1" });
-  say({ t: "ask_resources", rsc_hold: "all", info: "me" });
+  assertEquals(pair.activeNodes(), { a: "n1", b: "", c: "n1" });
+  sendFromPeer({ t: "ask_resources", rsc_hold: "all", info: "me" });
   const standby = { kind: "standby", node: N1, on: true } as const;
   assertMatch(pair.ask(N1, standby) ?? "", /transition is in progress/);
   live(11_000);

@@ -19,14 +19,17 @@ import {
 } from "../../../../../src/model/mod.ts";
 import type { Effect, Input, Request } from "../../../../../src/engine/node/mod.ts";
 
-export const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
+export const HEARTBEAT_KEYS: AuthKeys = {
+  signs: 1,
+  keys: new Map([[1, { method: "sha1", secret: "s" }]]),
+};
 export const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
 /** The key for hb's native protocol. */
-export const HB_KEY: ClusterKey = { id: "1", secret: new Uint8Array(16) };
+export const NATIVE_KEY: ClusterKey = { id: "1", secret: new Uint8Array(16) };
 
 const WALL = 1_800_000_000_000;
-const ON_THE_WAY: Millis = 1;
+const NETWORK_DELAY: Millis = 1;
 const AGENT_TIME: Millis = 50;
 
 const VIP = 'agent = "hb:vip"\nparams = { address = "10.0.0.1/24", interface = "eth0" }';
@@ -64,7 +67,7 @@ legacy_failback = ${legacy}
 
 interface Host {
   member: HeartbeatMember | null;
-  lives: number;
+  generation: number;
   /** The resources that run on this host, whichever daemon started them. */
   readonly runs: Set<string>;
   readonly events: Event[];
@@ -74,12 +77,12 @@ interface Host {
 }
 
 /** A scheduled simulation event. */
-interface Due {
+interface ScheduledEvent {
   readonly at: Instant;
   readonly act: () => void;
 }
 
-export class Pair {
+export class HeartbeatPair {
   now = instant(1000);
   readonly hosts: Readonly<Record<string, Host>>;
   isCut = false;
@@ -91,14 +94,14 @@ export class Pair {
    * Split-brain violations: each time that both hosts ran a resource although the network had been
    * healthy for two deadtimes.
    */
-  readonly together: string[] = [];
-  #wholeSince = instant(0);
-  #due: Due[] = [];
+  readonly splitBrains: string[] = [];
+  #connectedSince = instant(0);
+  #due: ScheduledEvent[] = [];
 
   constructor(readonly config: ClusterConfig) {
     const host = (): Host => ({
       member: null,
-      lives: 0,
+      generation: 0,
       runs: new Set(),
       events: [],
       ended: [],
@@ -113,19 +116,19 @@ export class Pair {
 
   start(self: NodeName): void {
     const host = this.host(self);
-    host.lives += 1;
+    host.generation += 1;
     host.member = new HeartbeatMember({
       config: this.config,
       self,
-      generation: host.lives,
-      heartbeatGeneration: host.lives,
-      authkeys: KEYS,
-      keys: [HB_KEY],
+      generation: host.generation,
+      heartbeatGeneration: host.generation,
+      authkeys: HEARTBEAT_KEYS,
+      keys: [NATIVE_KEY],
       release: { version: "1", lowest: 1, highest: 1 },
       wall: WALL,
       now: this.now,
     });
-    this.tell(self, { kind: "agents", agents: new Map() });
+    this.deliver(self, { kind: "agents", agents: new Map() });
   }
 
   /** Kills only the daemon. Its resources keep running. */
@@ -140,10 +143,10 @@ export class Pair {
 
   cut(isCut: boolean): void {
     this.isCut = isCut;
-    this.#wholeSince = this.now;
+    this.#connectedSince = this.now;
   }
 
-  tell(self: NodeName, input: Input): void {
+  deliver(self: NodeName, input: Input): void {
     const { member } = this.host(self);
     if (member === null) return;
     for (const effect of member.step(input, this.now)) this.#carryOut(self, member, effect);
@@ -170,16 +173,16 @@ export class Pair {
         const parts = [N1, N2].map((name) => this.host(name).member?.nextPart);
         throw new Error(`it turns without end, for ${parts.join(" and ")}`);
       }
-      const wakes = [N1, N2].flatMap((name): Due[] => {
+      const wakes = [N1, N2].flatMap((name): ScheduledEvent[] => {
         const at = this.host(name).member?.deadline();
-        return at === undefined ? [] : [{ at, act: () => this.tell(name, { kind: "wake" }) }];
+        return at === undefined ? [] : [{ at, act: () => this.deliver(name, { kind: "wake" }) }];
       });
       const [next] = [...this.#due, ...wakes].toSorted((one, other) => one.at - other.at);
       if (next === undefined || next.at > end) break;
       this.#due = this.#due.filter((due) => due !== next);
       this.now = instant(Math.max(this.now, next.at));
       next.act();
-      this.#look();
+      this.#checkSplitBrain();
     }
     this.now = instant(end);
   }
@@ -187,7 +190,7 @@ export class Pair {
   /**
    * Maps each group to the nodes that run all its members: `n1`, `n2`, `n1 n2` or an empty string.
    */
-  holders(): Readonly<Record<string, string>> {
+  activeNodes(): Readonly<Record<string, string>> {
     return Object.fromEntries(
       unitsOf(this.config).map(({ name, members }) => [
         name,
@@ -198,10 +201,10 @@ export class Pair {
     );
   }
 
-  #look(): void {
-    if (this.isCut || this.now - this.#wholeSince < 2000) return;
+  #checkSplitBrain(): void {
+    if (this.isCut || this.now - this.#connectedSince < 2000) return;
     for (const id of this.host(N1).runs) {
-      if (this.host(N2).runs.has(id)) this.together.push(`${id} at ${this.now}`);
+      if (this.host(N2).runs.has(id)) this.splitBrains.push(`${id} at ${this.now}`);
     }
   }
 
@@ -215,7 +218,7 @@ export class Pair {
         const to = self === N1 ? N2 : N1;
         const { datagram: bytes } = effect;
         const input = { kind: "datagram", link: "bcast:eth0", bytes } as Input;
-        return after(ON_THE_WAY, () => this.isCut ? undefined : this.tell(to, input));
+        return after(NETWORK_DELAY, () => this.isCut ? undefined : this.deliver(to, input));
       }
       case "runAgent": {
         const { id, action, resource } = effect.operation;
@@ -225,7 +228,7 @@ export class Pair {
           const status = this.#act(self, action, resource.id);
           const output = host.runs.has(resource.id) ? "running" : "stopped";
           const outcome = { kind: "exited", status, output, notes: [] } as const;
-          this.tell(self, {
+          this.deliver(self, {
             kind: "agentFinished",
             operation: id,
             outcome,

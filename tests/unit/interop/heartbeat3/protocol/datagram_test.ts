@@ -94,8 +94,8 @@ Deno.test("the native codec rejects Heartbeat datagrams, and the Heartbeat codec
       name,
     );
   }
-  const said = codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ?? [];
-  assertEquals(said.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as AuthKey))), [
+  const datagrams = codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ?? [];
+  assertEquals(datagrams.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as AuthKey))), [
     { ok: false, problem: "malformed" },
   ]);
 });
@@ -129,7 +129,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
  * Gives corrupted text a valid signature, so that the parser behind the signature check is tested
  * too.
  */
-function signedAnew(text: string, keys: AuthKeys): Uint8Array {
+function withValidSignature(text: string, keys: AuthKeys): Uint8Array {
   const cut = text.indexOf("%%%\n") + 4;
   const signature = signWithAuthkeys(text.slice(0, cut), keys);
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
@@ -149,7 +149,7 @@ Deno.test("a corrupted or oversized datagram never throws, and is rejected with 
             now.slice(0, at) + String.fromCharCode(byte) + now.slice(at + length),
           text,
         );
-        for (const bytes of [signedAnew(changed, keys), Buffer.from(changed, "latin1")]) {
+        for (const bytes of [withValidSignature(changed, keys), Buffer.from(changed, "latin1")]) {
           const read = readDatagram(bytes, keys);
           if (!read.ok) {
             assert(["malformed", "unknownKey", "badSignature"].includes(read.problem));

@@ -20,7 +20,7 @@ const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 const WALL = 1_800_000_000_000;
 
-const talker = (self: NodeName, generation = 7) =>
+const newExchange = (self: NodeName, generation = 7) =>
   new ReliableChannel(self, [self === N1 ? N2 : N1], generation, KEYS);
 
 const typeOf = (bytes: Uint8Array): string => {
@@ -35,37 +35,37 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
   });
   fc.assert(
     fc.property(fates, (list) => {
-      const [one, other] = [talker(N1), talker(N2)];
+      const [one, other] = [newExchange(N1), newExchange(N2)];
       const heard: string[] = [];
       let late: Uint8Array[] = [];
       let now = instant(0);
-      const bring = (bytes: Uint8Array) => {
+      const deliver = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
         if (news !== null) heard.push(fieldValue(news.message, "number") ?? "");
         return answers;
       };
-      const say = (number: number) =>
+      const send = (number: number) =>
         one.write(buildHeartbeatMessage({ t: "x", number: String(number) }), WALL);
-      bring(say(0));
+      deliver(send(0));
       list.forEach((fate, index) => {
         now = instant(now + 50);
-        const bytes = say(index + 1);
+        const bytes = send(index + 1);
         const held = late;
         late = [];
         if (fate === "late") late.push(bytes);
-        else if (fate !== "lost") bring(bytes);
-        if (fate === "twice") bring(bytes);
-        held.forEach(bring);
+        else if (fate !== "lost") deliver(bytes);
+        if (fate === "twice") deliver(bytes);
+        held.forEach(deliver);
       });
-      late.forEach(bring);
-      bring(say(list.length + 1));
+      late.forEach(deliver);
+      deliver(send(list.length + 1));
       while (other.deadline() < Infinity) {
         now = instant(other.deadline());
         const again = other.wake(now, WALL).flatMap((request) =>
           one.read(request, now, WALL).answers
         );
-        again.forEach(bring);
+        again.forEach(deliver);
       }
       const all = Array.from({ length: list.length + 2 }, (_, number) => String(number));
       assertEquals(heard.toSorted((a, b) => Number(a) - Number(b)), all);
@@ -75,13 +75,19 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
 });
 
 Deno.test("messages from an earlier generation, an unknown node or the node itself are not delivered", () => {
-  const other = talker(N2);
+  const other = newExchange(N2);
   const now = instant(0);
-  const word = buildHeartbeatMessage({ t: "status", st: "active" });
-  assertEquals(other.read(talker(N1, 9).write(word, WALL), now, WALL).heard?.generation, 9);
-  assertEquals(other.read(talker(N1, 8).write(word, WALL), now, WALL).junk, "replay");
-  assertEquals(other.read(talker(nodeName("n3")).write(word, WALL), now, WALL).junk, "unknownNode");
-  assertEquals(other.read(talker(N2).write(word, WALL), now, WALL), {
+  const statusMessage = buildHeartbeatMessage({ t: "status", st: "active" });
+  assertEquals(
+    other.read(newExchange(N1, 9).write(statusMessage, WALL), now, WALL).heard?.generation,
+    9,
+  );
+  assertEquals(other.read(newExchange(N1, 8).write(statusMessage, WALL), now, WALL).junk, "replay");
+  assertEquals(
+    other.read(newExchange(nodeName("n3")).write(statusMessage, WALL), now, WALL).junk,
+    "unknownNode",
+  );
+  assertEquals(other.read(newExchange(N2).write(statusMessage, WALL), now, WALL), {
     heard: null,
     answers: [],
     junk: null,
@@ -89,7 +95,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
 });
 
 Deno.test("every tenth message is acknowledged, and retransmission of a discarded message is refused", () => {
-  const [one, other] = [talker(N1), talker(N2)];
+  const [one, other] = [newExchange(N1), newExchange(N2)];
   const now = instant(0);
   const answers = Array.from(
     { length: 300 },
@@ -100,7 +106,7 @@ Deno.test("every tenth message is acknowledged, and retransmission of a discarde
   assert(answers.every((bytes) => typeOf(bytes) === "NS_ackmsg"));
   const ask = (seq: string) =>
     one.read(
-      talker(N2).write(
+      newExchange(N2).write(
         buildHeartbeatMessage({ t: "NS_rexmit", dest: "n1", firstseq: seq, lastseq: seq }),
         WALL,
       ),
