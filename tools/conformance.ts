@@ -20,7 +20,7 @@ import {
   executableSimulator,
   runCrmSimulate,
   simulateInProcess,
-} from "../tests/contracts/conformance/contenders.ts";
+} from "../tests/contracts/conformance/cib_simulators.ts";
 import { featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
 import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {

@@ -25,7 +25,7 @@
  * The module uses no schema library, because an error must give the line and the correction.
  */
 export { agentPath, explainMissingAgent } from "./host/agent_files.ts";
-export { pingTimes } from "./build/outside.ts";
+export { pingTimes } from "./build/integrations.ts";
 export type { AgentDescriptions } from "./host/agents.ts";
 export {
   checkHost,

@@ -39,7 +39,7 @@ export * from "./config/part.ts";
 export * from "./state/cluster_state.ts";
 export * from "./reason.ts";
 export { reasonText } from "./reason_text.ts";
-export * from "./recent_worst.ts";
+export * from "./recent_maximum.ts";
 export * from "./version.ts";
 export * from "./state/readiness.ts";
 export * from "./state/report.ts";

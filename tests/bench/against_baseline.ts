@@ -5,7 +5,7 @@
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
 import { GROUP_NAME, SERVICE_ADDRESS } from "../system/e2e/scenario.ts";
-import { awaitBothReportActive, setUpWebCluster } from "../system/hosts/stage.ts";
+import { awaitBothReportActive, setUpWebCluster } from "../system/hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import {

@@ -5,7 +5,7 @@
  */
 import { type Lab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
-import { PidNamespace } from "../system/e2e/own_processes.ts";
+import { PidNamespace } from "../system/e2e/pid_namespace.ts";
 
 export const ADDRESS = "10.77.0.200";
 const UNIT = "web";

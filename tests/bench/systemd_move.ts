@@ -9,7 +9,7 @@ import { exitWithError } from "../../tools/command.ts";
 import { codeBlocks } from "../contracts/docs/markdown.ts";
 import { installCluster } from "../system/hosts/install_cluster.ts";
 import { manualSetupSteps } from "../system/hosts/readme_steps.ts";
-import { serveHostName } from "../system/hosts/stage.ts";
+import { serveHostName } from "../system/hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import { ADDRESS, COROSYNC_CONF, vipAndServiceCib } from "./contenders.ts";

@@ -1,7 +1,7 @@
 /** No node may be declared dead while the stalls of a busy host are shorter than its lease. */
 import { assertEquals } from "@std/assert";
-import { generateFocusedRun } from "./focus.ts";
-import { executeRun } from "./play_story.ts";
+import { generateFocusedRun } from "./generate/focused.ts";
+import { executeRun } from "./run/execute.ts";
 
 for (let seed = 1; seed <= 8; seed += 1) {
   Deno.test(`simulator: busy hosts cause no false node death and no resource stop (seed ${seed})`, () => {

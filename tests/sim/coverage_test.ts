@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
-import { parseOrderHeader } from "./coverage.ts";
+import { parseOrderHeader } from "./checks/coverage.ts";
 
 Deno.test("parseOrderHeader reads the epoch and target generation from an encoded order", () => {
   const epoch = { counter: 7, node: nodeName("n1"), generation: 3 };

@@ -3,8 +3,8 @@
  * monitors.
  */
 import { assert, assertEquals } from "@std/assert";
-import { executeRun } from "./play_story.ts";
-import { generateWorldRun, type RunSpec } from "./story.ts";
+import { executeRun } from "./run/execute.ts";
+import { generateWorldRun, type RunSpec } from "./generate/run_spec.ts";
 
 /** Small clusters whose faults include a failing stop. */
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];

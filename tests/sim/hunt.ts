@@ -2,9 +2,9 @@
  * `hunt.ts LOAD FROM SEEDS` prints the first seed that violates safety or availability, or nothing
  * if none does.
  */
-import { SCHEDULED_LOADS } from "./draw_config.ts";
-import { executeRun } from "./play_story.ts";
-import { generateRun } from "./stories.ts";
+import { SCHEDULED_LOADS } from "./generate/config.ts";
+import { executeRun } from "./run/execute.ts";
+import { generateRun } from "./generate/by_load.ts";
 
 const [named, from = "1", seeds = "10"] = Deno.args;
 const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";

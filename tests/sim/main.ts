@@ -13,21 +13,21 @@
  *     deno task sim --planted [SEEDS]           searches SEEDS seeds for each planted bug
  */
 import { printConfig } from "../../src/config/mod.ts";
-import { runAllFaultPairs } from "./all_pairs.ts";
-import { CoverageCounts } from "./coverage.ts";
+import { runAllFaultPairs } from "./run/all_pairs.ts";
+import { CoverageCounts } from "./checks/coverage.ts";
 import {
   ALL_LOADS,
   SCHEDULED_LOADS,
   type ScheduledLoad,
   type SimulatorLoad,
-} from "./draw_config.ts";
+} from "./generate/config.ts";
 import { runEnumerateCommand } from "./enumeration/command.ts";
 import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
-import { executeRun } from "./play_story.ts";
-import { shrinkRun } from "./shrink.ts";
-import { simulateSeed } from "./simulate.ts";
-import { generateRun } from "./stories.ts";
-import { listFaults, type RunSpec } from "./story.ts";
+import { executeRun } from "./run/execute.ts";
+import { shrinkRun } from "./run/shrink.ts";
+import { simulateSeed } from "./run/simulate.ts";
+import { generateRun } from "./generate/by_load.ts";
+import { listFaults, type RunSpec } from "./generate/run_spec.ts";
 
 /** The loads that successive seeds use. The loads that can find the most bugs appear twice. */
 const LOADS: readonly SimulatorLoad[] = [

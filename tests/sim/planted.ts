@@ -13,7 +13,7 @@
  *   removal of a running node;
  * - in a transaction: the wait until a quorum has saved the accepted entry.
  */
-import type { ScheduledLoad } from "./draw_config.ts";
+import type { ScheduledLoad } from "./generate/config.ts";
 
 export interface SourceMutation {
   readonly bug: string;

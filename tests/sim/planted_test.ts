@@ -1,8 +1,8 @@
 /** Each planted bug must violate a rule with a seed that the unmodified sources pass. */
 import { assert, assertEquals } from "@std/assert";
 import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
-import { executeRun } from "./play_story.ts";
-import { generateRun } from "./stories.ts";
+import { executeRun } from "./run/execute.ts";
+import { generateRun } from "./generate/by_load.ts";
 
 /**
  * The known seed usually suffices. The search is limited by count, because a time limit would fail

@@ -1,7 +1,7 @@
 /** Regression tests: every seed that has found a bug. */
 import { assertEquals } from "@std/assert";
-import type { SimulatorLoad } from "./draw_config.ts";
-import { simulateSeed } from "./simulate.ts";
+import type { SimulatorLoad } from "./generate/config.ts";
+import { simulateSeed } from "./run/simulate.ts";
 
 /** The seed, its load, and the bug that it found. */
 const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [

@@ -3,7 +3,7 @@
  * in parallel.
  */
 import { assertEquals } from "@std/assert";
-import { simulateSeed } from "./simulate.ts";
+import { simulateSeed } from "./run/simulate.ts";
 
 /** Each load and the first of its four seeds. */
 const SPREAD = [

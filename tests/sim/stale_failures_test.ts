@@ -1,8 +1,8 @@
 /** The simulator must notice a resource that only a cleanup would start again. */
 import { assertEquals } from "@std/assert";
 import { resourceId } from "../../src/model/mod.ts";
-import { generateFocusedRun } from "./focus.ts";
-import { executeRun } from "./play_story.ts";
+import { generateFocusedRun } from "./generate/focused.ts";
+import { executeRun } from "./run/execute.ts";
 
 /** A resource dies, and its starts fail on all nodes for a while. No failure expires. */
 function violationAfterFailedStarts(retryFailed: boolean): string | null {

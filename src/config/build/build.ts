@@ -9,7 +9,7 @@ import {
 } from "../../model/mod.ts";
 import { type Accepted, assertAccepted, toModel, toModelOmittingUnset } from "./accepted.ts";
 import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
-import { buildArbiter, buildHeartbeat, buildPing, runProgramName } from "./outside.ts";
+import { buildArbiter, buildHeartbeat, buildPing, runProgramName } from "./integrations.ts";
 import { buildResource } from "./resource.ts";
 import type { Constraints, ConstraintWithPath } from "./constraints.ts";
 import type { NameDirectory } from "./directory.ts";

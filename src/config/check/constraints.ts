@@ -5,7 +5,7 @@
 import { didYouMean } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
-import { nodesNamedIn } from "../rule/decided.ts";
+import { nodesNamedIn } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export const checkLocations: ConfigCheck = (checking) => {

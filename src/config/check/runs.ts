@@ -1,5 +1,5 @@
 /** Checks that each [[run]] program has an absolute path and a unique name. */
-import { runProgramName } from "../build/outside.ts";
+import { runProgramName } from "../build/integrations.ts";
 import { explainInvalidName } from "../schema/cluster_values.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
 

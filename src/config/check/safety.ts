@@ -7,7 +7,7 @@ import {
   maxWatchdogResetDelay,
 } from "../../model/mod.ts";
 import type { CheckContext } from "./checking.ts";
-import { type SafetyFacts, safetyFactsOf } from "../guarantees/promise_grounds.ts";
+import { type SafetyFacts, safetyFactsOf } from "../guarantees/safety_facts.ts";
 import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: SafetyFacts) => void;

@@ -10,11 +10,7 @@ import {
   powerDevicesOf,
   survivesFencing,
 } from "../../model/mod.ts";
-import {
-  type FenceConfirmationMethod,
-  type SafetyFacts,
-  safetyFactsOf,
-} from "./promise_grounds.ts";
+import { type FenceConfirmationMethod, type SafetyFacts, safetyFactsOf } from "./safety_facts.ts";
 import { timelyStopCondition } from "./slow_stops.ts";
 
 /**

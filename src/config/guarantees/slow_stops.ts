@@ -15,7 +15,7 @@ import {
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
-import type { SafetyFacts } from "./promise_grounds.ts";
+import type { SafetyFacts } from "./safety_facts.ts";
 
 const STORAGE =
   "filesystem|fs|mount|disk|storage|drbd(disk)?|lvm|zfs|(md)?raid|crypt|iscsi[a-z]*|" +

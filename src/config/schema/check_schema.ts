@@ -14,7 +14,7 @@ import {
   withWriter,
   writeTable,
 } from "./decode.ts";
-import { explainHeaderName, headerValue, userName, webhook } from "./outside_values.ts";
+import { explainHeaderName, headerValue, userName, webhook } from "./integration_values.ts";
 import { choice, text, time, wholeNumber } from "./values.ts";
 
 const hostAndPort = text(

@@ -19,7 +19,7 @@ import {
 import { FENCE, FENCING, WATCHDOG } from "./fence_schema.ts";
 import { baudRate, DEFAULT_MULTICAST_GROUP, linkAddress, multicastGroup } from "./link_values.ts";
 import { NOTIFY } from "./notify_schema.ts";
-import { ALERT, ARBITER, COMPAT, PING, RUN } from "./outside_schema.ts";
+import { ALERT, ARBITER, COMPAT, PING, RUN } from "./integration_schema.ts";
 import { CLONE, DEFAULTS, GROUP, RESOURCE, TAG, TEMPLATE, UTILIZATION } from "./resource_schema.ts";
 import { boolean, choice, score, time, wholeNumber } from "./values.ts";
 import {

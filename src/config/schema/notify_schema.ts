@@ -2,7 +2,7 @@
 import { NOTIFY_STATES } from "../../model/mod.ts";
 import { commandWord, explainInvalidName, nodeReference, objectName } from "./cluster_values.ts";
 import { list, optional, record, required, sensitive, withForm } from "./decode.ts";
-import { userName } from "./outside_values.ts";
+import { userName } from "./integration_values.ts";
 import { boolean, choice, time, wholeNumber } from "./values.ts";
 
 export const NOTIFY = {

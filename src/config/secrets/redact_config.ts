@@ -10,7 +10,7 @@ import type { Sensitivity, TableSchema } from "../schema/decode.ts";
 import { FENCE, FENCING } from "../schema/fence_schema.ts";
 import { modelName } from "../schema/model_names.ts";
 import { NOTIFY } from "../schema/notify_schema.ts";
-import { ALERT, COMPAT, RUN } from "../schema/outside_schema.ts";
+import { ALERT, COMPAT, RUN } from "../schema/integration_schema.ts";
 import { RESOURCE } from "../schema/resource_schema.ts";
 import {
   type MarkedValue,

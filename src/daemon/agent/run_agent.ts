@@ -38,7 +38,7 @@ import { bootNow, monotonicNow } from "../../host/system/clock.ts";
 import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
 import { killMarkedProcesses, newRunMark } from "../../host/process/kill.ts";
-import { ServiceExitWatcher } from "./service_deaths.ts";
+import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { StartSequence } from "./start_sequence.ts";
 import { batchVip, runVip } from "../vip/vip.ts";
 import { within } from "../../host/system/time_limit.ts";

@@ -54,7 +54,7 @@ import { logSubjectOf, MassEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
-import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
+import { ConfigTexts, NOT_RESUMED } from "../state/saved_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";

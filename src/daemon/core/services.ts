@@ -28,7 +28,7 @@ import { hostFacts } from "../../host/facts/host.ts";
 import { PrivateRun } from "../checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
 import { virtualIps } from "../checks/readiness/verify.ts";
-import { ProgramSupervisor } from "../programs/kept_programs.ts";
+import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayScanner } from "../checks/strays/scanner.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
 import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";

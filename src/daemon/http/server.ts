@@ -7,8 +7,8 @@
  */
 import { printable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { serializeRejection, serializeResponse } from "./answer.ts";
-import { isEventStream, sendEventStream } from "./endless_answer.ts";
+import { serializeRejection, serializeResponse } from "./response.ts";
+import { isEventStream, sendEventStream } from "./event_stream.ts";
 import { type ByteStream, RequestReader } from "./request.ts";
 import { Throttle } from "./throttle.ts";
 import { type ConnectionLimits, ConnectionTable, type OpenConnection } from "./connections.ts";

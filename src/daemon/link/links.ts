@@ -13,7 +13,7 @@ import {
 } from "../../model/mod.ts";
 import type { Datagram } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
-import type { LinkEvents, LinkTransport, MessageKind } from "./medium.ts";
+import type { LinkEvents, LinkTransport, MessageKind } from "./transport.ts";
 import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
 import { LinkMonitor } from "./monitor.ts";

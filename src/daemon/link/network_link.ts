@@ -10,7 +10,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import { LinkCounters } from "./counters.ts";
 import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
-import type { LinkEvents, LinkTransport } from "./medium.ts";
+import type { LinkEvents, LinkTransport } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 

@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { isEventTransfer } from "../../engine/wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
-import type { LinkEvents, LinkTransport, MessageKind } from "./medium.ts";
+import type { LinkEvents, LinkTransport, MessageKind } from "./transport.ts";
 import { encodeSerialFrames, FrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 

@@ -24,7 +24,7 @@ import { writeDurably } from "../../host/file/durable_file.ts";
 import { EntriesMarker } from "./entries_marker.ts";
 import { GENERATION_FILE, lockDirectory, readGeneration } from "./own_directory.ts";
 import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
-import { parseSavedConfigTexts, type SavedConfigTexts } from "./kept_config.ts";
+import { parseSavedConfigTexts, type SavedConfigTexts } from "./saved_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { within } from "../../host/system/time_limit.ts";

@@ -2,7 +2,7 @@
 import { parseConfig } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { parseSavedConfigTexts } from "./kept_config.ts";
+import { parseSavedConfigTexts } from "./saved_config.ts";
 
 /** Returns the first file with the saved text, or else the files that match it most closely. */
 export function likelyOwners(state: string, paths: readonly string[]): readonly string[] {

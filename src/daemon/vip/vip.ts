@@ -14,7 +14,7 @@ import {
   since,
 } from "../../model/mod.ts";
 import { AddressBatch } from "./address_batch.ts";
-import { type AnnouncementRefresh, GratuitousArpSender } from "./announcer.ts";
+import { type AnnouncementRefresh, GratuitousArpSender } from "./gratuitous_arp.ts";
 import { HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";

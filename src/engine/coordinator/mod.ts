@@ -20,6 +20,6 @@ export { Coordinator, type CoordinatorDecision, type CoordinatorView } from "./c
 export { type CoordinatorFencingView, type EndedGeneration } from "./coordinator_fencing.ts";
 export { electCoordinator, type ElectionView } from "./election.ts";
 export { followsCoordinator, Leadership } from "./leadership.ts";
-export { PingScores } from "./reach.ts";
+export { PingScores } from "./ping_scores.ts";
 export { PeerReports } from "./reports.ts";
 export { type ActiveCopy, chooseSplitBrainWinner } from "./split_brain.ts";

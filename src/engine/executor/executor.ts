@@ -65,7 +65,7 @@ import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitor
 import { nextLocalStopActions } from "./local_stop.ts";
 import { isFormerName, mayShareService } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
-import { OperationQueue } from "./workload.ts";
+import { OperationQueue } from "./operation_queue.ts";
 
 export class Executor {
   readonly #records = new Map<ResourceId, ResourceRecord>();

@@ -29,7 +29,7 @@ export { Executor } from "./executor.ts";
 export { type ExecutorRules, executorRules } from "./executor_rules.ts";
 export * from "./agent/exit_status.ts";
 export * from "./agent/metadata.ts";
-export * from "./agent/metadata_answer.ts";
+export * from "./agent/metadata_query.ts";
 export * from "./operation.ts";
 export {
   SAVED_RESOURCES,
@@ -40,4 +40,4 @@ export {
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";
 export { exitReasonOf, parseUnitProperties } from "./agent/output.ts";
-export { parseTimespan } from "./agent/metadata_answer.ts";
+export { parseTimespan } from "./agent/metadata_query.ts";

@@ -29,7 +29,7 @@ import {
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import type { FailoverInput } from "./failover/suppositions.ts";
+import type { FailoverInput } from "./failover/hypothetical_states.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 

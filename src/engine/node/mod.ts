@@ -18,7 +18,7 @@
  *       input = next ?? { kind: "wake" };
  *     }
  *
- * The daemon's driver is `daemon/core/driver.ts`. The simulator (`tests/sim/cluster.ts`) is a second
+ * The daemon's driver is `daemon/core/driver.ts`. The simulator (`tests/sim/cluster/cluster.ts`) is a second
  * driver, with randomized clocks, networks, disks and agents.
  *
  * Invariants
@@ -32,7 +32,7 @@
 export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
-export type { FailoverInput } from "./failover/suppositions.ts";
+export type { FailoverInput } from "./failover/hypothetical_states.ts";
 export { cannotFailOver, describeObstacles, FailoverTracker } from "./failover/tracker.ts";
 export type { FailoverView, UnitFailover } from "./failover/view.ts";
 export { handleHostEvent } from "./resources/host_events.ts";

@@ -26,7 +26,7 @@ import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination } from "./coordination.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import type { FailoverInput } from "./failover/suppositions.ts";
+import type { FailoverInput } from "./failover/hypothetical_states.ts";
 import { handleHostEvent } from "./resources/host_events.ts";
 import type { Input } from "./input.ts";
 import { ActionDispatch } from "./messaging/action_dispatch.ts";

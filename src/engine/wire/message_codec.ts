@@ -18,12 +18,12 @@ import {
   decodeMessage,
   encodeMessage,
 } from "./addressed_message.ts";
-import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./beat.ts";
+import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./short_heartbeat.ts";
 import { isEventTransfer } from "./event_transfer.ts";
 import { LevelNegotiation } from "./levels.ts";
 import type { Message } from "./message.ts";
 import { readRelayed } from "./relayed.ts";
-import { RetransmitBuffer } from "./long_messages.ts";
+import { RetransmitBuffer } from "./retransmit_buffer.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
 /** A datagram from another node that has a valid signature. */

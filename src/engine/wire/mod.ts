@@ -33,7 +33,7 @@ export {
   decodeMessage,
   encodeMessage,
 } from "./addressed_message.ts";
-export { equalsIgnoringCounters } from "./beat.ts";
+export { equalsIgnoringCounters } from "./short_heartbeat.ts";
 export {
   EVENT_CHUNK_LENGTH,
   type EventChunk,

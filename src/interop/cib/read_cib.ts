@@ -18,7 +18,7 @@ import { hasFailcountsByResource } from "./operation.ts";
 import { type CibProblem, CibReadContext } from "./reading.ts";
 import { type CibResources, readResources } from "./resource.ts";
 import { findSchemaViolations } from "./schema.ts";
-import { injectSimulatedEvents } from "./suppose.ts";
+import { injectSimulatedEvents } from "./inject_events.ts";
 import { readInteger } from "./value.ts";
 
 export interface CibInput extends SchedulerInput {

@@ -20,7 +20,7 @@ import {
   type ResourceTree,
   resourceTreesOf,
   utilizationPairs,
-} from "./pacemaker_terms.ts";
+} from "./pacemaker_format.ts";
 
 /** One configuration object. If crm has no syntax for it, it is printed as a comment. */
 interface CrmObject {

@@ -25,7 +25,12 @@ import {
   optionValue,
   withOptions,
 } from "./options.ts";
-import { capitalizeFirst, metaOfResource, metaPairs, utilizationPairs } from "./pacemaker_terms.ts";
+import {
+  capitalizeFirst,
+  metaOfResource,
+  metaPairs,
+  utilizationPairs,
+} from "./pacemaker_format.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {

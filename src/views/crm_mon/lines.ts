@@ -17,7 +17,7 @@ import {
   resourceCondition,
   resourceStateLabel,
   unitTitle,
-} from "./words.ts";
+} from "./labels.ts";
 
 export interface CrmMonLayout {
   /** Indentation of the outermost lines, in steps of two columns. */

@@ -42,4 +42,4 @@ export {
   resourceStateLabel,
   ROLE_LABELS,
   unitTitle,
-} from "./words.ts";
+} from "./labels.ts";

@@ -13,7 +13,7 @@ import { clusterConfig } from "../../support/cluster_config.ts";
 import {
   DEFAULT_CLUSTER_STATE,
   DEFAULT_NODE,
-} from "../../unit/engine/scheduler/default_picture.ts";
+} from "../../unit/engine/scheduler/default_cluster_state.ts";
 
 const NODES = ["n1", "n2"] as const;
 

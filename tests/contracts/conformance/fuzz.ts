@@ -2,7 +2,7 @@
  * Differential fuzzing: compares hb with crm_simulate on random CIBs, and shrinks the CIBs on which
  * they differ.
  */
-import { type CibSimulator, runCrmSimulate, simulateInProcess } from "./contenders.ts";
+import { type CibSimulator, runCrmSimulate, simulateInProcess } from "./cib_simulators.ts";
 import { randomCib } from "./random_cib.ts";
 import { allSectionsMatch, compareSections, diffSections, parseSections } from "./sections.ts";
 import { shrinkCib } from "./shrink.ts";

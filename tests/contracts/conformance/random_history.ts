@@ -7,7 +7,7 @@ import {
   type HistoryKind,
   randomFailCounts,
   randomOperationHistory,
-} from "./random_story.ts";
+} from "./random_operations.ts";
 import { nvpairs, walkXmlTree, xmlElement, type XmlTree } from "./tree.ts";
 
 /** The kind of history that each instance has on one node, by instance name. */

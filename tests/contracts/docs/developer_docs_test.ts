@@ -1,7 +1,7 @@
 /** Checks the paths, modules, tasks, simulator loads and packages that the developer documents name. */
 import { assert, assertEquals } from "@std/assert";
 import { FALLBACK_DENO_VERSION } from "../../../tools/denort.ts";
-import { ALL_LOADS } from "../../sim/draw_config.ts";
+import { ALL_LOADS } from "../../sim/generate/config.ts";
 import { moduleOf } from "../modules.ts";
 import { readSources } from "../sources.ts";
 

@@ -2,8 +2,8 @@
 import { hashOfText } from "../../../src/config/mod.ts";
 import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
-import { configTextOf } from "../given_file.ts";
-import { Violation } from "../violation.ts";
+import { configTextOf } from "../cluster/config_distribution.ts";
+import { Violation } from "../checks/violation.ts";
 import { configForVariant, type ConfigVariant, DB, variantOf } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 

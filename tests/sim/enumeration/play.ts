@@ -1,9 +1,9 @@
 /** Plays one sequence of steps, then loses the active node and repairs the site. */
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
-import { catchViolation } from "../run.ts";
-import { formatTraceEntry } from "../told.ts";
+import { catchViolation } from "../run/result.ts";
+import { formatTraceEntry } from "../cluster/trace.ts";
 import { Administrator } from "./administrator.ts";
-import { isCoveredByGuarantee, SequenceChecker } from "./judge.ts";
+import { isCoveredByGuarantee, SequenceChecker } from "./sequence_checker.ts";
 import { filterStepsByRole } from "./roles.ts";
 import { type ConfigVariant, DEADTIME, INITDEAD } from "./shapes.ts";
 import { SimulatedSite } from "./site.ts";

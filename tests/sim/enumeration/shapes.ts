@@ -7,8 +7,8 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../../src/model/mod.ts";
-import { parseConfigLines } from "../draw_config.ts";
-import { LINK_TOML } from "../shape.ts";
+import { parseConfigLines } from "../generate/config.ts";
+import { LINK_TOML } from "../generate/shape.ts";
 
 export const DEADTIME: Millis = 5000;
 export const INITDEAD: Millis = 6000;

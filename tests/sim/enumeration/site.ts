@@ -2,11 +2,11 @@
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { type HardwareProfile, IDEAL_HARDWARE, SimulatedCluster } from "../cluster.ts";
-import type { Fault } from "../fault.ts";
-import type { NetworkConditions } from "../network.ts";
-import { wipeSavedState } from "../other_lives.ts";
-import { Violation } from "../violation.ts";
+import { type HardwareProfile, IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
+import type { Fault } from "../faults/fault.ts";
+import type { NetworkConditions } from "../cluster/network.ts";
+import { wipeSavedState } from "../faults/identity_faults.ts";
+import { Violation } from "../checks/violation.ts";
 import {
   configForVariant,
   type ConfigVariant,

@@ -1,6 +1,6 @@
 /** The steps of a sequence, and the states in which each one applies. */
 import { type NodeName, unitName } from "../../../src/model/mod.ts";
-import { NEWER_RELEASE } from "../versions.ts";
+import { NEWER_RELEASE } from "../cluster/versions.ts";
 import { type Administrator, MAINTENANCE, type ToggleSetting, UNMANAGE } from "./administrator.ts";
 import { DB, DEADTIME, HOSTS } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";

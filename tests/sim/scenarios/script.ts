@@ -38,9 +38,9 @@ import type { Request } from "../../../src/engine/node/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 import { assertExplainMatchesPlan } from "./explained.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
-import { IDEAL_HARDWARE, SimulatedCluster, TEST_LINK } from "../cluster.ts";
-import { FENCE_BEHAVIOURS } from "../power.ts";
-import { exitOutcome } from "../world.ts";
+import { IDEAL_HARDWARE, SimulatedCluster, TEST_LINK } from "../cluster/cluster.ts";
+import { FENCE_BEHAVIOURS } from "../cluster/fence_devices.ts";
+import { exitOutcome } from "../cluster/host.ts";
 
 const DURATIONS = {
   start: 100,

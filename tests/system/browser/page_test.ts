@@ -4,9 +4,9 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
-import { BROKEN_STANDBY, CRITICAL_STATUS, HEALTHY_STATUS } from "./scenes.ts";
+import { BROKEN_STANDBY, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
 import { eventually } from "../../support/eventually.ts";
-import { BrowserFixture, CHROMIUM } from "./stage.ts";
+import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
 import { FIND_LOW_CONTRAST, FIND_UNLABELLED_CONTROLS } from "./legibility.ts";
 
 const PICTURES = new URL("../../../docs/", import.meta.url).pathname;

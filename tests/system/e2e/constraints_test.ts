@@ -7,7 +7,7 @@
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { stateChangingActions, StateFileWatcher } from "./marks.ts";
+import { stateChangingActions, StateFileWatcher } from "./state_file_watcher.ts";
 import { eventKindsOf, EVENTUALLY, scenario } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Dummy";

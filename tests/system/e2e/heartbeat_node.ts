@@ -5,7 +5,7 @@
  * own PID namespace, in which the reboot commands are disabled.
  */
 import type { CommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { PidNamespace } from "./own_processes.ts";
+import { PidNamespace } from "./pid_namespace.ts";
 
 export const HEARTBEAT_EXECUTABLE = "/usr/libexec/heartbeat/heartbeat";
 const SCRIPTS = "/usr/share/heartbeat";

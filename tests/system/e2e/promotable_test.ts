@@ -7,7 +7,11 @@
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { loggedAgentActions, stateChangingActions, StateFileWatcher } from "./marks.ts";
+import {
+  loggedAgentActions,
+  stateChangingActions,
+  StateFileWatcher,
+} from "./state_file_watcher.ts";
 import {
   awaitSoleActiveNode,
   EVENTUALLY,

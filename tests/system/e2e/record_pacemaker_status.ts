@@ -1,7 +1,7 @@
 /** `deno task record-status`: records the status commands of real Pacemaker and pcs. */
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { COROSYNC_CONF, pacemakerStartScript } from "../../bench/contenders.ts";
-import { PidNamespace } from "./own_processes.ts";
+import { PidNamespace } from "./pid_namespace.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
 import { PACEMAKER_RECORDING, recordStates } from "./status_comparison.ts";
 

@@ -7,7 +7,7 @@ import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
-import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 const IN_PROJECT = "cd /srv; export LC_ALL=C.UTF-8 HOME=/root ANSIBLE_PIPELINING=1 " +
   "ANSIBLE_SSH_TRANSFER_METHOD=piped ANSIBLE_VAULT_PASSWORD_FILE=/etc/ssh/password";

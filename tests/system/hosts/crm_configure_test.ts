@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { bareHostScenario, serveHostName } from "./stage.ts";
+import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 const HEARTBEAT: Readonly<Record<string, string>> = {
   "ha.cf": "keepalive 500ms\ndeadtime 10\ninitdead 60\nbcast eth0\nauto_failback off\nnode n1 n2\n",

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { awaitBothReportActive, type BootedCluster, hostScenario } from "./stage.ts";
+import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_scenario.ts";
 
 const HB = "/usr/local/bin/hb";
 const FILE = "/etc/hb/cluster.toml";

@@ -2,7 +2,12 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import { awaitBothReportActive, type BootedCluster, hostScenario, printDowntime } from "./stage.ts";
+import {
+  awaitBothReportActive,
+  type BootedCluster,
+  hostScenario,
+  printDowntime,
+} from "./host_scenario.ts";
 
 hostScenario("systemd restarts a killed daemon before deadtime", {}, async (hosts) => {
   await staysWhile(

@@ -3,7 +3,7 @@
  * removes them.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { awaitBothReportActive, hostScenario } from "./stage.ts";
+import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 hostScenario(
   "hb install is idempotent, its files work, and --uninstall is refused while hb runs",

@@ -6,7 +6,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { expectExit } from "./expect_exit.ts";
 import { enableSsh, labAddress } from "./ssh_access.ts";
-import { bareHostScenario, serveHostName } from "./stage.ts";
+import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 type Trio = readonly [BootedHost, BootedHost, BootedHost];
 

@@ -12,7 +12,7 @@ import {
   NM_PROFILE,
   rebootSwitch,
 } from "../../support/lab/nmcli.ts";
-import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
 
 /** NetworkManager removes the addresses after 6 s without a carrier. */
 const SWITCH_REBOOT = 8500;

@@ -13,7 +13,7 @@ import {
   runCleanly,
   uploadPackage,
 } from "../packages/rpm_and_dpkg.ts";
-import { awaitBothReportActive, hostScenario } from "./stage.ts";
+import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 hostScenario(
   "the RPM and the deb replace a running hb install, and removal hands the service over",

@@ -3,7 +3,7 @@ import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
-import { bareHostScenario } from "./stage.ts";
+import { bareHostScenario } from "./host_scenario.ts";
 
 bareHostScenario("pcs resizes, restarts and destroys a cluster", async (lab) => {
   const [n1, n2, n3] = lab.hosts as [BootedHost, BootedHost, BootedHost];

@@ -6,7 +6,7 @@ import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
-import { bareHostScenario } from "./stage.ts";
+import { bareHostScenario } from "./host_scenario.ts";
 
 bareHostScenario(
   "pcs commands from host auth onwards create a web cluster that fails over",

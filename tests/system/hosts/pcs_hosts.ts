@@ -3,7 +3,7 @@ import { HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { enableSsh } from "./ssh_access.ts";
-import { serveHostName } from "./stage.ts";
+import { serveHostName } from "./host_scenario.ts";
 
 export async function prepareHostsForPcs(hosts: readonly BootedHost[]): Promise<void> {
   await enableSsh(hosts);

@@ -5,7 +5,7 @@ import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
 import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
-import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 const script = (commands: string): string => `set -e; cd /root\n${commands}`;
 

@@ -10,7 +10,7 @@ import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { withLabNames } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
-import { bareHostScenario } from "./stage.ts";
+import { bareHostScenario } from "./host_scenario.ts";
 
 const GUIDE = withLabNames(readPage("docs/operate/postgresql.md"));
 const stepsOf = (heading: string) => codeBlocks(sectionText(GUIDE, `## ${heading}`), "sh");

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import { awaitBothReportActive, hostScenario, printDowntime } from "./stage.ts";
+import { awaitBothReportActive, hostScenario, printDowntime } from "./host_scenario.ts";
 
 const STORAGE = `[Unit]
 Before=resource-agents-deps.target

@@ -10,7 +10,7 @@ import { codeBlocks } from "../../contracts/docs/markdown.ts";
 import { EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
-import { awaitBothReportActive, bareHostScenario, serveHostName } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 /** The example's resources, on a port that nginx does not use. */
 const BALANCERS = withLabNames(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
-import { hostScenario } from "./stage.ts";
+import { hostScenario } from "./host_scenario.ts";
 
 const FRESH_SSH = "rm -rf ~/.ssh; mkdir -m 700 ~/.ssh";
 

@@ -4,7 +4,7 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
-import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./stage.ts";
+import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
 
 /** Sets up HTTPS with a certificate that is trusted only through the CA bundle path of RHEL 10. */
 const HTTPS = String

@@ -7,7 +7,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { withLabNames } from "./readme_steps.ts";
 import { enableSsh, runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
-import { bareHostScenario, printDowntime, serveHostName } from "./stage.ts";
+import { bareHostScenario, printDowntime, serveHostName } from "./host_scenario.ts";
 
 /** Types Ctrl-C during the second round of a key rotation. */
 const INTERRUPT =

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { hostScenario, serveHostName } from "./stage.ts";
+import { hostScenario, serveHostName } from "./host_scenario.ts";
 
 const SITE = "/etc/nginx/sites-available/default";
 const GROUP = {

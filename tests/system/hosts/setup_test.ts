@@ -12,7 +12,7 @@ import {
   SSH_PROMPT_LOG,
   SUDO_PASSWORD,
 } from "./ssh_access.ts";
-import { bareHostScenario, serveHostName } from "./stage.ts";
+import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 const CLIENT = labAddress(100);
 const WEB = `--vip ${SERVICE_ADDRESS} --service nginx`;

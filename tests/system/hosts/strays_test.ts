@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import { awaitBothReportActive, hostScenario } from "./stage.ts";
+import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
 

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { hostScenario } from "./stage.ts";
+import { hostScenario } from "./host_scenario.ts";
 
 const SERVICES: Readonly<Record<string, string>> = {
   "slow@": "ExecStart=/bin/sleep 1001\nExecStop=/bin/sleep 21\nRestart=always",

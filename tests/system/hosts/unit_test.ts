@@ -11,7 +11,7 @@ import {
   killNginx,
   printDowntime,
   serviceStateOnN1,
-} from "./stage.ts";
+} from "./host_scenario.ts";
 
 /** A monitor interval so long that no test can depend on the next monitor. */
 const SELDOM = { defaults: 'monitor = "1h"' };

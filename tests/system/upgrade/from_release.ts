@@ -17,7 +17,7 @@ import {
   MAX_UNDISTURBED_GAP,
   SERVICE_ADDRESS,
 } from "../e2e/scenario.ts";
-import { setUpWebCluster } from "../hosts/stage.ts";
+import { setUpWebCluster } from "../hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";

@@ -7,7 +7,7 @@ import {
   printableLines,
   stripControlCodes,
 } from "../../../src/base/mod.ts";
-import { CONTROL_CHARACTERS, hostileText } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../model/hostile_text.ts";
 
 Deno.test("printable escapes control characters and keeps other Unicode text", () => {
   assertEquals(printable("a\nb\r\tc\x1b]0;t\x07\x9b2J"), "a\\nb\\r\\tc\\u001b]0;t\\u0007\\u009b2J");

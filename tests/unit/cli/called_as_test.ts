@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
-import { TOOL_CONFIG } from "../interop/tools/desk.ts";
+import { TOOL_CONFIG } from "../interop/tools/call_tool.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import { type FakeWorld, fakeWorld } from "./fake_world.ts";
 

@@ -8,8 +8,8 @@ import { type CheckResult, type NodeName, nodeName } from "../../../src/model/mo
 import type { Input } from "../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
-import type { SimulatedDaemon } from "../../sim/cluster.ts";
-import { configTextOf } from "../../sim/given_file.ts";
+import type { SimulatedDaemon } from "../../sim/cluster/cluster.ts";
+import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];

@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
-import { CONTROL_CHARACTERS, hostileText } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 

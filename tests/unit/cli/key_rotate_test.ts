@@ -4,7 +4,7 @@ import { parseKeys, printKey } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { configTextOf } from "../../sim/given_file.ts";
+import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 

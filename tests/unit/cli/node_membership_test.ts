@@ -4,8 +4,8 @@ import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { type NodeName, nodeName, resourceId } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { configTextOf } from "../../sim/given_file.ts";
-import { wipeSavedState } from "../../sim/other_lives.ts";
+import { configTextOf } from "../../sim/cluster/config_distribution.ts";
+import { wipeSavedState } from "../../sim/faults/identity_faults.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
 

@@ -6,7 +6,7 @@ import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
 import { controlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
-import { configTextOf } from "../../sim/given_file.ts";
+import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 

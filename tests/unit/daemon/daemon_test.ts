@@ -9,7 +9,7 @@ import {
   isDummyActive,
   SINGLE_NODE_CONFIG,
   waitForDaemonExit,
-} from "./daemon_room.ts";
+} from "./daemon_sandbox.ts";
 
 daemonTest(
   "the daemon starts its resource, records a command's user, and stops the resource on SIGTERM",

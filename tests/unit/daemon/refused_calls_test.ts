@@ -4,7 +4,7 @@ import { AgentLog } from "../../../src/engine/executor/mod.ts";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../../src/model/mod.ts";
-import { TOOL_SNAPSHOT } from "../interop/tools/desk.ts";
+import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
 /** Returns the warnings that the calls cause if the engine refuses every change. */

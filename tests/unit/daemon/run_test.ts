@@ -3,8 +3,8 @@
  * that only one copy runs.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { restartDelayAfter } from "../../../src/daemon/programs/kept_program.ts";
-import { ProgramSupervisor } from "../../../src/daemon/programs/kept_programs.ts";
+import { restartDelayAfter } from "../../../src/daemon/programs/supervised_program.ts";
+import { ProgramSupervisor } from "../../../src/daemon/programs/program_supervisor.ts";
 import { startTimeOf } from "../../../src/host/process/start_time.ts";
 import type { SupervisedProgramConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";

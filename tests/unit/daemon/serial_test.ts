@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { encodeSerialFrames, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
-import type { MessageKind } from "../../../src/daemon/link/medium.ts";
+import type { MessageKind } from "../../../src/daemon/link/transport.ts";
 import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";

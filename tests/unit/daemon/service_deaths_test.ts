@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
-import { ServiceExitWatcher } from "../../../src/daemon/agent/service_deaths.ts";
+import { ServiceExitWatcher } from "../../../src/daemon/agent/service_exit_watcher.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
 /** An init script that starts `sleep` as its service. */

@@ -5,7 +5,7 @@ import { printSavedState, readSavedState } from "../../../src/daemon/state/saved
 import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
-import { CONTROL_CHARACTERS } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS } from "../model/hostile_text.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
 const WALL = 1_700_000_000_000;

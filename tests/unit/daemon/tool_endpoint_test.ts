@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
-import { TOOL_SNAPSHOT } from "../interop/tools/desk.ts";
+import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**

@@ -9,7 +9,7 @@ import {
   isDummyActive,
   SINGLE_NODE_CONFIG,
   waitForDaemonExit,
-} from "./daemon_room.ts";
+} from "./daemon_sandbox.ts";
 
 const dummy = (name: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "ocf:heartbeat:Dummy"\n`;

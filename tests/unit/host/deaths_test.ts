@@ -1,7 +1,7 @@
 /** Tests detecting the exit of processes that need not be children of this one. */
 import { assert, assertEquals } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
-import { ProcessExitWatcher } from "../../../src/host/process/deaths.ts";
+import { ProcessExitWatcher } from "../../../src/host/process/exit_watcher.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 

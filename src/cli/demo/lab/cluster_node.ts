@@ -4,7 +4,7 @@
  */
 import { sendControlRequest } from "../../../daemon/mod.ts";
 import type { StatusDocument } from "../../../views/status/mod.ts";
-import type { VethLink } from "./cable.ts";
+import type { VethLink } from "./veth_link.ts";
 import type { CommandResult } from "./command.ts";
 import type { LabHost } from "./site.ts";
 import { until } from "./until.ts";

@@ -6,7 +6,7 @@ import {
   HelperProcess,
   realTimeHelperCommand,
   reportToLab,
-} from "./part.ts";
+} from "./helper_process.ts";
 import { labNow, pause } from "./until.ts";
 
 const INTERVAL = 10;

@@ -1,5 +1,5 @@
 /** The network infrastructure of a lab: switches and the hosts that are connected to them. */
-import { type LabNetwork, VethLink } from "./cable.ts";
+import { type LabNetwork, VethLink } from "./veth_link.ts";
 import { networkPrefix } from "./cluster_file.ts";
 import { runOrThrow } from "./command.ts";
 import { Namespace } from "./namespace.ts";

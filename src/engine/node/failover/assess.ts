@@ -43,7 +43,7 @@ import {
   healthyAttributes,
   healthyStateAfterLoss,
   stateAfterLoss,
-} from "./suppositions.ts";
+} from "./hypothetical_states.ts";
 import type { FailoverObstacle, FailoverView, UnitFailover } from "./view.ts";
 
 /** A resource in the role that serves clients. */

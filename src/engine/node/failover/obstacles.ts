@@ -15,7 +15,7 @@ import {
   type ResourceBan,
   type Unit,
 } from "../../../model/mod.ts";
-import { type FailoverInput, votesWithout } from "./suppositions.ts";
+import { type FailoverInput, votesWithout } from "./hypothetical_states.ts";
 import type { FailoverObstacle } from "./view.ts";
 
 /**

@@ -16,7 +16,7 @@ import {
 } from "../../../model/mod.ts";
 import { readinessKey } from "../../scheduler/mod.ts";
 import { assessFailover } from "./assess.ts";
-import type { FailoverInput } from "./suppositions.ts";
+import type { FailoverInput } from "./hypothetical_states.ts";
 import type { FailoverView, UnitFailover } from "./view.ts";
 
 /** One slow operation must not freeze the result, so an assessment is postponed at most this long. */

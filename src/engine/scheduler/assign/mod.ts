@@ -20,7 +20,7 @@
  * `assign` and `assignPrimitive` are mutually recursive, because the primary of a colocation is
  * assigned first and can be any kind of resource. The `assigning` flag breaks colocation cycles.
  */
-export { avoidInstanceSwaps } from "./alike_instances.ts";
+export { avoidInstanceSwaps } from "./instance_swaps.ts";
 export { assignAll } from "./assign.ts";
 export { compatibleInstance } from "./compatible_instance.ts";
 export { unassignAndStop } from "./finish_assignment.ts";

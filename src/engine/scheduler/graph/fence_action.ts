@@ -10,7 +10,7 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import { nodeAction } from "./made_action.ts";
+import { nodeAction } from "./create_action.ts";
 import { orderActions } from "./edge.ts";
 import type { Millis } from "../../../model/mod.ts";
 

@@ -42,6 +42,6 @@ export {
   probesOf,
   underlyingTaskOf,
 } from "./find_action.ts";
-export { nodeAction, pseudoAction } from "./made_action.ts";
+export { nodeAction, pseudoAction } from "./create_action.ts";
 export { newAction, resourcePseudoAction } from "./new_action.ts";
 export { newOrdering, orderTasks } from "./new_ordering.ts";

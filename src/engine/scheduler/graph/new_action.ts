@@ -1,6 +1,6 @@
 /** Creates resource actions and sets their initial optional and runnable flags (custom_action). */
 import { type GraphAction, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
-import { type ActionIdentity, findOrCreateAction } from "./made_action.ts";
+import { type ActionIdentity, findOrCreateAction } from "./create_action.ts";
 import { fenceNode } from "./fence_action.ts";
 
 interface ActionSpec extends ActionIdentity {

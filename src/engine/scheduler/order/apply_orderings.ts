@@ -7,7 +7,7 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { FlagPropagation } from "./settling.ts";
+import { FlagPropagation } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
 import { actionsOf, forEachNewestFirst, newAction, orderActions } from "../graph/mod.ts";
 import { blockDependents } from "./block_dependents.ts";

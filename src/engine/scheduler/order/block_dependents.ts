@@ -1,5 +1,5 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
-import type { FlagPropagation } from "./settling.ts";
+import type { FlagPropagation } from "./flag_propagation.ts";
 import { type GraphAction, type Resource, topLevelOf } from "../state/mod.ts";
 import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";

@@ -2,7 +2,7 @@
  * Updates an action and its predecessors according to their orderings, which can make either one
  * required or unrunnable. Source: pcmk__update_action_for_orderings.
  */
-import { CHANGED, type FlagPropagation } from "./settling.ts";
+import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
 import {
   type GraphAction,
   type IncomingEdge,

@@ -1,6 +1,6 @@
 /** Applies each `ORDER` flag of one edge to its two actions. */
 import { type ActionFlag, clearFlag, FLAG } from "../graph/mod.ts";
-import { CHANGED, type FlagPropagation } from "./settling.ts";
+import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
 import { type GraphAction, type IncomingEdge, ORDER, type Resource } from "../state/mod.ts";
 import { isInterleaved, type OrderingUpdate, updateOrderedActions } from "./update_related.ts";
 

@@ -11,7 +11,7 @@ import {
   type SchedulerNode,
   singleNodeOf,
 } from "../state/mod.ts";
-import { CHANGED, type FlagPropagation } from "./settling.ts";
+import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
 import {
   clearFlagWithReason,
   FLAG,

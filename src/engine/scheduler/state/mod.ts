@@ -21,7 +21,7 @@ export {
   isBlocked,
   resourceDiscoveryOf,
   singleNodeOf,
-} from "./place.ts";
+} from "./resource_queries.ts";
 export {
   isFenceDevice,
   isUnfenced,

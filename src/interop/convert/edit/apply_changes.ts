@@ -27,7 +27,7 @@ import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import { addFencePlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
 import { removeOperations, setOperation } from "./operations.ts";
 import { primitiveKeys, updateParamsOrUtilization } from "./primitives.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
 
 export interface AppliedCibChanges {

@@ -7,7 +7,7 @@
 import { childOf, childrenOf, descendantsOf, type Element } from "../../cib/mod.ts";
 import type { CibChange, NvPairUpdates } from "./cib_change.ts";
 import { operationIdentity } from "./operations.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { xmlElement } from "./translate.ts";
 
 type Changes = readonly CibChange[];

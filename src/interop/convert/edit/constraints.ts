@@ -6,7 +6,7 @@ import { convertConstraint } from "../pacemaker/constraints.ts";
 import { ConvertedNames } from "../pacemaker/names.ts";
 import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
 import { banDevice } from "./device_bans.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { noteFailback } from "./settings.ts";
 import { convertCibFragment } from "./translate.ts";
 

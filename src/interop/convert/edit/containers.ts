@@ -9,7 +9,7 @@ import {
 } from "../../../config/mod.ts";
 import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
 import { makeCloneable } from "./primitives.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { metaKeys } from "./settings.ts";
 
 /** Returns the TOML keys of a group or clone. `members` must already exist in the file. */

@@ -11,7 +11,7 @@ import { listConfigObjects } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AppliedCibChanges, applyCibChanges } from "./apply_changes.ts";
 import { canonicalXml, cibDifference } from "./cib_difference.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 
 function configurationIn(xml: string): Result<Element, string> {
   const root = parseXml(xml);

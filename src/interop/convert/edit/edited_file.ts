@@ -17,7 +17,7 @@ import {
 import { didYouMean } from "../../../base/mod.ts";
 import { tomlCommentLines } from "../draft.ts";
 import type { PacemakerNode } from "../pacemaker/nodes.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 
 export type ConfigObjectEntry = ReturnType<typeof listConfigObjects>[number];
 type Kind = ConfigObjectEntry["kind"];

@@ -23,7 +23,7 @@ import {
   omitKeys,
 } from "./edited_file.ts";
 import { removeFencePlaceholders } from "./manual_fencing.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { attributeSet, convertCibFragment, xmlElement } from "./translate.ts";
 
 export interface FenceDeviceEntry {

@@ -4,7 +4,7 @@ import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
 import type { EditedFile } from "./edited_file.ts";
 import { readFenceDevice, readFenceDevices, writeFenceDevice } from "./fence_devices.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 
 /** The devices of a node by level, in ascending order. */
 function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonly string[]> {

@@ -4,7 +4,7 @@ import { parseTime, type TomlTable } from "../../../config/mod.ts";
 import { TIMED_ACTIONS } from "../../../model/mod.ts";
 import { OperationConverter } from "../pacemaker/operations.ts";
 import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { convertCibFragment, xmlElement } from "./translate.ts";
 
 /** Agents advertise these actions, but no cluster schedules them from an `<op>`. */

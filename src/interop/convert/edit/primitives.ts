@@ -13,7 +13,7 @@ import {
   omitKeys,
 } from "./edited_file.ts";
 import { operationKeys, withoutImplicitMonitor } from "./operations.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { metaKeys } from "./settings.ts";
 import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
 

@@ -8,7 +8,7 @@ import { convertProperties, propertyPath } from "../pacemaker/properties.ts";
 import { dropInapplicableCloneLimits } from "../pacemaker/resources.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
 import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
 
 function checkMetaNames(names: Iterable<string>): void {

@@ -4,7 +4,7 @@
  */
 import { type Element, readIsoTime, readOnFail, readOrderAction, readRole } from "../../cib/mod.ts";
 import { readBoolean, REDACTED } from "../../../model/mod.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
 

@@ -9,7 +9,7 @@ import { redactParamValue, TrackedCib } from "../pacemaker/configuration.ts";
 import { type ConversionRemark, OutcomeLedger } from "../statement.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
 import { type EditedFile, parseTomlRoot } from "./edited_file.ts";
-import { CibChangeError } from "./refusal.ts";
+import { CibChangeError } from "./cib_change_error.ts";
 import { checkValues } from "./strict_values.ts";
 
 export const xmlElement = (

@@ -8,7 +8,7 @@ import type { SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
 import { DEFAULT_UDP_PORT, type HeartbeatMedia, type HeartbeatMedium, readMedia } from "./media.ts";
-import type { IpaddrArgument } from "./moving_address.ts";
+import type { IpaddrArgument } from "./ipaddr_argument.ts";
 
 export interface LinkContext {
   readonly nodes: readonly string[];

@@ -4,7 +4,7 @@ import type { OutcomeLedger, SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { isSameNodeName } from "./ha_cf.ts";
 import type { HaresourcesLine } from "./haresources.ts";
-import { type IpaddrArgument, parseIpaddrArgument } from "./moving_address.ts";
+import { type IpaddrArgument, parseIpaddrArgument } from "./ipaddr_argument.ts";
 import { type HaresourcesScript, readResourceScript } from "./scripts.ts";
 
 interface Resource {

@@ -2,7 +2,7 @@
 import { parseRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.ts";
 import { placeholderFor } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 

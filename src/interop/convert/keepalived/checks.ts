@@ -5,8 +5,8 @@
 import { type CheckDefinition, readCheckDefinition } from "./definition.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
-import { priorityToScore, type VrrpPlacement } from "./place.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
+import { priorityToScore, type VrrpPlacement } from "./placement.ts";
 import {
   type CheckEffect,
   hostRule,

@@ -2,7 +2,7 @@
 import { formatMillis } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
 /** @param instances the VRRP instances of all hosts. */

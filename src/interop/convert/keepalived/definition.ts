@@ -2,7 +2,7 @@
 import { shellWord } from "../../../base/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { processCommand } from "./process_check.ts";
 import { type CheckWeight, readNumberDirective, readWeight, type TrackedCheck } from "./tracked.ts";
 

@@ -2,7 +2,7 @@
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { readTrackedChecks, type TrackedCheck } from "./tracked.ts";
 import { INSTANCE_OMISSIONS } from "./omissions.ts";
 import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";

@@ -1,7 +1,7 @@
 /** Writes the [[node]] and [[link]] tables. */
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, placeholderFor, placeholderHost } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import type { VirtualRouter } from "./unit.ts";
 
 /**

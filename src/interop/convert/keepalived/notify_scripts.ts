@@ -2,7 +2,7 @@
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import { NOTIFY_KEYWORDS, type VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import type { VrrpUnit } from "./unit.ts";
 
 interface Script {

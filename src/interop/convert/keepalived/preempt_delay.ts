@@ -1,8 +1,8 @@
 /** Converts `preempt_delay`, which belongs to an instance, to the cluster's `failback_delay`. */
 import type { KeepalivedEntry } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
-import { initialStateOf, type VrrpPlacement } from "./place.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
+import { initialStateOf, type VrrpPlacement } from "./placement.ts";
 import { readNumberDirective } from "./tracked.ts";
 import type { VrrpUnit } from "./unit.ts";
 

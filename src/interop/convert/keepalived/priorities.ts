@@ -2,8 +2,8 @@
 import type { ConfigDraft, DraftTable } from "../draft.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, toNodeName } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
-import { priorityToScore, type VrrpPlacement } from "./place.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
+import { priorityToScore, type VrrpPlacement } from "./placement.ts";
 import type { TrackedCheck } from "./tracked.ts";
 
 /** The effect of one check on one unit. */

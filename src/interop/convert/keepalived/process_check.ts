@@ -1,7 +1,7 @@
 /** Converts `vrrp_track_process` to a pgrep command. */
 import { shellWord } from "../../../base/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
 type Directives = ReadonlyMap<string, KeepalivedEntry>;

@@ -8,10 +8,10 @@ import { addressParams, type HostAddress, interfaceOf } from "./address_params.t
 import type { TrackingChecks } from "./checks.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
-import { findNotifiedServices, type NotifiedService } from "./notices.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
+import { findNotifiedServices, type NotifiedService } from "./notified_services.ts";
 import { writeNotifyScripts } from "./notify_scripts.ts";
-import { type VrrpPlacement, writeNodePreferences } from "./place.ts";
+import { type VrrpPlacement, writeNodePreferences } from "./placement.ts";
 import type { VirtualRouter, VrrpUnit } from "./unit.ts";
 import { checksTrackedBy, requireCarrier } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";

@@ -1,7 +1,7 @@
 /** Reads the checks that an instance tracks, and the weight of each. */
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 

@@ -6,7 +6,7 @@ import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
 import { readVrrpInstance, type VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 
 export interface VrrpUnit {
   /** The name of the instance or sync group in the first file. */

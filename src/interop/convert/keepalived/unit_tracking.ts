@@ -3,7 +3,7 @@ import { carrierAttribute, resourceId } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import { topLevelBlocksOf } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 import { namedLocation } from "./priorities.ts";
 import type { TrackedCheck } from "./tracked.ts";
 import type { SyncGroup, VrrpUnit } from "./unit.ts";

@@ -1,7 +1,7 @@
 /** Parses a line of `virtual_ipaddress`: an address followed by options of `ip address add`. */
 import { parseNetwork } from "../../../config/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 
 export interface VirtualAddress {
   /** The address in the format of `hb:vip`, such as `10.0.0.5/24` or `fd00::5/64`. */

@@ -4,7 +4,7 @@
  */
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
-import type { KeepalivedReporter } from "./judge.ts";
+import type { KeepalivedReporter } from "./reporter.ts";
 
 const UNIT = "keepalived-lvs";
 const CONFIG_PATH = `/etc/keepalived/${UNIT}.conf`;

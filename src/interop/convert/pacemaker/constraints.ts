@@ -23,7 +23,7 @@ import {
   resolveConstraintTarget,
   type ResolvedResourceSets,
   resolveResourceSets,
-} from "./tying.ts";
+} from "./constraint_context.ts";
 
 export function convertConstraint(context: ConstraintContext, element: Element): void {
   const reason = convertOne(context, element);

@@ -10,7 +10,7 @@ import {
   newConstraintTable,
   resolveConstraintTarget,
   resolveResourceSets,
-} from "./tying.ts";
+} from "./constraint_context.ts";
 
 /**
  * A resource of the constraint, and the element (constraint or set) that has its role and score.

@@ -4,7 +4,7 @@
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { ALL_GROUPS } from "./holdings.ts";
+import { ALL_GROUPS } from "./group_ownership.ts";
 import type { HeartbeatMemberState } from "./member_view.ts";
 
 /** Executes the request. Returns null if it was accepted, or the reason for the refusal. */

@@ -18,7 +18,7 @@ import {
   type ResourceReport,
   type UnitName,
 } from "../../../model/mod.ts";
-import type { HaresourcesLine } from "./lines.ts";
+import type { HaresourcesLine } from "./haresources_lines.ts";
 
 /** A failed stop is retried at this interval, because the peer must wait until it succeeds. */
 const STOP_RETRY_INTERVAL: Millis = 5000;

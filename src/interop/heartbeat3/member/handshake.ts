@@ -18,8 +18,8 @@ import {
   NO_GROUPS,
   parseRscHold,
   swapLocalAndForeign,
-} from "./holdings.ts";
-import type { HaresourcesLine } from "./lines.ts";
+} from "./group_ownership.ts";
+import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
 
 /**

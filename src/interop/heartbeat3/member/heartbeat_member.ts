@@ -41,7 +41,7 @@ import { answerRequest } from "./answer_request.ts";
 import { GroupRunner } from "./group_runner.ts";
 import { HandshakeTakeover } from "./handshake.ts";
 import { LegacyTakeover } from "./legacy.ts";
-import { type HaresourcesLine, haresourcesLinesOf } from "./lines.ts";
+import { type HaresourcesLine, haresourcesLinesOf } from "./haresources_lines.ts";
 import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
 import { HB_FIELD, Partner } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";

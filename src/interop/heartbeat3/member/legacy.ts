@@ -13,8 +13,8 @@ import {
   LOCAL_GROUPS,
   NO_GROUPS,
   swapLocalAndForeign,
-} from "./holdings.ts";
-import { findGroupByFirstResource, type HaresourcesLine } from "./lines.ts";
+} from "./group_ownership.ts";
+import { findGroupByFirstResource, type HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
 
 const REQUEST_RETRY_INTERVAL: Millis = 30_000;

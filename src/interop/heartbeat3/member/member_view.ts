@@ -19,8 +19,8 @@ import {
 import type { Executor } from "../../../engine/executor/mod.ts";
 import type { AuthKeys } from "../protocol/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
-import { swapLocalAndForeign } from "./holdings.ts";
-import type { HaresourcesLine } from "./lines.ts";
+import { swapLocalAndForeign } from "./group_ownership.ts";
+import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { Partner } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { ReceivedMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
-import type { GroupOwnership } from "./holdings.ts";
+import type { GroupOwnership } from "./group_ownership.ts";
 
 export interface TakeoverProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */

@@ -16,5 +16,5 @@
 export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";
 export * from "./datagram.ts";
-export { type ReceivedMessage, type ReceiveResult, ReliableChannel } from "./exchange.ts";
+export { type ReceivedMessage, type ReceiveResult, ReliableChannel } from "./reliable_channel.ts";
 export * from "./message.ts";

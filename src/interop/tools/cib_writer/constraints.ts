@@ -11,7 +11,7 @@ import {
   type Role,
   type Rule,
 } from "../../../model/mod.ts";
-import { capitalizeFirst } from "../pacemaker_terms.ts";
+import { capitalizeFirst } from "../pacemaker_format.ts";
 import { element, type XmlAttributeValues } from "../xml.ts";
 import { definedAttributes, unlessDefault } from "./elements.ts";
 

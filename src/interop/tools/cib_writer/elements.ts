@@ -1,6 +1,6 @@
 /** Builders for the elements that several sections of the CIB use. */
 import type { Element } from "../../../base/xml/mod.ts";
-import type { NameValuePairs } from "../pacemaker_terms.ts";
+import type { NameValuePairs } from "../pacemaker_format.ts";
 import { elementUnlessEmpty, nvpairs, type XmlAttributeValues } from "../xml.ts";
 
 /**

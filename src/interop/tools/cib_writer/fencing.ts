@@ -1,7 +1,7 @@
 /** Fence devices as stonith resources, with their location constraints and fencing levels. */
 import type { Element } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
-import { formatPacemakerTime } from "../pacemaker_terms.ts";
+import { formatPacemakerTime } from "../pacemaker_format.ts";
 import { element, elementUnlessEmpty } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
 import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";

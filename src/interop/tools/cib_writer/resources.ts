@@ -17,7 +17,7 @@ import {
   type ResourceTree,
   resourceTreesOf,
   utilizationPairs,
-} from "../pacemaker_terms.ts";
+} from "../pacemaker_format.ts";
 import { element, elementUnlessEmpty } from "../xml.ts";
 import { nvpairSet, unlessDefault } from "./elements.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";

@@ -18,7 +18,7 @@ import {
   metaPairs,
   type NameValuePairs,
   utilizationPairs,
-} from "../pacemaker_terms.ts";
+} from "../pacemaker_format.ts";
 import { element, elementUnlessEmpty, nvpairs } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
 import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";

@@ -23,7 +23,7 @@ import {
   type ResourceTree,
   resourceTreesOf,
   utilizationPairs,
-} from "../pacemaker_terms.ts";
+} from "../pacemaker_format.ts";
 
 interface Source {
   readonly config: ClusterConfig;

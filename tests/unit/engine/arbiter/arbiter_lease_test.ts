@@ -11,7 +11,7 @@ import {
   NO_FAULTS,
   type PlantedArbiterBug,
   TTL,
-} from "./contest.ts";
+} from "./arbiter_simulation.ts";
 
 /** The time for two requests, rounded up to the simulation's steps. */
 const SOON = 100;

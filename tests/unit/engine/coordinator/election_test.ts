@@ -6,7 +6,7 @@ import { electCoordinator, type ElectionView } from "../../../../src/engine/coor
 import { type Epoch, type NodeName, nodeName, reasonText } from "../../../../src/model/mod.ts";
 import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
-import { keepalive } from "../membership/talk.ts";
+import { keepalive } from "../membership/membership_cluster.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 

@@ -17,7 +17,7 @@ import {
   NO_FENCING,
   type OrderId,
 } from "../../../../src/model/mod.ts";
-import { device, n1, n2, n3 } from "./plant.ts";
+import { device, n1, n2, n3 } from "./fencing_simulation.ts";
 
 const DONE: FenceOutcome = { kind: "done" };
 const BROKEN: FenceOutcome = { kind: "failed", why: "login failed" };

@@ -13,7 +13,7 @@ import {
   need,
   NODES,
   works,
-} from "./plant.ts";
+} from "./fencing_simulation.ts";
 
 const ipmi = device("ipmi");
 const pdu1 = device("pdu1", { level: 2 });

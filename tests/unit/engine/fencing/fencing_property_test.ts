@@ -16,7 +16,7 @@ import {
   need,
   NODES,
   type ScriptedResult,
-} from "./plant.ts";
+} from "./fencing_simulation.ts";
 
 /** The outcome of a device's next call, whichever node makes it. */
 type DeviceBehaviour = "does" | "fails" | "hangs" | "doesAndFails";

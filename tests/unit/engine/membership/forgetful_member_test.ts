@@ -8,7 +8,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { SkewedCluster } from "./skewed_talk.ts";
+import { SkewedCluster } from "./skewed_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
 /**

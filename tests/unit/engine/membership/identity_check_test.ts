@@ -5,7 +5,7 @@ import { instant, nodeName } from "../../../../src/model/mod.ts";
 import type { Heartbeat, PeerEcho } from "../../../../src/engine/wire/mod.ts";
 import { IdentityCheck } from "../../../../src/engine/membership/identity_check.ts";
 import { type AlivePeer, newAlivePeer, type Peer } from "../../../../src/engine/membership/peer.ts";
-import { keepalive, LEASE, received } from "./talk.ts";
+import { keepalive, LEASE, received } from "./membership_cluster.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");

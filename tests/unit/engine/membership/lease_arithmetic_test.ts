@@ -17,7 +17,7 @@ import {
   type Membership,
 } from "../../../../src/engine/membership/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { SkewedCluster } from "./skewed_talk.ts";
+import { SkewedCluster } from "./skewed_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
 /** The largest error of a clock's rate. */

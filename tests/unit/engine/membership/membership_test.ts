@@ -11,7 +11,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { ETH0, keepalive, LEASE, received } from "./talk.ts";
+import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 
 const ETH1 = linkName("bcast:eth1");
 const N1 = nodeName("n1");

@@ -9,7 +9,7 @@ import {
   nodeName,
 } from "../../../../src/model/mod.ts";
 import type { LeaderStatus } from "../../../../src/engine/wire/mod.ts";
-import { ETH0, keepalive, LEASE, received } from "./talk.ts";
+import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
 const N1 = nodeName("n1");

@@ -14,7 +14,7 @@ import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
 import { checkNodeHealth } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { exitOutcome } from "../../../sim/world.ts";
+import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };

@@ -5,7 +5,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type Event, fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import type { FenceBehaviour } from "../../../sim/power.ts";
+import type { FenceBehaviour } from "../../../sim/cluster/fence_devices.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const N1 = nodeName("n1");

@@ -4,7 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type ClusterKeys, type NodeName } from "../../../../src/model/mod.ts";
 import { sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
+import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [OLD] = TEST_KEYS;

@@ -2,8 +2,8 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName, UnitName } from "../../../../src/model/mod.ts";
-import { TEST_LINK } from "../../../sim/cluster.ts";
-import { MessageSniffer } from "../../../sim/stranger.ts";
+import { TEST_LINK } from "../../../sim/cluster/cluster.ts";
+import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /** The datagrams with orders that `from` has sent to `to`. */

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const DB_THEN_APP = [
   '[[order]]\nname = "o"\nfirst = "db"\nthen = "app"',

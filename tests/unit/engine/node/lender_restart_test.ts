@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];

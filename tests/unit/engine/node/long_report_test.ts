@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const CASES = [{ resources: 100, loss: 0.05 }, { resources: 100, loss: 0.2 }] as const;
 

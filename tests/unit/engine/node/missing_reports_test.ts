@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 const RESOURCES = [..."abcdef"];

@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
 import { later, type NodeName } from "../../../../src/model/mod.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { configOf, FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 const MANUAL = ['[[fence]]\nname = "admin"\nagent = "manual"'];

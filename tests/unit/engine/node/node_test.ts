@@ -10,8 +10,8 @@ import {
 } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
-import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
+import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { configOf, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 function commit(rig: RecordRig, text: string): void {

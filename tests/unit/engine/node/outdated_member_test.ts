@@ -2,8 +2,8 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
-import { TransactionRig } from "./transaction_story.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { TransactionRig } from "./transaction_rig.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 

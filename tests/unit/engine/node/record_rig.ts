@@ -3,7 +3,7 @@ import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { nodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 export const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 export const FULL = "No space left on device";

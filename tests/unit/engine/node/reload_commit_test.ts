@@ -6,11 +6,11 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { MAX_REQUEST_BYTES, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { COMMITTED } from "../../../../src/engine/reconfiguration/records.ts";
 import { warnOfRevisions } from "../../../../src/views/status/warnings/revisions.ts";
-import { TEST_KEYS } from "../../../sim/cluster.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
-import { ReconfigurationRig } from "./config_cast.ts";
+import { TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { ReconfigurationRig } from "./reconfiguration_rig.ts";
 import { WEB } from "./rig.ts";
-import { TransactionRig } from "./transaction_story.ts";
+import { TransactionRig } from "./transaction_rig.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { resourceId } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { exitOutcome } from "../../../sim/world.ts";
+import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
 
 const shape = (name: string, node: string): ClusterShape => ({

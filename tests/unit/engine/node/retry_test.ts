@@ -7,7 +7,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Outcome } from "../../../../src/engine/executor/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { exitOutcome } from "../../../sim/world.ts";
+import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';

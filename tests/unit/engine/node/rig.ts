@@ -4,8 +4,8 @@ import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/mo
 import type { Effect, Input, Request } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { SimulatedCluster, type SimulatedDaemon, TEST_KEYS } from "../../../sim/cluster.ts";
-import { MessageSniffer } from "../../../sim/stranger.ts";
+import { SimulatedCluster, type SimulatedDaemon, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 
 export interface RecordedStep {
   readonly name: NodeName;

@@ -8,10 +8,10 @@ import { Random } from "../../../../src/base/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { HostClock } from "../../../sim/clock.ts";
-import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster.ts";
-import { SimulatedHost } from "../../../sim/world.ts";
-import { LossyRig } from "./lossy.ts";
+import { HostClock } from "../../../sim/cluster/clock.ts";
+import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { SimulatedHost } from "../../../sim/cluster/host.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const AGENT_TIMING = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 

@@ -14,7 +14,7 @@ import {
 import type { Input } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { dummyResource, ExecutorRig } from "../executor/executor_rig.ts";
-import { type SimulatedDaemon, TEST_LINK } from "../../../sim/cluster.ts";
+import { type SimulatedDaemon, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];

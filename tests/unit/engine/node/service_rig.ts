@@ -4,7 +4,7 @@ import { type CheckResult, type NodeName, nodeName } from "../../../../src/model
 import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import type { SimulatedDaemon } from "../../../sim/cluster.ts";
+import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
 import { Rig } from "./rig.ts";
 

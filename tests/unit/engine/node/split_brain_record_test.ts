@@ -6,7 +6,7 @@ import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
 import { activeOn, engineOf, hb, isolateNode } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import type { SimulatedDaemon } from "../../../sim/cluster.ts";
+import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy.ts";
+import { LossyRig } from "./lossy_rig.ts";
 
 const MEMBERS = ["fs", "server", "ip"];
 const NODES = ["n1", "n2", "n3"].map(nodeName);

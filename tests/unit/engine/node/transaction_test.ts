@@ -4,8 +4,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { decryptConfigText, hashOfText } from "../../../../src/config/mod.ts";
 import { MAX_REQUEST_BYTES, nodeName } from "../../../../src/model/mod.ts";
 import { COMMITTED, PROPOSAL } from "../../../../src/engine/reconfiguration/records.ts";
-import { configTextOf } from "../../../sim/given_file.ts";
-import { TransactionRig } from "./transaction_story.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { TransactionRig } from "./transaction_rig.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 

@@ -5,7 +5,7 @@ import { Random } from "../../../../src/base/mod.ts";
 import { fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { IDEAL_HARDWARE } from "../../../sim/cluster.ts";
+import { IDEAL_HARDWARE } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];

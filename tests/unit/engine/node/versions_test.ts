@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { Event, NodeName } from "../../../../src/model/mod.ts";
 import { PROTOCOL_LEVELS, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
-import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
+import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = nodes(2) as [NodeName, NodeName];

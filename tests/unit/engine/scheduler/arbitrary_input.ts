@@ -24,7 +24,7 @@ import {
   STOPPED,
   withWitnesses,
 } from "./story.ts";
-import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
   fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.shuffledSubarray([...names])), {

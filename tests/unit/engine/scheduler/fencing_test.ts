@@ -14,7 +14,7 @@ import { planViolations } from "./verify.ts";
 import { simulateLive, simulationLines } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { fencingConfigFor, STOPPED } from "./story.ts";
-import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const CLONE = (name: string, of: string, ...more: readonly string[]) =>
   [`[[clone]]`, `name = "${name}"`, `of = "${of}"`, ...more].join("\n");

@@ -13,8 +13,8 @@ import type { ClusterNodeState, NodeName, Settings, Unit } from "../../../../src
 import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
 import { pendingMoves, requestMove } from "../../../../src/engine/settings/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
-import { executeUntilIdle } from "./carry_out.ts";
-import { randomCluster } from "./drawn_cluster.ts";
+import { executeUntilIdle } from "./execute_plans.ts";
+import { randomCluster } from "./random_cluster.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 /** The node on which all members of the unit are started, and promoted if it is a clone. */

@@ -8,7 +8,7 @@ import {
   schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 /** The state of the check on a node. With "booting", the virtual IP is not probed either. */
 type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";

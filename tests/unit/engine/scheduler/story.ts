@@ -45,7 +45,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
 import { type ScheduleInput, type Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_CLUSTER_STATE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE } from "./default_cluster_state.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 
 export const STOPPED: ResourceReport = {

@@ -8,7 +8,10 @@ import { convertKeepalived } from "../../../../src/interop/convert/keepalived/ke
 import { OutcomeLedger } from "../../../../src/interop/convert/statement.ts";
 import { STOPPED_REPORT } from "../../../../src/model/mod.ts";
 import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "../../engine/scheduler/default_picture.ts";
+import {
+  DEFAULT_CLUSTER_STATE,
+  DEFAULT_NODE,
+} from "../../engine/scheduler/default_cluster_state.ts";
 
 /** Converts hosts a (priority 110) and b (100), which track the check c. A comma ends a line. */
 function converted(kind: string, definition: string, onB = definition) {

@@ -1,7 +1,7 @@
 /** Tool calls on which the PAF, pgsql and ping resource agents depend. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./desk.ts";
+import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./call_tool.ts";
 
 Deno.test("PAF reads the clone's notify attribute from its primitive", async () => {
   const units = TOOL_SNAPSHOT.units!.map((unit) => ({

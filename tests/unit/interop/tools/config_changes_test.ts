@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { readTomlValue } from "../../../../src/config/mod.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
-import { callTool, TOOL_CONFIG } from "./desk.ts";
+import { callTool, TOOL_CONFIG } from "./call_tool.ts";
 
 Deno.test("Pacemaker's commands edit cluster.toml", async () => {
   for (

@@ -1,6 +1,6 @@
 /** Abbreviated subcommands, as crmsh accepts them. */
 import { assertEquals } from "@std/assert";
-import { callTool } from "./desk.ts";
+import { callTool } from "./call_tool.ts";
 
 Deno.test("crm accepts a unique prefix of a level or a command", async () => {
   for (

@@ -12,7 +12,7 @@ import {
 import { FENCING } from "../../views/status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
 import { ctime } from "../../../../src/interop/tools/mon/view.ts";
-import { callTool } from "./desk.ts";
+import { callTool } from "./call_tool.ts";
 
 /** A cluster in which `web` has failed on n2. */
 const SCENE = {

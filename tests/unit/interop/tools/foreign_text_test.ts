@@ -5,9 +5,9 @@ import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { runTool, TOOL_NAMES, type ToolOutcome } from "../../../../src/interop/tools/mod.ts";
 import { ok } from "../../../../src/base/mod.ts";
-import { CONTROL_CHARACTERS, hostileText } from "../../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../../views/status/documents.ts";
-import { callTool, TOOL_CONFIG } from "./desk.ts";
+import { callTool, TOOL_CONFIG } from "./call_tool.ts";
 
 /** The separators in the line of a resource or an attribute. Any further tab fails the tests. */
 const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;

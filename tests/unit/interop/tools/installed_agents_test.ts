@@ -5,7 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { statOf } from "../../../../src/host/file/stat.ts";
 import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
-import { callTool } from "./desk.ts";
+import { callTool } from "./call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
 import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
 

@@ -9,7 +9,7 @@ import { ok, refuse } from "../../../../src/base/mod.ts";
 import { type ClusterConfig, NO_OVERRIDES, nodeName } from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
-import { TOOL_CONFIG, TOOL_SNAPSHOT } from "./desk.ts";
+import { TOOL_CONFIG, TOOL_SNAPSHOT } from "./call_tool.ts";
 
 const APP = {
   name: "ocf:test:App",

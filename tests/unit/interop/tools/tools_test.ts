@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { FENCING } from "../../views/status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
-import { callTool } from "./desk.ts";
+import { callTool } from "./call_tool.ts";
 
 /** Returns a tool's output, followed by its exit status in brackets. */
 async function outputOf(typed: string, env: Record<string, string> = {}): Promise<string> {

@@ -18,7 +18,7 @@ import {
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
-import { randomCluster } from "../../engine/scheduler/drawn_cluster.ts";
+import { randomCluster } from "../../engine/scheduler/random_cluster.ts";
 import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
 
 const simulated = (input: ScheduleInput): Simulation =>

@@ -1,0 +1,19 @@
+/** The entry points of the lab's helper processes, by name. */
+import { HELPER_VARIABLE } from "./helper_process.ts";
+import { runHttpProbe } from "./probe.ts";
+import { runPortForwarder } from "./relay.ts";
+import { runWebServer } from "./web_service.ts";
+
+const PARTS: Readonly<Record<string, () => Promise<void>>> = {
+  probe: runHttpProbe,
+  relay: runPortForwarder,
+  web: runWebServer,
+};
+
+/** Runs the helper that the environment names. Returns false if this process is not a helper. */
+export async function runLabHelper(): Promise<boolean> {
+  const play = PARTS[Deno.env.get(HELPER_VARIABLE) ?? ""];
+  if (play === undefined) return false;
+  await play();
+  return true;
+}

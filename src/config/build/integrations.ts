@@ -1,0 +1,80 @@
+/**
+ * Builds the configuration of [arbiter], [[ping]] and [compat] from their drafts, and fills in
+ * defaults.
+ */
+import {
+  type ArbiterConfig,
+  type HeartbeatConfig,
+  type Millis,
+  type PingConfig,
+  pingName,
+} from "../../model/mod.ts";
+import { type Accepted, toModel } from "./accepted.ts";
+import {
+  ARBITER,
+  type ArbiterDraft,
+  COMPAT,
+  type CompatDraft,
+  type PingDraft,
+  type RunDraft,
+} from "../schema/integration_schema.ts";
+import type { HeartbeatTimes } from "./times.ts";
+
+export const buildArbiter = (
+  draft: Accepted<ArbiterDraft> | null,
+  cluster: string,
+  deadtime: Millis,
+): ArbiterConfig | null =>
+  draft && {
+    ...toModel(ARBITER, draft),
+    key: draft.key ?? `/hb/${cluster}`,
+    ...arbiterLeaseTimes(draft, deadtime),
+  };
+
+/**
+ * Returns the arbiter's lease TTL and request timeout, with defaults. The arbiter's vote is valid
+ * for ¾ of the TTL, which outlasts a leader election in the store (two seconds in etcd). A node
+ * that lost the vote stops its resources in the last quarter. The store accepts only whole seconds.
+ */
+export function arbiterLeaseTimes(
+  { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,
+  deadtime: Millis,
+): { readonly ttl: Millis; readonly timeout: Millis } {
+  const length = ttl ?? Math.max(5000, Math.ceil(deadtime / 1000) * 1000);
+  return { ttl: length, timeout: timeout ?? Math.round(length / 4) };
+}
+
+export function buildPing(draft: PingDraft, times: HeartbeatTimes): PingConfig {
+  const addresses = pingAddressesOf(draft);
+  return {
+    name: pingName(draft.name ?? addresses[0] ?? ""),
+    addresses,
+    ...pingTimes(draft, times),
+  };
+}
+
+export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly string[] =>
+  address ? [address] : (addresses ?? []).flatMap((each) => each ?? []);
+
+/**
+ * Returns a ping node's times, with defaults. `interval` defaults to keepalive, but at least 1 s,
+ * to spare hosts outside the cluster. `deadping` defaults to deadtime, but at least three
+ * intervals, because a reply may be lost.
+ */
+export function pingTimes(
+  draft: Pick<PingDraft, "interval" | "deadping">,
+  { keepalive = 0, deadtime = 0 }: HeartbeatTimes,
+): { readonly interval: Millis; readonly deadping: Millis } {
+  const interval = draft.interval ?? Math.max(1000, keepalive);
+  return { interval, deadping: draft.deadping ?? Math.max(deadtime, 3 * interval) };
+}
+
+/** Returns the name of a [[run]] program. The default is the base name of its executable. */
+export const runProgramName = ({ name, command }: RunDraft): string =>
+  name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
+
+export function buildHeartbeat(draft: Accepted<CompatDraft> | null): HeartbeatConfig | null {
+  if (draft === null) return null;
+  const { heartbeat3, ...heartbeat } = toModel(COMPAT, draft);
+  return heartbeat3 ? heartbeat : null;
+}

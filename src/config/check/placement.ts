@@ -1,0 +1,247 @@
+/**
+ * Detects impossible placements: a resource with no allowed node, or a pair that must run both
+ * together and apart.
+ */
+import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
+import type { CheckContext, ConfigCheck } from "./checking.ts";
+import {
+  ColocatedUnits,
+  type ColocationPair,
+  colocationPairsOf,
+  type ColocationSide,
+} from "./colocated_units.ts";
+import type { ConstraintWithPath } from "../build/constraints.ts";
+import type { TomlPath } from "../toml/tree.ts";
+import { evaluateRuleStatically } from "../rule/static_evaluation.ts";
+
+export const checkPlacement: ConfigCheck = (checking) => {
+  const { directory } = checking;
+  // If any name is invalid, the allowed nodes cannot be determined.
+  if (!directory.knowsAllNames || !directory.knowsAllNodes || directory.nodes.length === 0) return;
+  if (directory.nodes.every((node) => directory.isWitness(node))) return;
+  const places = allowedNodesByUnit(checking);
+  for (const [unit, of] of places) {
+    if (of.nodes.size === 0) refuseNowhere(checking, unit, of);
+  }
+  checkAlwaysAndNever(checking);
+  const pairs = colocationPairsOf(checking);
+  const isClone = (unit: string) => directory.kindOf(unit) === "clone";
+  const colocated = new ColocatedUnits(
+    pairs.filter(({ together, one, other }) =>
+      together && !isClone(one.unit) && !isClone(other.unit)
+    ),
+  );
+  for (const pair of pairs) {
+    if (!pair.together) checkApart(checking, pair, colocated, pairs);
+  }
+  checkTogether(checking, pairs.filter(({ together }) => together), colocated, places);
+};
+
+function refuseNowhere(checking: CheckContext, unit: string, { bans }: AllowedNodes): void {
+  const { nodes } = checking.directory;
+  const last = bans.at(-1);
+  if (last === undefined) {
+    checking.error(
+      checking.directory.pathOf(unit),
+      `Cannot run ${unit}: with symmetric_cluster = false, a resource runs only on ` +
+        `explicitly allowed nodes; add prefer = ["${nodes[0]}"] or a [[location]]`,
+    );
+    return;
+  }
+  const lines = [...new Set(bans.map(({ path }) => checking.line(path)))];
+  checking.error(
+    last.path,
+    `Cannot run ${unit}: ` +
+      `${lines.length === 1 ? "this constraint bans" : `lines ${lines.join(", ")} ban`} it ` +
+      `from every node (${nodes.join(", ")}); to keep it stopped, set target_role = "stopped"`,
+  );
+}
+
+/**
+ * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
+ * one of them is a mistake.
+ */
+function checkAlwaysAndNever(checking: CheckContext): void {
+  const seen = new Map<string, ConstraintWithPath<LocationConstraint>>();
+  for (const written of checking.constraints.locations) {
+    const { resource, role, where } = written.it;
+    if (where.kind !== "node" || Math.abs(where.score) < INFINITY) continue;
+    const key = `${checking.directory.unitOf(resource)} ${role} ${where.node}`;
+    const other = seen.get(key)?.it.where;
+    if (other !== undefined && other.score === -where.score) {
+      const line = checking.line(seen.get(key)?.path ?? []);
+      checking.error(
+        written.path,
+        `Cannot place ${resource} on ${where.node}: the score ${formatScore(-where.score)} ` +
+          `on line ${line} conflicts with ${formatScore(where.score)} here; remove one ` +
+          "constraint",
+      );
+    }
+    seen.set(key, written);
+  }
+}
+
+function checkApart(
+  checking: CheckContext,
+  { one, other, path }: ColocationPair,
+  colocated: ColocatedUnits,
+  pairs: readonly ColocationPair[],
+): void {
+  const { directory } = checking;
+  if (one.unit === other.unit && directory.kindOf(one.unit) === "group") {
+    checking.error(
+      path,
+      `Cannot keep ${one.name} and ${other.name} apart: group ${one.unit} keeps them together`,
+    );
+    return;
+  }
+  const direct = pairs.find((pair) =>
+    pair.together && covers([one, other], [pair.one, pair.other])
+  );
+  const way = direct ? [direct] : colocated.between(one.unit, other.unit);
+  if (way === null || one.unit === other.unit) return;
+  const reasons = way.map((pair) =>
+    `${pair.one.name} with ${pair.other.name}${lineOf(checking, pair.path)}`
+  );
+  checking.error(
+    path,
+    `Cannot keep ${one.name} and ${other.name} apart: other constraints colocate ` +
+      `${reasons.join(", ")}; remove one constraint`,
+  );
+}
+
+const lineOf = (checking: CheckContext, path: TomlPath): string => ` (line ${checking.line(path)})`;
+
+/**
+ * Returns true if a negative and a positive colocation apply to the same pair of units in the same
+ * roles.
+ */
+function covers(
+  apart: readonly [ColocationSide, ColocationSide],
+  together: readonly [ColocationSide, ColocationSide],
+): boolean {
+  const is = (avoided: ColocationSide, meant: ColocationSide) =>
+    avoided.unit === meant.unit && (avoided.role === null || avoided.role === meant.role);
+  const [one, other] = apart;
+  const [first, second] = together;
+  return (is(one, first) && is(other, second)) || (is(one, second) && is(other, first));
+}
+
+/**
+ * Checks that colocated units have an allowed node in common. It reports one error for each set of
+ * colocated units, at the set's last colocation.
+ */
+function checkTogether(
+  checking: CheckContext,
+  pairs: readonly ColocationPair[],
+  colocated: ColocatedUnits,
+  places: ReadonlyMap<string, AllowedNodes>,
+): void {
+  const pairsByComponent = Map.groupBy(pairs, ({ one }) => colocated.of(one.unit).join());
+  for (const [, its] of pairsByComponent) {
+    const last = its.at(-1);
+    if (last === undefined) continue;
+    // Include the clones that these units are colocated with: a clone runs on several nodes, so it
+    // only limits their choice of node.
+    const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
+    const allowed = [...new Set(units)].map((unit) =>
+      [unit, [...places.get(unit)?.nodes ?? []]] as const
+    );
+    const [[, first] = ["", []], ...others] = allowed;
+    const isPossible = first.some((node) => others.every(([, nodes]) => nodes.includes(node)));
+    // A unit without any allowed node has already been reported.
+    if (isPossible || allowed.some(([, nodes]) => nodes.length === 0)) continue;
+    checking.error(
+      last.path,
+      `Cannot run ${allowed.map(([unit]) => unit).join(" and ")} together: they have no ` +
+        "allowed node in common " +
+        `(${allowed.map(([unit, nodes]) => `${unit} on ${nodes.join(", ")}`).join("; ")})`,
+    );
+  }
+}
+
+/** The nodes on which a unit may run. */
+export interface AllowedNodes {
+  readonly nodes: ReadonlySet<string>;
+  /** The constraints that exclude other nodes. */
+  readonly bans: readonly ConstraintWithPath<LocationConstraint>[];
+}
+
+function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, AllowedNodes> {
+  const { directory, constraints, draft } = checking;
+  const ofUnit = new Map<string, ConstraintWithPath<LocationConstraint>[]>();
+  for (const written of constraints.locations) {
+    const { resource, role } = written.it;
+    // A constraint on the promoted or unpromoted role does not prevent the unit from running on the
+    // node.
+    if (role !== null && role !== "started") continue;
+    const unit = directory.unitOf(resource);
+    ofUnit.set(unit, [...ofUnit.get(unit) ?? [], written]);
+  }
+  const isOptIn = draft.cluster?.symmetric_cluster === false;
+  const names = directory.namesOf("resource", "group", "clone");
+  const units = [...new Set(names.map((name) => directory.unitOf(name)))];
+  const preferred = isOptIn ? preferences(checking) : new Map<string, ReadonlySet<string>>();
+  return new Map(units.map((unit) => {
+    const locations = ofUnit.get(unit) ?? [];
+    const nodes = directory.nodes.filter((node) =>
+      !directory.isWitness(node) && !locations.some(({ it }) => bans(it, node)) &&
+      !isExcluded(locations, node) &&
+      (!isOptIn || preferred.get(unit)?.has(node) || locations.some(({ it }) => allows(it, node)))
+    );
+    const keeping = locations.filter(({ it }) =>
+      it.discovery === "exclusive" || directory.nodes.some((node) => bans(it, node))
+    );
+    return [unit, { nodes: new Set(nodes), bans: keeping }];
+  }));
+}
+
+/** With `symmetric_cluster = false` a node in `prefer` counts as allowed. */
+function preferences({ draft, directory }: CheckContext): Map<string, ReadonlySet<string>> {
+  const preferred = new Map<string, Set<string>>();
+  for (const kind of ["resource", "group", "clone"] as const) {
+    for (const each of draft[kind] ?? []) {
+      if (each?.name === undefined) continue;
+      const unit = directory.unitOf(each.name);
+      const nodes = preferred.get(unit) ?? new Set();
+      each.prefer?.forEach((node) => node && nodes.add(node));
+      preferred.set(unit, nodes);
+    }
+  }
+  return preferred;
+}
+
+function bans({ where }: LocationConstraint, node: string): boolean {
+  if (typeof where.score !== "number" || where.score > -INFINITY) return false;
+  return where.kind === "node"
+    ? where.node === node
+    : evaluateRuleStatically(where.rule, node) === true;
+}
+
+/**
+ * Returns true if the constraint may allow the node, which includes a rule whose result is known
+ * only at run time.
+ */
+function allows({ where }: LocationConstraint, node: string): boolean {
+  if (typeof where.score === "number" && where.score < 0) return false;
+  return where.kind === "node"
+    ? where.node === node
+    : evaluateRuleStatically(where.rule, node) !== false;
+}
+
+/**
+ * Returns true if the unit has constraints with `exclusive` discovery and none of them can match
+ * the node (Pacemaker Explained, "resource-discovery").
+ */
+function isExcluded(
+  locations: readonly ConstraintWithPath<LocationConstraint>[],
+  node: string,
+): boolean {
+  const exclusive = locations.filter(({ it }) => it.discovery === "exclusive");
+  return exclusive.length > 0 &&
+    !exclusive.some(({ it }) =>
+      it.where.kind === "node"
+        ? it.where.node === node
+        : evaluateRuleStatically(it.where.rule, node) !== false
+    );
+}

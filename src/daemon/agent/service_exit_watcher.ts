@@ -1,0 +1,79 @@
+/**
+ * Detects the exit of a service's main process, seconds before the next monitor would. The exit is
+ * only a hint: the engine runs a monitor immediately, and that monitor determines the resource's
+ * state.
+ *
+ * The PID comes from systemd or, for other agents, from the service's PID file if it has one. A
+ * wrong PID only costs one extra monitor.
+ */
+import type { Operation, Outcome } from "../../engine/executor/mod.ts";
+import { fullSystemdUnitName, type ResourceId } from "../../model/mod.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { ProcessExitWatcher } from "../../host/process/exit_watcher.ts";
+import { runTool } from "../../host/process/run_tool.ts";
+import { startTimeOf } from "../../host/process/start_time.ts";
+
+export class ServiceExitWatcher {
+  readonly #deaths = new ProcessExitWatcher();
+  /** The process that is watched for each resource. */
+  readonly #watched = new Map<ResourceId, number>();
+  /**
+   * For each resource, the last process that exited before it could be watched. Reporting the same
+   * exit again would cause endless monitors.
+   */
+  readonly #missed = new Map<ResourceId, number>();
+
+  constructor(private readonly died: (id: ResourceId) => void) {}
+
+  /**
+   * Watches the service's main process. Call it after each operation that started the resource or
+   * found it running.
+   */
+  async watchMainProcess(operation: Operation, outcome: Outcome): Promise<void> {
+    const { id, agent } = operation.resource;
+    const pid = await mainProcess(operation, outcome);
+    // systemd resets MainPID when the main process exits.
+    const isStartedUnit = agent.class === "systemd" && operation.action === "start";
+    if (isStartedUnit && pid === 0) return this.died(id);
+    if (pid === 0 || this.#watched.get(id) === pid) return;
+    const isAlive = this.#deaths.watch(pid, () => {
+      if (this.#watched.get(id) !== pid) return;
+      this.#watched.delete(id);
+      this.died(id);
+    });
+    if (isAlive) this.#watched.set(id, pid);
+    else if (this.#missed.get(id) !== pid) {
+      this.#missed.set(id, pid);
+      this.died(id);
+    }
+  }
+}
+
+/** Returns the PID of the service's main process, or 0 if it is unknown. */
+async function mainProcess(
+  { resource: { agent }, action, pidFiles = [] }: Operation,
+  outcome: Outcome,
+): Promise<number> {
+  if (outcome.kind !== "exited") return 0;
+  if (agent.class !== "systemd") {
+    const pids = pidFiles.map(readPidFile).filter((pid) => pid > 1);
+    // Right after a start, the service may not have replaced a stale PID file yet.
+    const exited = action === "start" ? undefined : pids[0];
+    return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
+  }
+  const asked = [
+    "systemctl",
+    "show",
+    "--property=MainPID",
+    "--",
+    fullSystemdUnitName(agent.type),
+  ] as const;
+  const { output } = action === "start" ? await runTool(asked) : outcome;
+  return Number(/^MainPID=(\d+)$/m.exec(output)?.[1] ?? 0);
+}
+
+/** Reads the PID from the first numeric line, because PostgreSQL's PID file has several lines. */
+function readPidFile(path: string): number {
+  const text = readTextSync(path);
+  return text.ok ? Number(/^\s*(\d+)\s*$/m.exec(text.value)?.[1] ?? 0) : 0;
+}

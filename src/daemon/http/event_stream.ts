@@ -1,0 +1,32 @@
+/** Sends a streaming response of server-sent events. */
+import { serializeResponseHead } from "./response.ts";
+import type { ByteStream } from "./request.ts";
+
+/** True for an event stream. It has no length, and its connection carries no further request. */
+export const isEventStream = ({ body, headers }: Response): boolean =>
+  body !== null && headers.get("content-type") === "text/event-stream";
+
+/**
+ * Resolves when the stream or the connection has ended.
+ * @param send writes to the connection, and throws if the client does not read.
+ */
+export async function sendEventStream(
+  line: ByteStream,
+  response: Response,
+  send: (bytes: Uint8Array) => Promise<void>,
+): Promise<void> {
+  const pieces = response.body!.getReader();
+  const cancel = () => pieces.cancel().catch(() => {});
+  // The client sends nothing more, so a completed read means that it closed the connection.
+  line.read(new Uint8Array(1)).then(cancel, cancel);
+  try {
+    await send(serializeResponseHead(response, []));
+    for (;;) {
+      const { done, value } = await pieces.read();
+      if (done) return;
+      await send(value);
+    }
+  } finally {
+    await cancel();
+  }
+}

@@ -1,0 +1,72 @@
+/** Runs exactly the [[run]] programs of the active configuration. */
+import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
+import type { ProgramView } from "../../views/status/mod.ts";
+import { makeDirectory } from "../../host/file/stat.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { killLeftoverProgram, type ProgramLog, SupervisedProgram } from "./supervised_program.ts";
+
+/** The timeout of `close`. It exceeds the grace period between SIGTERM and SIGKILL. */
+const CLOSES_WITHIN: Millis = 10_000;
+
+export class ProgramSupervisor {
+  #running: readonly SupervisedProgram[] = [];
+  /** For each name, a promise that resolves when the previous program of that name has exited. */
+  readonly #free = new Map<string, Promise<void>>();
+  #isOver = false;
+
+  /** @param directory a directory in /run for the programs' PID files. */
+  constructor(private readonly directory: string, private readonly log: ProgramLog) {}
+
+  get views(): readonly ProgramView[] {
+    return this.#running.map(({ view }) => view);
+  }
+
+  /**
+   * Starts the programs, after killing all that an earlier daemon left running, configured or not.
+   */
+  start(runs: readonly SupervisedProgramConfig[]): void {
+    try {
+      makeDirectory(this.directory, 0o700, true);
+      const left = [...Deno.readDirSync(this.directory)].map(({ name }) => name);
+      for (const name of left) this.#free.set(name, killLeftoverProgram(this.#noteOf(name)));
+    } catch (error) {
+      this.log(
+        "warning",
+        `Cannot record the process IDs of [[run]] programs: ${(error as Error).message}`,
+      );
+    }
+    this.configure(runs);
+  }
+
+  /** Stops removed or changed programs and starts new ones. Unchanged programs keep running. */
+  configure(runs: readonly SupervisedProgramConfig[]): void {
+    if (this.#isOver) return;
+    const kept = this.#running.filter(({ config }) => runs.some((run) => isSame(run, config)));
+    for (const program of this.#running) {
+      if (!kept.includes(program)) this.#free.set(program.config.name, program.stop());
+    }
+    this.#running = runs.map((run) =>
+      kept.find(({ config }) => isSame(config, run)) ?? this.#begin(run)
+    );
+  }
+
+  /** Stops all programs. Gives up after a timeout, because a process may be unkillable. */
+  async close(): Promise<void> {
+    this.#isOver = true;
+    const all = [...this.#running.map((program) => program.stop()), ...this.#free.values()];
+    await within(CLOSES_WITHIN, Promise.all(all));
+  }
+
+  #begin(run: SupervisedProgramConfig): SupervisedProgram {
+    const free = this.#free.get(run.name) ?? Promise.resolve();
+    return new SupervisedProgram(run, this.#noteOf(run.name), free, this.log);
+  }
+
+  #noteOf(name: string): string {
+    return `${this.directory}/${name}`;
+  }
+}
+
+const isSame = (one: SupervisedProgramConfig, other: SupervisedProgramConfig): boolean =>
+  JSON.stringify([one.name, one.user, one.command]) ===
+    JSON.stringify([other.name, other.user, other.command]);

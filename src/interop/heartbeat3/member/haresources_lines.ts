@@ -1,0 +1,69 @@
+/** The groups of cluster.toml as lines of haresources. */
+import {
+  type ClusterConfig,
+  formatAgentRef,
+  type HeartbeatConfig,
+  type NodeName,
+  type ResourceConfig,
+  type Unit,
+  type UnitName,
+  unitsOf,
+} from "../../../model/mod.ts";
+import { FOREIGN_GROUPS, type GroupOwnership, LOCAL_GROUPS } from "./group_ownership.ts";
+
+/** One line of haresources, such as `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
+export interface HaresourcesLine {
+  readonly unit: Unit;
+  /** `LOCAL_GROUPS` if the group prefers this node, otherwise `FOREIGN_GROUPS`. */
+  readonly side: GroupOwnership;
+  /** The first resource of the line, which identifies the group in Heartbeat's requests. */
+  readonly key: string;
+}
+
+/**
+ * Returns a line for each group. Its preferred node is the first in `prefer`, or else the first in
+ * the configuration.
+ */
+export const haresourcesLinesOf = (
+  config: ClusterConfig,
+  { lines }: HeartbeatConfig,
+  self: NodeName,
+): readonly HaresourcesLine[] =>
+  unitsOf(config).map((unit) => ({
+    unit,
+    side: (unit.prefer[0] ?? config.nodes[0]?.name) === self ? LOCAL_GROUPS : FOREIGN_GROUPS,
+    key: lines[unit.name] ?? keyOf(unit.members[0]),
+  }));
+
+function keyOf(first: ResourceConfig | undefined): string {
+  if (first === undefined) return "";
+  const { agent, params } = first;
+  switch (agent.class) {
+    case "hb": {
+      const [first = ""] = (params["address"] ?? "").split(" ");
+      const [address = "", prefix] = first.split("/");
+      const rest = [prefix, params["interface"]].filter((part) => part !== undefined);
+      return `IPaddr::${[address, ...rest].join("/")}`;
+    }
+    case "heartbeat":
+      return formatAgentRef(agent).replace("heartbeat:", "");
+    default:
+      return agent.type;
+  }
+}
+
+/**
+ * Finds the group whose first resource is `key` or has the same IP address. Null if none matches.
+ */
+export function findGroupByFirstResource(
+  lines: readonly HaresourcesLine[],
+  key: string,
+): UnitName | null {
+  const found = lines.find((line) => line.key === key) ??
+    lines.find((line) => addressIn(line.key) !== null && addressIn(line.key) === addressIn(key));
+  return found?.unit.name ?? null;
+}
+
+/** Extracts the IP address from a bare address or `IPaddr2::ADDRESS/PREFIX/INTERFACE/BROADCAST`. */
+const addressIn = (key: string): string | null =>
+  /(?:^|::)([0-9]+(?:\.[0-9]+){3}|[0-9a-f:]*:[0-9a-f:]+)(?:\/|$)/i.exec(key)?.[1] ?? null;

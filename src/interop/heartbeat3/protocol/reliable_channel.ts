@@ -1,0 +1,144 @@
+/**
+ * Heartbeat's reliable delivery: drops duplicates, requests lost messages and sends
+ * acknowledgements.
+ */
+import {
+  earliest,
+  type Instant,
+  type NodeName,
+  nodeName,
+  type WallTime,
+} from "../../../model/mod.ts";
+import type { AuthKeys } from "./authentication.ts";
+import { type MessageForm, readDatagram, type RejectReason } from "./datagram.ts";
+import { ReceiveWindow } from "./receive_window.ts";
+import {
+  buildHeartbeatMessage,
+  decimalField,
+  fieldValue,
+  type HeartbeatMessage,
+  hexField,
+} from "./message.ts";
+import { SendBuffer } from "./send_buffer.ts";
+
+/** A message for this node, delivered once. */
+export interface ReceivedMessage {
+  readonly from: NodeName;
+  readonly type: string;
+  readonly generation: number;
+  /** Messages with higher numbers were written later, whatever the order in which they arrive. */
+  readonly seq: number;
+  readonly message: HeartbeatMessage;
+}
+
+export interface ReceiveResult {
+  readonly heard: ReceivedMessage | null;
+  /** Acknowledgements and retransmissions to send to all nodes. */
+  readonly answers: readonly Uint8Array[];
+  /** The reason for rejecting the datagram, which names a counter. Null if it was not rejected. */
+  readonly junk: RejectReason | "unknownNode" | "replay" | null;
+}
+
+const NOTHING: ReceiveResult = { heard: null, answers: [], junk: null };
+
+/** The maximum number of messages retransmitted for one request. */
+const MAX_RETRANSMISSIONS = 50;
+
+export class ReliableChannel {
+  readonly #outgoing: SendBuffer;
+  readonly #incoming: ReadonlyMap<NodeName, ReceiveWindow>;
+
+  constructor(
+    private readonly self: NodeName,
+    others: readonly NodeName[],
+    generation: number,
+    private readonly keys: AuthKeys,
+    form: MessageForm = "classic",
+  ) {
+    this.#outgoing = new SendBuffer(self, generation, keys, form);
+    this.#incoming = new Map(others.map((name) => [name, new ReceiveWindow()]));
+  }
+
+  write(message: HeartbeatMessage, wall: WallTime): Uint8Array {
+    return this.#outgoing.write(message, wall);
+  }
+
+  read(bytes: Uint8Array, now: Instant, wall: WallTime): ReceiveResult {
+    const read = readDatagram(bytes, this.keys);
+    if (!read.ok) return { ...NOTHING, junk: read.problem };
+    const { message } = read.value;
+    const from = nodeName(fieldValue(message, "src") ?? "");
+    // On a broadcast link, a node receives its own datagrams.
+    if (from === this.self) return NOTHING;
+    const incoming = this.#incoming.get(from);
+    if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
+    const type = fieldValue(message, "t") ?? "";
+    const to = fieldValue(message, "dest");
+    const isForUs = to === null || to === this.self;
+    if (type.startsWith("NS_")) {
+      const answers = isForUs ? this.#serve(type, message, incoming, now, wall) : [];
+      return { ...NOTHING, answers };
+    }
+    const seq = hexField(message, "seq");
+    if (seq === null || seq === 0) return { ...NOTHING, junk: "malformed" };
+    const novelty = incoming.note(hexField(message, "hg"), seq, now);
+    if (novelty === "replay") return { ...NOTHING, junk: "replay" };
+    const answers = this.#acknowledge(from, incoming, wall);
+    const { generation } = incoming;
+    const heard = novelty === "new" && isForUs ? { from, type, generation, seq, message } : null;
+    return { heard, answers, junk: null };
+  }
+
+  /** Returns the retransmission requests that are due. */
+  wake(now: Instant, wall: WallTime): readonly Uint8Array[] {
+    return [...this.#incoming].flatMap(([from, incoming]) =>
+      incoming.requests(now).map((seq) => {
+        const number = String(seq);
+        const request = { t: "NS_rexmit", dest: from, firstseq: number, lastseq: number };
+        return this.#outgoing.writeUnsequenced(buildHeartbeatMessage(request), wall);
+      })
+    );
+  }
+
+  deadline(): Instant {
+    return earliest(...[...this.#incoming.values()].flatMap((one) => one.deadline() ?? []));
+  }
+
+  #acknowledge(from: NodeName, incoming: ReceiveWindow, wall: WallTime): readonly Uint8Array[] {
+    const seq = incoming.acknowledgement();
+    if (seq === null) return [];
+    const message = buildHeartbeatMessage({ t: "NS_ackmsg", dest: from, ackseq: seq.toString(16) });
+    return [this.#outgoing.writeUnsequenced(message, wall)];
+  }
+
+  #serve(
+    type: string,
+    message: HeartbeatMessage,
+    incoming: ReceiveWindow,
+    now: Instant,
+    wall: WallTime,
+  ): readonly Uint8Array[] {
+    if (type === "NS_nak_rexmit") {
+      incoming.giveUp(hexField(message, "firstseq") ?? 0);
+      return [];
+    }
+    const [first, last] = [decimalField(message, "firstseq"), decimalField(message, "lastseq")];
+    if (type !== "NS_rexmit" || first === null || last === null) return [];
+    const wanted = Array.from(
+      { length: Math.max(0, Math.min(last - first + 1, MAX_RETRANSMISSIONS)) },
+      (_, index) => first + index,
+    );
+    return wanted.flatMap((seq) =>
+      this.#outgoing.retransmit(seq, now) ??
+        [this.#outgoing.writeUnsequenced(refusal(seq, fieldValue(message, "src")), wall)]
+    );
+  }
+}
+
+const refusal = (seq: number, to: string | null): HeartbeatMessage =>
+  buildHeartbeatMessage({
+    t: "NS_nak_rexmit",
+    firstseq: seq.toString(16),
+    dest: to,
+    info: "seqno not found",
+  });

@@ -1,0 +1,118 @@
+/** The scope of each fault and command: the stops and the fencing that it can require. */
+import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
+import type { Millis, NodeName } from "../../../src/model/mod.ts";
+import type { Request } from "../../../src/engine/node/mod.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { Fault } from "../faults/fault.ts";
+
+export interface DisruptionCause {
+  /** These nodes may lose their lease, or be fenced. */
+  readonly unreliable?: readonly NodeName[];
+  /** The resources of these nodes may move away. */
+  readonly evacuated?: readonly NodeName[];
+  /**
+   * These resources, groups or clones may stop on any node, as may the resources that constraints
+   * link to them.
+   */
+  readonly resources?: readonly string[];
+  /** The arbiter's vote may be unavailable. */
+  readonly arbiter?: true;
+  /**
+   * The duration of the cause, zero if absent. Infinite if the fault or command postpones other
+   * actions indefinitely.
+   */
+  readonly for?: Millis;
+}
+
+/** The longest restart that the inherited lease covers. The lease file lags behind the last echo. */
+const maxCoveredRestart = (
+  { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
+): Millis =>
+  Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
+
+/** Returns null if the fault requires nothing. A cause without a scope can only change scores. */
+export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {
+  const lasts = "for" in fault ? { for: fault.for } : {};
+  switch (fault.kind) {
+    case "kill":
+      return fault.for <= maxCoveredRestart(cluster)
+        ? null
+        : { unreliable: [fault.node], ...lasts };
+    // `HarmChecker` observes absent daemons, failed agents and dead services directly on the hosts.
+    case "crash":
+    case "mishap":
+    case "startsFail":
+    case "slowStart":
+    case "disk":
+    case "slowDisk":
+    case "readOnlyConfig":
+    case "replay":
+      return null;
+    case "leave":
+      return { evacuated: [fault.node] };
+    case "stop":
+    case "busy":
+    case "freeze":
+    case "jump":
+    case "deaf":
+    case "wipe":
+    case "revert":
+    case "twin":
+      return { unreliable: [fault.node], ...lasts };
+    case "cut":
+      return { unreliable: fault.ways.flatMap(({ from, to }) => [from, to]), ...lasts };
+    case "mtu":
+      return { unreliable: [fault.way.from, fault.way.to], ...lasts };
+    case "mail":
+      return { unreliable: [fault.way.from, fault.way.to], for: fault.for + (fault.by ?? 0) };
+    case "pingLost":
+      return { evacuated: fault.nodes, ...lasts };
+    case "arbiterDown":
+    case "arbiterCut":
+    case "arbiterForgets":
+      return { arbiter: true, ...lasts };
+    case "die":
+    case "removeAddress":
+      return null;
+    case "manualStart":
+    case "freezeService":
+    case "backendDown":
+      return { resources: [fault.resource], ...lasts };
+    case "unready":
+    case "agentMissing":
+    case "device":
+    case "deviceCut":
+    case "confirm":
+      return lasts;
+    case "ask":
+      return causeOfRequest(fault.request);
+    // A configuration change can redefine any resource or node, whenever the nodes agree on it.
+    case "set":
+    case "edit":
+    case "merge":
+    case "reinstall":
+    case "reload":
+    case "apply":
+      return { unreliable: cluster.names, for: Infinity };
+  }
+}
+
+function causeOfRequest(request: Request): DisruptionCause {
+  switch (request.kind) {
+    case "standby":
+      return { evacuated: request.on ? [request.node] : [], for: request.lasts ?? 0 };
+    case "move":
+      return { resources: [request.unit] };
+    case "target":
+    case "restart":
+    case "ban":
+      return { resources: [request.name] };
+    case "fence":
+      return { unreliable: [request.node] };
+    case "manage":
+    case "maintenance":
+      return { for: Infinity };
+    default:
+      return {};
+  }
+}

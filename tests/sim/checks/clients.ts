@@ -1,0 +1,101 @@
+/**
+ * The availability rule during faults: if a host can serve the clients, one does within a bound.
+ * It reads only the simulated hosts, and assumes that the running nodes have quorum.
+ */
+import {
+  type Instant,
+  later,
+  type Millis,
+  type NodeName,
+  type ResourceConfig,
+  type ResourceId,
+  unitsOf,
+} from "../../../src/model/mod.ts";
+import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import { MAX_RETRY_WAIT } from "../generate/outages.ts";
+import { Violation } from "./violation.ts";
+import type { SimulatedHost } from "../cluster/host.ts";
+
+export interface ClientExpectation {
+  /** The service that the clients use. Its whole group must run. */
+  readonly resource: ResourceId;
+  /** When the observation ends, relative to the start of the run. */
+  readonly until: Millis;
+}
+
+const SAMPLE_INTERVAL: Millis = 100;
+/** Covers the stops and starts of a failover, and fencing with its delay. */
+const RECOVERY: Millis = 3000;
+/** The check intervals that hb may need beyond `fall`. */
+const SPARE_INTERVALS = 2;
+
+export class AvailabilityChecker {
+  readonly #service: ResourceConfig;
+  readonly #group: readonly ResourceId[];
+  /** The last sample at which each condition was met, or could not be met. */
+  readonly #metAt = new Map<string, Instant>();
+  #startFailedAt = -Infinity;
+  #startsDuringOutage = 0;
+
+  constructor(private readonly cluster: SimulatedCluster, { resource, until }: ClientExpectation) {
+    const members = unitsOf(cluster.config).map((unit) => unit.members)
+      .find((each) => each.some(({ id }) => id === resource)) ?? [];
+    this.#service = members.find(({ id }) => id === resource) as ResourceConfig;
+    this.#group = members.map(({ id }) => id);
+    this.#sample(later(cluster.now, until));
+  }
+
+  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: Outcome | null): void {
+    if (id !== this.#service.id) return;
+    const host = this.cluster.host(name);
+    if (action === "stop" && outcome === null && host.isWarmingUp(id, this.cluster.now)) {
+      throw new Violation(`unavailable: ${id} is stopped on ${name} during its slow start`);
+    }
+    if (action !== "start" || outcome === null) return;
+    if (!host.running.has(id)) this.#startFailedAt = this.cluster.now;
+    // One try on each host shows that the check fails everywhere.
+    if (this.#failsEverywhere() && ++this.#startsDuringOutage > this.cluster.hosts.size) {
+      throw new Violation(
+        `unavailable: ${id} is started ${this.#startsDuringOutage} times while its check fails everywhere`,
+      );
+    }
+  }
+
+  #failsEverywhere(): boolean {
+    return this.cluster.hosts.values().every((host) => !this.#hasBackend(host));
+  }
+
+  #hasBackend({ faults }: SimulatedHost): boolean {
+    return faults.find("backendDown", this.#service.id) === undefined;
+  }
+
+  #sample(until: Instant): void {
+    const { cluster } = this;
+    const { id } = this.#service;
+    if (cluster.now > until) return;
+    if (!this.#failsEverywhere()) this.#startsDuringOutage = 0;
+    const able = [...cluster.daemons.keys()].map((name) => cluster.host(name))
+      .filter(({ faults }) => !faults.find("startsFail", id) && !faults.find("agentMissing", id));
+    const active = [...cluster.hosts.values()]
+      .filter(({ running }) => this.#group.every((member) => running.has(member)));
+    this.#expect(`${id} runs nowhere`, active.length > 0 || able.length === 0);
+    // A slow start ends by itself, so it counts as service.
+    const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
+    this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
+    cluster.at(later(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));
+  }
+
+  #expect(problem: string, isMet: boolean): void {
+    const { now, config: { deadtime } } = this.cluster;
+    const metAt = isMet ? now : this.#metAt.get(problem) ?? now;
+    this.#metAt.set(problem, metAt);
+    const { interval = 0, fall = 0 } = this.#service.check ?? {};
+    const detection = Math.max(deadtime, (fall + SPARE_INTERVALS) * interval);
+    const from = Math.max(metAt, Math.min(this.#startFailedAt, metAt) + MAX_RETRY_WAIT);
+    if (now <= from + detection + RECOVERY) return;
+    throw new Violation(
+      `unavailable: ${problem} for ${Math.round(now - metAt)} ms, although a host could`,
+    );
+  }
+}

@@ -1,0 +1,171 @@
+/** Decides whether a cluster has converged after the faults. */
+import { baseResourceId } from "../../../src/engine/executor/mod.ts";
+import {
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  type Unit,
+  unitsOf,
+} from "../../../src/model/mod.ts";
+import type { Node } from "../../../src/engine/node/mod.ts";
+import { describeQuorumConfig } from "../generate/config_files.ts";
+import { frozenServiceProblem } from "../faults/frozen_services.ts";
+import type { RunContext } from "../generate/unscheduled_run.ts";
+import type { SimulatedHost } from "../cluster/host.ts";
+
+/**
+ * Returns null if there is one DC, its plan is empty, and every resource runs as planned. Otherwise
+ * returns the reason.
+ */
+export function findConvergenceProblem(context: RunContext): string | null {
+  const { cluster, load } = context;
+  const coordinators = [...cluster.daemons.values()].filter(({ node }) => node.lastPlan !== null);
+  if (coordinators.length !== 1) return `${coordinators.length} nodes coordinate`;
+  const plan = coordinators[0]?.node.lastPlan;
+  if (plan?.transition.actions.length !== 0) return `to do: ${JSON.stringify(plan?.transition)}`;
+  const { blocked, fences } = plan.transition;
+  if (fences.length > 0) return `to fence: ${JSON.stringify(fences)}`;
+  const lasting = load === "groups" ? blocked : blocked.filter(({ passing }) => passing);
+  if (lasting.length !== 0) return JSON.stringify(lasting);
+  const behind = outdatedConfig(context) ?? expiringFailure(plan.input) ??
+    frozenServiceProblem(context) ??
+    unsavedState(context);
+  if (behind !== null) return behind;
+  for (const unit of unitsOf(context.config)) {
+    const problem = load === "groups"
+      ? notWhole(unit, activeHostsOf(unit, context))
+      : notAsPlanned(unit, activeHostsOf(unit, context), plan);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** Reports a node that has not repeated a failed write although its disk has free space again. */
+function unsavedState({ cluster }: RunContext): string | null {
+  const outdated = [...cluster.daemons.keys()].find((name) => {
+    const { disk, runtime } = cluster.host(name);
+    return disk.writeError === null && disk.busyUntil < cluster.now && disk.saved !== runtime.saved;
+  });
+  return outdated === undefined ? null : `the saved state of ${outdated} is outdated`;
+}
+
+/** The convergence check waits for failures whose `failure_timeout` is at most this long. */
+const SHORT_FAILURE_TIMEOUT: Millis = 10_000;
+
+/**
+ * Reports a failure that will expire soon and may then allow a start. Returns null if there is
+ * none.
+ */
+function expiringFailure({ config, nodes }: Plan["input"]): string | null {
+  const brief = new Set<string>(
+    config.resources.filter(({ failureTimeout }) =>
+      failureTimeout > 0 && failureTimeout <= SHORT_FAILURE_TIMEOUT
+    )
+      .map(({ id }) => id),
+  );
+  for (const { name, resources } of nodes) {
+    for (const [id, { failcount }] of Object.entries(resources ?? {})) {
+      const isBrief = brief.has(baseResourceId(id as ResourceId));
+      if (failcount > 0 && isBrief) return `a failure of ${id} on ${name} is soon forgotten`;
+    }
+  }
+  return null;
+}
+
+/**
+ * Reports a node on which the run's final configuration is not active. Returns null if there is
+ * none.
+ */
+function outdatedConfig({ cluster, last }: RunContext): string | null {
+  if (last === null) return null;
+  const quorumConfig = describeQuorumConfig(last);
+  const behind = last.nodes.find(({ name }) => {
+    const kept = cluster.host(name).disk.config;
+    return kept === null || kept.next !== null ||
+      describeQuorumConfig(kept.inForce) !== quorumConfig;
+  });
+  return behind === undefined ? null : `${behind.name} has not the last file in force`;
+}
+
+/**
+ * Reports a group that does not run completely on exactly one host. Returns null if there is none.
+ */
+export function findIncompleteGroup(context: RunContext): string | null {
+  for (const unit of unitsOf(context.config)) {
+    const problem = notWhole(unit, activeHostsOf(unit, context));
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** Returns true if all members of the resource's unit run on the node. */
+export function isUnitFullyActiveOn(id: ResourceId, name: NodeName, context: RunContext): boolean {
+  const unit = unitsOf(context.config).find(({ members }) =>
+    members.some((member) => member.id === baseResourceId(id))
+  );
+  return unit !== undefined && activeHostsOf(unit, context).whole.includes(name);
+}
+
+interface ActiveHosts {
+  readonly any: readonly NodeName[];
+  readonly whole: readonly NodeName[];
+  readonly promoted: readonly NodeName[];
+}
+
+function activeHostsOf({ members }: Unit, { cluster }: RunContext): ActiveHosts {
+  const where = (holds: (host: SimulatedHost) => boolean) =>
+    cluster.names.filter((name) => holds(cluster.host(name)));
+  return {
+    any: where(({ running }) => members.some(({ id }) => isIn(running, id))),
+    whole: where(({ running }) => members.every(({ id }) => isIn(running, id))),
+    promoted: where(({ promoted }) => members.some(({ id }) => isIn(promoted, id))),
+  };
+}
+
+const isIn = (active: ReadonlySet<ResourceId>, id: ResourceId): boolean =>
+  active.has(id) || [...active].some((instance) => baseResourceId(instance) === id);
+
+const notWhole = (unit: Unit, { any, whole }: ActiveHosts): string | null =>
+  any.length === 1 && whole.length === 1
+    ? null
+    : `${unit.name} is on ${any.join(" ")}, whole on ${whole.join(" ")}`;
+
+type Plan = NonNullable<Node["lastPlan"]>;
+
+/**
+ * Reports a unit that does not run where the plan places it, unless the plan lists it as blocked or
+ * a stopped target role explains it.
+ */
+function notAsPlanned(
+  unit: Unit,
+  { any, whole, promoted }: ActiveHosts,
+  { transition: { placements, blocked }, input }: Plan,
+): string | null {
+  const { name, clone } = unit;
+  const at = placements.find((each) => each.unit === name)?.node ?? null;
+  const isBlocked = blocked.some((each) => each.unit === name);
+  // A unit may also be down because it depends on a resource whose target role is stopped.
+  if (isBlocked || (anyStopped(input) && any.length === 0)) return null;
+  if (at === null) return `${name} has no place, runs on ${any.join(" ")}, and nobody says why`;
+  if (clone === null && !whole.includes(at)) {
+    return `${name} is to be on ${at}, is on ${any.join(" ") || "none"}`;
+  }
+  if (any.length === 0) return `${name} is to be on ${at}, is nowhere, and nobody says why`;
+  if (clone === null) return any.length === 1 ? null : `${name} is on ${any.join(" ")}`;
+  const roles = clone.meta.promotable === true && promoted.length === 0;
+  return roles && !isConstrained(unit, input) && !anyStopped(input)
+    ? `${name} is promoted nowhere, and nobody says why`
+    : null;
+}
+
+/** Returns true if a constraint refers to the unit, and so may prevent its promotion. */
+const isConstrained = ({ name }: Unit, { config }: Plan["input"]): boolean =>
+  [...config.locations, ...config.colocations].some(({ resource }) => resource === name) ||
+  config.colocations.some((one) => one.with === name) ||
+  config.orders.some((one) => one.then === name || one.first === name);
+
+const anyStopped = ({ wishes, config }: Plan["input"]): boolean =>
+  Object.values(wishes.targetRoles).includes("stopped") ||
+  [...config.resources, ...config.groups, ...config.clones].some(({ meta }) =>
+    meta.targetRole === "stopped"
+  );

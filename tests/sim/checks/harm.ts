@@ -1,0 +1,253 @@
+/**
+ * The converse of availability: hb stops no healthy resource and fences no node without a cause.
+ *
+ * Each fault and command has a scope (`causes.ts`), and explains only what lies in that scope. The
+ * failure of one resource does not explain the stop of an unrelated one, and the loss of a node does
+ * not explain a stop on a node that keeps quorum. A quick restart of a daemon explains nothing.
+ * Causes expire once the cluster has had time to react to the last of them.
+ */
+import { baseResourceId, type Operation, type Outcome } from "../../../src/engine/executor/mod.ts";
+import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
+import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../../src/model/mod.ts";
+import type { Effect } from "../../../src/engine/node/mod.ts";
+import { type DisruptionCause, disruptionCauseOf } from "./causes.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { Fault } from "../faults/fault.ts";
+import type { RunSpec } from "../generate/run_spec.ts";
+import { type DependencyGraph, dependencyGraphOf } from "./dependencies.ts";
+import { Violation } from "./violation.ts";
+
+/**
+ * The time that the cluster may take to react to a cause, in deadtimes, in addition to `initdead`
+ * and `failure_timeout`.
+ */
+const REACTION = 6;
+
+/**
+ * The check is disabled above this rate of lost and late datagrams, because a lease can then expire
+ * at any time.
+ */
+const MAX_LOSS = 0.055;
+
+export class HarmChecker {
+  readonly #dependencies: DependencyGraph;
+  readonly #reaction: Millis;
+  #isActive: boolean;
+  #causes: DisruptionCause[] = [];
+  #expiresAt = -Infinity;
+  /** Nodes without a daemon, except during a quick restart, and since when. */
+  readonly #absent = new Map<NodeName, number>();
+  /** Nodes that were absent at some time since the causes last expired. */
+  readonly #missed = new Set<NodeName>();
+  /** Nodes that were told to shut down, and have not returned. */
+  readonly #leaving = new Set<NodeName>();
+  /** When the last quick restart of each node's daemon ends. */
+  readonly #restartEnds = new Map<NodeName, number>();
+  /** Resources that have failed. Their recovery can wait for a cleanup or a retry. */
+  readonly #failed = new Set<string>();
+
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly spec: Pick<
+      RunSpec,
+      "config" | "networkConditions" | "hardware" | "permanentFaults"
+    >,
+  ) {
+    const { config, networkConditions: { loss, late = 0 } } = spec;
+    const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
+    this.#dependencies = dependencyGraphOf(config);
+    this.#reaction = config.initdead + expiry + REACTION * config.deadtime;
+    // Mixed versions replace some messages, and their retransmissions, with unknown ones.
+    this.#isActive = loss + late <= MAX_LOSS && spec.hardware.versions === undefined;
+    for (const name of cluster.names) this.#absent.set(name, cluster.now);
+    if (spec.permanentFaults === undefined) return;
+    const { at, ways, withoutArbiter } = spec.permanentFaults;
+    const unreliable = ways.flatMap(({ from, to }) => [from, to]);
+    const arbiter = withoutArbiter.length > 0 ? { arbiter: true } as const : {};
+    cluster.at(
+      cluster.now + at as typeof cluster.now,
+      () => this.#add({ unreliable, ...arbiter, for: Infinity }),
+    );
+  }
+
+  /** The faults are over, and the simulator begins to repair the hosts. */
+  end(): void {
+    this.#isActive = false;
+  }
+
+  /** The cluster has finished reacting, so earlier causes explain nothing from now on. */
+  expireCauses(): void {
+    this.#expiresAt = -Infinity;
+  }
+
+  /** Must be called before the fault is injected. */
+  onFault(fault: Fault): void {
+    const cause = disruptionCauseOf(fault, this.cluster);
+    if (cause !== null) this.#add(cause);
+    else if (fault.kind === "kill") this.#noteRestart(fault.node, fault.for);
+    if (fault.kind === "leave") this.#leaving.add(fault.node);
+    if (fault.kind === "ask" && fault.request.kind === "cleanup") {
+      this.#add({ resources: [...this.#failed] });
+    }
+  }
+
+  /**
+   * The inherited lease covers one restart. It does not cover a second one, or the failure of a peer,
+   * before the node has renewed its lease or has declared that peer dead.
+   */
+  #noteRestart(node: NodeName, length: Millis): void {
+    const { now, config: { deadtime } } = this.cluster;
+    const hasJustFailed = [...this.#absent].some(([name, since]) =>
+      !this.#leaving.has(name) && now - since < 1.5 * deadtime
+    );
+    const previous = this.#restartEnds.get(node) ?? -Infinity;
+    const hasPeer = this.cluster.daemons.keys().some((name) => name !== node);
+    if ((hasPeer && now - previous < deadtime / 2) || hasJustFailed) {
+      this.#add({ unreliable: [node], for: length });
+    }
+    this.#restartEnds.set(node, now + length);
+  }
+
+  afterStep(): void {
+    if (!this.#isActive) return;
+    const { names, daemons, now, config } = this.cluster;
+    for (const name of names) {
+      const isAbsent = !daemons.has(name) && now > (this.#restartEnds.get(name) ?? -Infinity);
+      if (isAbsent === this.#absent.has(name)) continue;
+      this.#add({});
+      this.#missed.add(name);
+      if (isAbsent) {
+        this.#absent.set(name, now);
+        const unreliable = [...this.#restartEnds].filter(([, end]) => now - end < config.keepalive);
+        this.#add({ unreliable: unreliable.map(([node]) => node) });
+      } else {
+        this.#absent.delete(name);
+        this.#leaving.delete(name);
+      }
+    }
+  }
+
+  /** A failure of a resource on a host, as an agent or a health check has found it. */
+  #noteFailure(node: NodeName, { resource, action }: Pick<Operation, "resource" | "action">): void {
+    const policies = [...Object.values(resource.onFail), ...resource.monitors.map((m) => m.onFail)];
+    const mayFence = action === "stop" || action === "demote" || policies.includes("fence");
+    this.#failed.add(baseResourceId(resource.id));
+    this.#add({
+      resources: [baseResourceId(resource.id)],
+      unreliable: mayFence ? [node] : [],
+      evacuated: policies.includes("standby") ? [node] : [],
+    });
+  }
+
+  onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+    if (!this.#isActive) return;
+    const { action, resource: { id } } = operation;
+    if (outcome !== null) {
+      if (this.#hasFailed(name, operation, outcome)) this.#noteFailure(name, operation);
+      return;
+    }
+    const isStop = action === "stop" || action === "demote" || action === "migrate_to";
+    if (!isStop || !this.cluster.host(name).running.has(id) || this.#mayStop(id, name)) return;
+    throw new Violation(`needless: ${action} of the healthy ${id} on ${name}`);
+  }
+
+  #hasFailed(name: NodeName, { action, role, resource }: Operation, outcome: Outcome): boolean {
+    if (outcome.kind !== "exited") return true;
+    const { running, misreported } = this.cluster.host(name);
+    if (misreported.has(resource.id)) return true;
+    if (action === "probe") return ![0, 7, 8].includes(outcome.status);
+    if (action === "start" && !running.has(resource.id)) return true;
+    return outcome.status !== (action === "monitor" && role === "promoted" ? 8 : 0);
+  }
+
+  /** A service has died or lost its address. */
+  onLoss(name: NodeName, id: ResourceId): void {
+    const resource = this.spec.config.resources.find((each) => each.id === baseResourceId(id));
+    if (resource !== undefined) this.#noteFailure(name, { resource, action: "monitor" });
+  }
+
+  onEffect(name: NodeName, effect: Effect): void {
+    if (!this.#isActive) return;
+    if (effect.kind === "panic") this.onSelfFence(name, effect.why);
+    if (effect.kind !== "runFence") return;
+    const { action, target } = effect.operation;
+    if (target === null || (action !== "off" && action !== "reboot")) return;
+    if (!this.#mayFence(target)) throw new Violation(`needless: ${name} fences ${target}`);
+    this.#add({ unreliable: [target], for: effect.operation.timeout });
+  }
+
+  onSelfFence(name: NodeName, why: string): void {
+    if (!this.#isActive || this.#mayLoseLease(name)) return;
+    throw new Violation(`needless: ${name} fences itself: ${why}`);
+  }
+
+  #add(cause: DisruptionCause): void {
+    this.#expire();
+    this.#causes.push(cause);
+    const end = this.cluster.now + (cause.for ?? 0) + this.#reaction;
+    this.#expiresAt = Math.max(this.#expiresAt, end);
+  }
+
+  #expire(): void {
+    if (this.cluster.now <= this.#expiresAt) return;
+    this.#causes = [];
+    this.#missed.clear();
+  }
+
+  #any(holds: (cause: DisruptionCause) => boolean | undefined): boolean {
+    this.#expire();
+    return this.#causes.some(holds);
+  }
+
+  #isUnreliable(node: NodeName): boolean {
+    return this.#any(({ unreliable }) => unreliable?.includes(node));
+  }
+
+  #wasAbsent(node: NodeName): boolean {
+    this.#expire();
+    return this.#absent.has(node) || this.#missed.has(node);
+  }
+
+  /** A node that shut down cleanly is fenced only if another node has failed or left since. */
+  #mayFence(node: NodeName): boolean {
+    if (this.#mayLoseLease(node)) return true;
+    if (!this.#absent.has(node) || !this.#leaving.has(node)) return this.#wasAbsent(node);
+    return this.cluster.names.some((name) =>
+      name !== node && (this.#isUnreliable(name) || this.#wasAbsent(name))
+    );
+  }
+
+  #mayLoseLease(node: NodeName): boolean {
+    const { config, hardware } = this.spec;
+    if (this.#isUnreliable(node)) return true;
+    const others = config.nodes.filter(({ name }) => name !== node);
+    if (isTwoNodeCluster(config)) return others.some(({ name }) => this.#isUnreliable(name));
+    const lost = others.filter(({ name }) => this.#isUnreliable(name) || this.#wasAbsent(name));
+    const votesOf = (nodes: typeof config.nodes): number =>
+      nodes.reduce((sum, { votes }) => sum + votes, 0);
+    const arbiter = config.arbiter === null ? 0 : 1;
+    // A slow store loses requests, and an unreliable node can take the vote.
+    const mayLackArbiter = hardware.slowestArbiter > 0 ||
+      this.#any((cause) => cause.arbiter || (cause.unreliable ?? []).length > 0);
+    const missing = votesOf(lost) + (mayLackArbiter ? arbiter : 0);
+    return missing * 2 >= votesOf(config.nodes) + arbiter;
+  }
+
+  #mayStop(id: ResourceId, node: NodeName): boolean {
+    const { tied, isPinned } = this.#dependencies.of(baseResourceId(id));
+    if (!isPinned && this.#any(() => true)) return true;
+    if (this.#any(({ resources }) => resources?.some((name) => tied.has(name)))) return true;
+    if (this.#any(({ evacuated }) => evacuated?.includes(node))) return true;
+    return this.#leaving.has(node) || this.#mayLoseLease(node) || this.#isDuplicate(id, node);
+  }
+
+  /** After a split brain, the DC may keep either copy of a group. */
+  #isDuplicate(id: ResourceId, node: NodeName): boolean {
+    const { cluster } = this;
+    const unit = unitsOf(cluster.config).find(({ members }) => members.some((m) => m.id === id));
+    if (unit === undefined || unit.clone !== null) return false;
+    return [...cluster.hosts].some(([name, { running }]) =>
+      name !== node && this.#isUnreliable(name) && unit.members.some((m) => running.has(m.id))
+    );
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Simulates `hb apply`: the command that distributes a file, and the hosts' I/O that checks and
+ * installs it.
+ */
+import { hashOfText, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import type { Effect } from "../../../src/engine/node/mod.ts";
+import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
+import { hasNode } from "../generate/config_files.ts";
+
+const TEXTS = new WeakMap<ClusterConfig, string>();
+
+export function configTextOf(file: ClusterConfig): string {
+  const text = TEXTS.get(file) ?? printConfig(file);
+  TEXTS.set(file, text);
+  return text;
+}
+
+/** The interval at which the command polls for the nodes' verdicts. */
+const POLL: Millis = 200;
+const APPLY_TIMEOUT: Millis = 10_000;
+
+export function applyConfigFile(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  file: ClusterConfig,
+): void {
+  const text = configTextOf(file);
+  const daemon = cluster.daemons.get(name);
+  const until = later(cluster.now, APPLY_TIMEOUT);
+  const ask = (kind: "giveFile" | "applyFile") =>
+    cluster.onHost(name, 0, () => {
+      if (daemon === undefined || cluster.daemons.get(name) !== daemon) return;
+      cluster.deliver(name, daemon, {
+        kind: "request",
+        id: 0,
+        request: { kind, text },
+        wall: cluster.now,
+      });
+    });
+  const poll = () => {
+    if (daemon === undefined || cluster.daemons.get(name) !== daemon) return;
+    const { given, nodes } = daemon.node.snapshot(cluster.host(name).clock.at(cluster.now));
+    const verdicts = nodes.filter(({ because }) => because === "self" || because === "heard")
+      .map((node) => given?.verdicts.find((one) => one.node === node.name)?.word);
+    if (verdicts.every((word) => word === "can")) return ask("applyFile");
+    if (!verdicts.includes("cannot") && cluster.now < until) cluster.onHost(name, POLL, poll);
+  };
+  ask("giveFile");
+  cluster.onHost(name, POLL, poll);
+}
+
+const WRITE: Millis = 10;
+
+/** Executes a `file` effect as the daemon does: stages, installs or discards a new cluster.toml. */
+export function executeFileEffect(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  daemon: SimulatedDaemon,
+  task: Effect & { kind: "file" },
+): void {
+  const host = cluster.host(name);
+  const afterWrite = (run: () => void): void =>
+    cluster.onHost(name, Math.max(WRITE, host.disk.stalledUntil - cluster.now), () => {
+      if (cluster.daemons.get(name) === daemon) run();
+    });
+  afterWrite(() => {
+    const found = hashOfText(configTextOf(host.file ?? cluster.config));
+    const answer = (problem: string | null) =>
+      cluster.deliver(name, daemon, { kind: "fileAnswered", problem, found });
+    if (task.action === "discard") {
+      host.hasStagedFile = false;
+      return answer(null);
+    }
+    if (task.replaces?.includes(found) === false) return answer("cluster.toml has a manual edit");
+    const file = cluster.files.find((one) => configTextOf(one) === task.text) ??
+      parseConfig(task.text, "given").config;
+    if (file === null || !hasNode(file, cluster.nodeNameOf(name))) {
+      return answer(`${name} is not in it`);
+    }
+    if (host.isConfigReadOnly) return answer("Read-only file system");
+    TEXTS.set(file, task.text);
+    host.hasStagedFile = task.action === "stage";
+    if (task.action === "stage") return answer(null);
+    cluster.admin.onInstall(name, task.text, task.backup);
+    host.file = file;
+    // A crash or a manual edit can come between the rename and the reload.
+    afterWrite(() => {
+      cluster.reload(name, host.file ?? file);
+      answer(null);
+    });
+  });
+}

@@ -1,0 +1,124 @@
+/** One generation of the hb daemon on a simulated host, and the function that starts it. */
+import type { Operation } from "../../../src/engine/executor/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
+import {
+  type ClusterConfig,
+  type ClusterKeys,
+  type Instant,
+  linkName,
+  type Millis,
+  type NodeName,
+} from "../../../src/model/mod.ts";
+import { type Input, Node, resumeConfig } from "../../../src/engine/node/mod.ts";
+import { configTextOf } from "./config_distribution.ts";
+import { type DeviceTiming, INSTANT_DEVICES } from "./external_devices.ts";
+import { releaseOf } from "./versions.ts";
+import type { SimulatedHost } from "./host.ts";
+
+export interface SimulatedDaemon {
+  readonly node: Node;
+  /** True while the daemon is stopped by SIGSTOP. Inputs then queue in `waiting`. */
+  paused: boolean;
+  readonly waiting: Input[];
+  readonly cancelled: Set<number>;
+  /** The agent operations that the daemon has started, by operation id. */
+  readonly agents: Map<number, Operation>;
+  /** The configuration that the daemon's I/O layer uses. */
+  working: ClusterConfig;
+  /** The deadline for which a wake is queued. */
+  wakeAt: Instant;
+  /**
+   * Every input that the daemon has received, for a snapshot rollback. Null if inputs are not
+   * recorded.
+   */
+  readonly recordedInputs: RecordedInput[] | null;
+  /**
+   * Creates a new engine in this generation's initial state, on which the inputs can be replayed.
+   */
+  readonly recreate: () => Node;
+}
+
+interface RecordedInput {
+  readonly input: Input;
+  readonly now: Instant;
+}
+
+/** The clock rates, latencies and hb versions of the simulated hosts. */
+export interface HardwareProfile extends DeviceTiming {
+  /** The speed of each host's clock relative to simulation time. The default is 1. */
+  readonly rates: Readonly<Record<NodeName, number>>;
+  /** The maximum duration of a disk write. */
+  readonly slowestWrite: Millis;
+  readonly boot: Millis;
+  /**
+   * The seed that selects the hb version of each daemon generation. If absent, all run the same
+   * version.
+   */
+  readonly versions?: number;
+}
+
+export const IDEAL_HARDWARE: HardwareProfile = {
+  ...INSTANT_DEVICES,
+  rates: {},
+  slowestWrite: 0,
+  boot: 0,
+};
+
+export const TEST_KEYS: ClusterKeys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
+/**
+ * Returns a separate random stream for one daemon generation, so that it does not shift the
+ * simulator's other random values.
+ */
+export const randomForGeneration = (name: NodeName, generation: number): Random =>
+  new Random(generation * 1009 + Number(name.slice(1)));
+
+export const TEST_LINK = linkName("bcast:eth0");
+
+/** Creates a new daemon generation from the state that the previous one saved. */
+export function startDaemon(
+  config: ClusterConfig,
+  self: NodeName,
+  { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock }: SimulatedHost,
+  moment: Instant,
+  { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
+): SimulatedDaemon {
+  const now = clock.at(moment);
+  // Capture the saved state now, because `recreate` must not see this generation's own writes.
+  const [left, lease] = [runtime.saved ?? saved, runtime.lease];
+  const recreate = () =>
+    new Node({
+      ...resumeConfig(file ?? config, kept),
+      self,
+      generation,
+      keys: TEST_KEYS,
+      text: configTextOf(file ?? config),
+      release: release ?? releaseOf(versions, self, generation),
+      saved: left,
+      lease,
+      boot,
+      agents: new Map(),
+      processors: 2,
+      random: randomForGeneration(self, generation),
+      now,
+      wall: moment,
+    });
+  return createDaemon(recreate(), recreate, file ?? config, now, recorded ? [] : null);
+}
+
+export const createDaemon = (
+  node: Node,
+  recreate: () => Node,
+  working: ClusterConfig,
+  now: Instant,
+  recordedInputs: SimulatedDaemon["recordedInputs"],
+): SimulatedDaemon => ({
+  node,
+  paused: false,
+  waiting: [],
+  cancelled: new Set(),
+  agents: new Map(),
+  working,
+  wakeAt: now,
+  recordedInputs,
+  recreate,
+});

@@ -1,0 +1,25 @@
+/** The exit statuses with which simulated agents fail. */
+import type { Random } from "../../../src/base/mod.ts";
+import type { AgentAction } from "../../../src/model/mod.ts";
+
+/** All failures of OCF 1.1, and one status that it does not define. */
+const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
+
+/**
+ * Picks a failure status that does not misreport the resource's state. The agent fault `lies`
+ * covers false reports.
+ */
+export function randomFailureStatus(
+  random: Random,
+  action: AgentAction,
+  isRunning: boolean,
+): number {
+  const misleading = misleadingStatuses(action, isRunning);
+  return random.pick(STATUSES.filter((status) => !misleading.includes(status)));
+}
+
+function misleadingStatuses(action: AgentAction, isRunning: boolean): readonly number[] {
+  if (action === "stop") return isRunning ? [7] : [];
+  if (action === "probe") return isRunning ? [2, 5, 7, 8, 190, 191] : [8, 190, 191];
+  return action === "monitor" && !isRunning ? [8, 190, 191] : [];
+}

@@ -1,0 +1,301 @@
+/**
+ * The true state of a simulated host, independent of its daemon's view: resources, disk, power and
+ * clock.
+ */
+import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
+import type {
+  AgentAction,
+  ClusterConfig,
+  InheritedLease,
+  Instant,
+  Millis,
+  Release,
+  ResourceId,
+} from "../../../src/model/mod.ts";
+import type { SavedConfigState, SavedState } from "../../../src/engine/node/mod.ts";
+import type { HostClock } from "./clock.ts";
+import { randomFailureStatus } from "./exit_statuses.ts";
+import { ServiceFaults } from "../faults/service_faults.ts";
+
+export interface SimulatedDisk {
+  generation: number;
+  saved: SavedState | null;
+  /** The last saved active configuration. */
+  config: SavedConfigState | null;
+  /** The previous saved state, which a fault can restore. */
+  before: SavedState | null;
+  /** The error with which writes fail. Null if the disk accepts writes. */
+  writeError: string | null;
+  /** When the pending writes will have finished. */
+  busyUntil: Instant;
+  /** Operations on cluster.toml wait until then. */
+  stalledUntil: Instant;
+}
+
+export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
+  if (disk.writeError === null) [disk.before, disk.saved] = [disk.saved, state];
+  // Removing the marker of the node entries needs no free space.
+  else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
+}
+
+/** The contents of /run, which survive a daemon restart but not a reboot. */
+interface Runtime {
+  lease: InheritedLease | null;
+  /** The latest saved state. It is written here before it reaches the disk. */
+  saved: SavedState | null;
+}
+
+/** How the agents of one run behave. */
+export interface AgentProfile {
+  /** The maximum duration of a start, promotion or migration. */
+  readonly slowestStart: number;
+  readonly slowestStop: number;
+  readonly startFails: number;
+  /**
+   * The promotion scores from which agents of promotable clones pick after a start. If absent, they
+   * set none.
+   */
+  readonly scores?: readonly number[];
+  /** The probability that a killed agent has already performed its operation. */
+  readonly halfDone?: number;
+  /** By resource: the resources that make its stop or demotion fail while they run on the same host. */
+  readonly dependents?: Readonly<Record<string, readonly string[]>>;
+}
+
+/**
+ * A fault of a resource agent. With `hangs`, it runs until it is killed. With `lies`, it reports
+ * success without acting.
+ */
+export type AgentFault = "fails" | "hangs" | "lies";
+
+/** The state of a paused virtual machine or a suspended host. */
+export interface HostFreeze {
+  readonly since: Instant;
+  readonly clock: "stands" | "goes on";
+  /**
+   * The work that became due during the freeze, each with its delay from the start of the freeze.
+   */
+  readonly work: { readonly after: Millis; readonly run: () => void }[];
+  readonly datagrams: (() => void)[];
+}
+
+export class SimulatedHost {
+  readonly running = new Set<ResourceId>();
+  /** The running resources that are promoted. */
+  readonly promoted = new Set<ResourceId>();
+  /**
+   * Resources that are still running or promoted although their agent reported a successful stop or
+   * demotion.
+   */
+  readonly misreported = new Set<ResourceId>();
+  /** Services that fail their health check until they are started again. */
+  readonly frozenServices = new Set<ResourceId>();
+  readonly faults = new ServiceFaults();
+  /** When each slowly starting service begins to pass its health check. */
+  readonly #readyAt = new Map<ResourceId, number>();
+  readonly disk: SimulatedDisk = {
+    generation: 0,
+    saved: null,
+    config: null,
+    before: null,
+    writeError: null,
+    busyUntil: 0 as Instant,
+    stalledUntil: 0 as Instant,
+  };
+  /** When each resource's current agent will exit, even if the daemon that started it has died. */
+  readonly busyUntil = new Map<ResourceId, Instant>();
+  /** The host's cluster.toml. Null means the cluster's initial configuration. */
+  file: ClusterConfig | null = null;
+  /** The installed version of hb. If null, `releaseOf` chooses one for each generation. */
+  release: Release | null = null;
+  isConfigReadOnly = false;
+  hasStagedFile = false;
+  readonly runtime: Runtime = { lease: null, saved: null };
+  /** The active agent faults, by action and resource, such as `stop r1`. */
+  readonly agentFaults = new Map<string, AgentFault>();
+  /** The factor by which agents take longer than usual. */
+  slowness = 1;
+  boots = 0;
+  /** False while the host is switched off. Its daemon cannot start then. */
+  powered = true;
+  /** True if a clone of this host has run under the same node name. */
+  wasCloned = false;
+  /** True if the host has failed permanently. */
+  isLost = false;
+  frozen: HostFreeze | null = null;
+  /** The boot ID that a snapshot rollback or cloning has imposed. Null after a normal boot. */
+  imposedBootId: string | null = null;
+  /** When the watchdog will reset the host unless it is fed. Null if the watchdog is not armed. */
+  resetAt: Instant | null = null;
+  /** If true, agent faults and random start failures are disabled. */
+  reliable = false;
+  /**
+   * The seed for failure statuses. It is derived from the agents' durations, so that picking a
+   * status does not shift other random values.
+   */
+  #statusSeed = 0;
+
+  constructor(
+    private readonly random: Random,
+    private readonly agentProfile: AgentProfile,
+    readonly clock: HostClock,
+  ) {}
+
+  /** The boot ID. After a snapshot rollback, it is the ID from the time of the snapshot. */
+  get boot(): string {
+    return this.imposedBootId ?? `boot ${this.boots}`;
+  }
+
+  /** Discards all state that a reboot loses, including the running resources. */
+  crash(): void {
+    this.running.clear();
+    this.promoted.clear();
+    this.misreported.clear();
+    this.busyUntil.clear();
+    this.runtime.lease = this.runtime.saved = null;
+    this.resetAt = null;
+    this.frozen = null;
+    this.imposedBootId = null;
+    this.boots += 1;
+  }
+
+  isWarmingUp(id: ResourceId, now: Instant): boolean {
+    return this.running.has(id) && now < (this.#readyAt.get(id) ?? -Infinity);
+  }
+
+  agentFaultOf(action: AgentAction, id: ResourceId): AgentFault | null {
+    return this.reliable
+      ? null
+      : this.agentFaults.get(`${action} ${id.replace(/:\d+$/, "")}`) ?? null;
+  }
+
+  duration(operation: Operation): number {
+    const usual = this.#usual(operation);
+    this.#statusSeed = Math.imul(this.#statusSeed, 31) + Math.round(1000 * usual);
+    return this.slowness * usual;
+  }
+
+  #usual({ action }: Operation): number {
+    const { slowestStart, slowestStop } = this.agentProfile;
+    switch (action) {
+      case "start":
+      case "promote":
+      case "migrate_to":
+      case "migrate_from":
+        return this.random.between(1, slowestStart);
+      case "stop":
+      case "demote":
+        return this.random.between(1, slowestStop);
+      case "probe":
+      case "monitor":
+      case "notify":
+      case "reload":
+      case "announce":
+        return this.random.between(1, 10);
+    }
+  }
+
+  #failure(action: AgentAction, id: ResourceId): Outcome {
+    return exitOutcome(
+      randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
+    );
+  }
+
+  #fails(): boolean {
+    return this.random.chance(this.agentProfile.startFails) && !this.reliable;
+  }
+
+  /**
+   * Returns the promotion score that the agent sets after the operation, or null if it sets none.
+   */
+  scoreAfter({ action, meta }: Operation, outcome: Outcome): string | null {
+    const { scores } = this.agentProfile;
+    if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
+    return outcome.kind === "exited" && outcome.status === 0
+      ? String(this.random.pick(scores))
+      : null;
+  }
+
+  /** Kills the agent, which may already have performed the operation. */
+  interrupt(operation: Operation): void {
+    const { halfDone = 0 } = this.agentProfile;
+    if (halfDone > 0 && this.random.chance(halfDone)) this.#execute(operation);
+  }
+
+  /** The running resource that makes this operation fail, or null. */
+  blockerOf({ action, resource: { id } }: Operation): string | null {
+    if ((action !== "stop" && action !== "demote") || !this.running.has(id)) return null;
+    return this.agentProfile.dependents?.[id]?.find((each) =>
+      this.running.has(each as ResourceId)
+    ) ??
+      null;
+  }
+
+  /** Performs the operation, subject to the active faults, and returns the agent's result. */
+  perform(operation: Operation, now: Instant): Outcome {
+    const { action, resource: { id } } = operation;
+    if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
+    if (action === "start" && !this.running.has(id)) {
+      const failure = this.faults.find("startsFail", id);
+      if (failure !== undefined) return exitOutcome(failure.status);
+      this.#readyAt.set(id, now + (this.faults.find("slowStart", id)?.takes ?? 0));
+    }
+    if (this.blockerOf(operation) !== null) return exitOutcome(1);
+    const agentFault = this.agentFaultOf(action, id);
+    if (action === "probe" && this.agentFaultOf("monitor", id) === "fails") {
+      return this.#failure(action, id);
+    }
+    if (agentFault === null) return this.#execute(operation);
+    if (agentFault === "fails") return this.#failure(action, id);
+    const untrue = action === "stop" ? this.running.has(id) : this.promoted.has(id);
+    if (untrue && (action === "stop" || action === "demote")) this.misreported.add(id);
+    return exitOutcome(0);
+  }
+
+  #execute({ action, resource }: Operation): Outcome {
+    if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
+    switch (action) {
+      case "start":
+        if (this.#fails()) return this.#failure(action, resource.id);
+        this.running.add(resource.id);
+        return exitOutcome(0);
+      case "stop":
+        this.running.delete(resource.id);
+        this.promoted.delete(resource.id);
+        this.misreported.delete(resource.id);
+        return exitOutcome(0);
+      case "probe":
+      case "monitor":
+        if (this.promoted.has(resource.id)) return exitOutcome(8);
+        return exitOutcome(this.running.has(resource.id) ? 0 : 7);
+      case "promote":
+        if (!this.running.has(resource.id)) return exitOutcome(7);
+        this.promoted.add(resource.id);
+        return exitOutcome(0);
+      case "demote":
+        this.promoted.delete(resource.id);
+        this.misreported.delete(resource.id);
+        return exitOutcome(this.running.has(resource.id) ? 0 : 7);
+      // The resource leaves the source here, and appears on the target with `migrate_from`.
+      case "migrate_to":
+        if (!this.running.has(resource.id)) return exitOutcome(1);
+        this.running.delete(resource.id);
+        return exitOutcome(0);
+      case "migrate_from":
+        this.running.add(resource.id);
+        return exitOutcome(0);
+      case "notify":
+      case "reload":
+      case "announce":
+        return exitOutcome(0);
+    }
+  }
+}
+
+export const exitOutcome = (status: number): Outcome => ({
+  kind: "exited",
+  status,
+  output: "",
+  notes: [],
+});

@@ -1,0 +1,64 @@
+/**
+ * Decodes the datagrams of all nodes for tests, whatever their recipient and without replay
+ * protection.
+ */
+import type { ClusterKeys, NodeName } from "../../../src/model/mod.ts";
+import {
+  expandShortHeartbeat,
+  type FullHeartbeat,
+} from "../../../src/engine/wire/short_heartbeat.ts";
+import {
+  decodeMessage,
+  type Message,
+  openEnvelope,
+  PROTOCOL_LEVELS,
+} from "../../../src/engine/wire/mod.ts";
+import { readRelayed } from "../../../src/engine/wire/relayed.ts";
+import { TEST_KEYS } from "./cluster.ts";
+
+export interface SniffedMessage {
+  readonly from: NodeName;
+  /**
+   * Null if the message still lacks fragments, or is a short heartbeat whose full heartbeat was not
+   * seen.
+   */
+  readonly message: Message | null;
+}
+
+export class MessageSniffer {
+  readonly #parts = new Map<string, Uint8Array[]>();
+  /**
+   * The full heartbeats that short ones may refer to, by sender, generation and first sequence
+   * number.
+   */
+  readonly #fullHeartbeats = new Map<string, FullHeartbeat>();
+
+  constructor(private readonly keys: ClusterKeys = TEST_KEYS) {}
+
+  /** Decodes a datagram. Returns null if it is not a valid message of a node. */
+  read(datagram: Uint8Array): SniffedMessage | null {
+    const opened = openEnvelope(readRelayed(datagram).datagram, "test", this.keys);
+    if (!opened.ok) return null;
+    const { from, generation, seq, part, parts, body } = opened.value;
+    const sender = `${from} ${generation}`;
+    const id = `${sender} ${seq - part}`;
+    const have = this.#parts.get(id) ?? [];
+    have[part] = body;
+    this.#parts.set(id, have);
+    if (Object.keys(have).length < parts) return { from, message: null };
+    const decoded = decodeMessage(
+      Uint8Array.from(have.flatMap((one) => [...one])),
+      PROTOCOL_LEVELS,
+    );
+    if (!decoded.ok) return null;
+    const { at, message } = decoded.value;
+    if (message.kind === "beat") {
+      const whole = this.#fullHeartbeats.get(`${sender} ${message.as}`);
+      return { from, message: whole === undefined ? null : expandShortHeartbeat(message, whole) };
+    }
+    if (message.kind === "keepalive") {
+      this.#fullHeartbeats.set(id, { seq: seq - part, at, keepalive: message });
+    }
+    return { from, message };
+  }
+}

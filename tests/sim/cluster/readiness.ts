@@ -1,0 +1,50 @@
+/** Simulates readiness verifications. They begin with the first `unready` fault, or with `enable`. */
+import type { Millis, NodeName, ResourceConfig } from "../../../src/model/mod.ts";
+import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
+
+export class SimulatedReadiness {
+  duration: Millis = 100;
+  #isEnabled = false;
+  readonly #broken = new Set<string>();
+
+  constructor(private readonly cluster: SimulatedCluster) {}
+
+  /** Makes a verification due on every node, now and at each start of a daemon. */
+  enable(): void {
+    this.#isEnabled = true;
+    for (const [name, daemon] of this.cluster.daemons) {
+      this.cluster.onHost(name, 0, () => this.start(name, daemon));
+    }
+  }
+
+  /** Makes the preflight fail from the next verification on. Returns the repair. */
+  breakOn(node: NodeName, resource: string): () => void {
+    this.#broken.add(`${node} ${resource}`);
+    return () => this.#broken.delete(`${node} ${resource}`);
+  }
+
+  repairAll(): void {
+    this.#broken.clear();
+    if (this.#isEnabled) this.enable();
+  }
+
+  start(name: NodeName, daemon: SimulatedDaemon): void {
+    if (this.#isEnabled) this.cluster.deliver(name, daemon, { kind: "readinessDue" });
+  }
+
+  verify(name: NodeName, daemon: SimulatedDaemon, resources: readonly ResourceConfig[]): void {
+    const { faults } = this.cluster.host(name);
+    const findings = [
+      ...resources.filter(({ id }) => this.#broken.has(`${name} ${id}`))
+        .map(({ id }) => ({ kind: "preflight", resource: id, reason: "syntax error" } as const)),
+      ...resources.filter(({ id }) => faults.find("agentMissing", id)).map(({ id }) =>
+        ({ kind: "file", resource: id, path: `/agents/${id}`, reason: "no such file" }) as const
+      ),
+    ];
+    this.cluster.onHost(
+      name,
+      this.duration,
+      () => this.cluster.deliver(name, daemon, { kind: "readinessVerified", findings }),
+    );
+  }
+}

@@ -1,0 +1,23 @@
+/** A disk with SCSI persistent reservations, as fence_scsi operates it. Keys survive a reboot. */
+import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { NodeName } from "../../../src/model/mod.ts";
+
+export class SharedDisk {
+  /** The nodes that can write. */
+  readonly keys = new Set<NodeName>();
+
+  act({ action, target }: FenceOperation, caller: NodeName): FenceOutcome {
+    if (target === null) return { kind: "done" };
+    if (action === "status") return { kind: this.keys.has(target) ? "done" : "isOff" };
+    if (action === "on") {
+      if (target !== caller) throw new Error(`${caller} registered the key of ${target}`);
+      this.keys.add(target);
+      return { kind: "done" };
+    }
+    // The agent reports "Already OFF" even to a caller that is fenced itself.
+    if (!this.keys.has(target)) return { kind: "done" };
+    if (!this.keys.has(caller)) return { kind: "failed", why: "reservation conflict" };
+    this.keys.delete(target);
+    return { kind: "done" };
+  }
+}

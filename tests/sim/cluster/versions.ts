@@ -1,0 +1,62 @@
+/**
+ * Simulates a cluster with two versions of hb. Each daemon generation gets a random version, so
+ * crashes and restarts can change it. The newer version supports one more protocol level, adds
+ * fields to its messages, and sometimes sends a kind of message that the older one does not know.
+ */
+import type { ClusterConfig, ClusterKeys, NodeName, Release } from "../../../src/model/mod.ts";
+import {
+  bodyCapacity,
+  openEnvelope,
+  PROTOCOL_LEVELS,
+  sealEnvelope,
+} from "../../../src/engine/wire/mod.ts";
+import { readRelayed } from "../../../src/engine/wire/relayed.ts";
+import { withUnknownFields } from "../../support/with_more.ts";
+
+export const CURRENT_RELEASE: Release = { version: "0.1.0", ...PROTOCOL_LEVELS };
+export const NEWER_RELEASE: Release = {
+  version: "0.2.0",
+  ...PROTOCOL_LEVELS,
+  highest: PROTOCOL_LEVELS.highest + 1,
+};
+
+/** The newer version gives one in this many datagrams an unknown message kind. */
+const UNKNOWN_KIND_PERIOD = 50;
+
+const text = { encode: new TextEncoder(), decode: new TextDecoder() };
+
+/**
+ * Returns the hb version of one daemon generation. All have the same version if `seed` is
+ * undefined.
+ */
+export function releaseOf(seed: number | undefined, name: NodeName, generation: number): Release {
+  if (seed === undefined) return CURRENT_RELEASE;
+  const mixed = Math.imul(seed ^ Math.imul(generation, 0x9e3779b1), 0x85ebca6b) ^
+    Math.imul(Number(name.slice(1)), 0xc2b2ae35);
+  return ((mixed ^ (mixed >>> 15)) & 1) === 0 ? CURRENT_RELEASE : NEWER_RELEASE;
+}
+
+/**
+ * Rewrites a datagram as the sender's version would send it. A message that would not fit into one
+ * datagram is left unchanged.
+ * @param seed undefined if all nodes have the same version.
+ */
+export function rewriteForVersion(
+  seed: number | undefined,
+  { name: cluster }: ClusterConfig,
+  keys: ClusterKeys,
+  bytes: Uint8Array,
+): Uint8Array {
+  if (seed === undefined || readRelayed(bytes).hops > 0) return bytes;
+  const opened = openEnvelope(bytes, cluster, keys);
+  if (!opened.ok) return bytes;
+  const { mark: _, ...envelope } = opened.value;
+  const { from, generation, parts, seq } = envelope;
+  if (parts > 1 || releaseOf(seed, from, generation) === CURRENT_RELEASE) return bytes;
+  const message = JSON.parse(text.decode.decode(envelope.body));
+  const kind = seq % UNKNOWN_KIND_PERIOD === 0 ? "song" : message.kind;
+  const body = text.encode.encode(JSON.stringify(withUnknownFields({ ...message, kind })));
+  return body.length > bodyCapacity(cluster, from, keys[0])
+    ? bytes
+    : sealEnvelope({ ...envelope, body }, keys[0]);
+}

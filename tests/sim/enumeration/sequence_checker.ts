@@ -1,0 +1,294 @@
+/**
+ * Checks one sequence against the hosts' true state and the replies to its commands. The violations
+ * are:
+ *
+ * - `split brain`: the database runs on two hosts, although the guarantee table covers every fault.
+ * - `lost`: hb acts against an acknowledged change, or no longer has it after the repair.
+ * - `needless`: see `checks/harm.ts`; or hb fences a node that it knew to be off.
+ * - `unavailable`: the database does not run, although a node could run it.
+ */
+import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import { type Fault as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
+import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
+import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
+import type { Effect } from "../../../src/engine/node/mod.ts";
+import type { Fault } from "../faults/fault.ts";
+import { hasNode } from "../generate/config_files.ts";
+import { HarmChecker } from "../checks/harm.ts";
+import { Violation } from "../checks/violation.ts";
+import {
+  type Administrator,
+  isSettingOn,
+  MAINTENANCE,
+  settingNameOf,
+  UNMANAGE,
+} from "./administrator.ts";
+import { configForVariant, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "./shapes.ts";
+import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
+
+/** The time that hb may need beyond the wait after each step. */
+const GRACE_PERIOD: Millis = 4 * DEADTIME;
+
+export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): boolean =>
+  guaranteesOf(config).some((row) => row.fault === fault && row.atMostOne);
+
+export class SequenceChecker {
+  readonly #harm: HarmChecker;
+  /** Nodes that shut down or were confirmed off, while the other nodes have kept quorum since. */
+  readonly #knownOff = new Set<NodeName>();
+  /** Absent nodes that may have left the database running because of maintenance. */
+  readonly #mayRun = new Set<NodeName>();
+  /** Nodes that have not met their peers since a cold start (`wait_for_all`). */
+  readonly #waiting = new Set<NodeName>();
+  /** Nodes that have had no chance to receive the last acknowledged change. */
+  readonly #uninformed = new Set<NodeName>();
+  /** True after a fault for which the guarantee table allows a split brain. */
+  #isOutsideTable = false;
+  /**
+   * The two-node window: one of two nodes has run alone while only its peer had an acknowledged
+   * change. Without a third vote it cannot know of that change.
+   */
+  #hasRunUninformed = false;
+  #mayHaveForked = false;
+  /** The node on which quorum is overridden. */
+  #proxy: NodeName | null = null;
+
+  constructor(private readonly site: SimulatedSite, private readonly admin: Administrator) {
+    const { cluster } = site;
+    this.#harm = new HarmChecker(cluster, {
+      get config() {
+        return site.config;
+      },
+      networkConditions: RELIABLE_NETWORK,
+      hardware: SITE_HARDWARE,
+    });
+    cluster.afterStep = () => this.#harm.afterStep();
+    cluster.onAgent = (name, operation, outcome) => this.#onAgent(name, operation, outcome);
+    cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
+    site.onFault = (fault) => this.#onFault(fault);
+    site.onColdStart = (name) => {
+      this.#waiting.add(name);
+      this.#knownOff.delete(name);
+      this.#checkOverride(name);
+    };
+    admin.onOverridden = (proxy) => {
+      this.#proxy = proxy;
+      this.#waiting.delete(proxy);
+      this.#hasRunUninformed ||= this.#uninformed.has(proxy);
+      for (const name of site.absent) {
+        this.#mayRun.delete(name);
+        this.#knownOff.add(name);
+      }
+    };
+    admin.onConfirmed = (node) => {
+      this.#mayRun.delete(node);
+      if (site.absent.length === 1) this.#waiting.clear();
+      this.#noteOff(node);
+    };
+    admin.onAcknowledged = (what) => {
+      for (const name of site.absent) this.#uninformed.add(name);
+      this.#mayHaveForked ||= what === "configuration" && this.#isWindowOpen();
+    };
+  }
+
+  /** Only the faults and settings that persist can explain a stop during the next step. */
+  beforeStep(): void {
+    const { site, admin } = this;
+    this.#harm.expireCauses();
+    for (const node of HOSTS) {
+      if (site.isHung(node) || site.isolated.has(node)) {
+        this.#harm.onFault({ kind: "stop", node, for: Infinity });
+      }
+      if ((["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }))) {
+        this.#harm.onFault({ kind: "ask", node, request: { kind: "standby", node, on: true } });
+      }
+    }
+  }
+
+  /** Must be called after the cluster has had time to react to a step. */
+  afterStep(): void {
+    const { site } = this;
+    const { connected, absent } = site;
+    this.#isWindowOpen();
+    if (site.hasVotes) this.#proxy = null;
+    for (const set of [this.#uninformed, this.#waiting]) {
+      const hasMet = absent.length === 0 || connected.some((name) => !set.has(name));
+      if (hasMet) connected.forEach((name) => set.delete(name));
+    }
+    for (const name of connected) this.#mayRun.delete(name);
+    for (const name of absent) {
+      if (this.#isPausedOn(name)) this.#mayRun.add(name);
+    }
+    if (site.waitUntil(() => site.active.length > 0 || !this.#couldRun(), GRACE_PERIOD)) return;
+    throw new Violation(`unavailable: ${DB} runs nowhere, although a node could run it`);
+  }
+
+  /** Must be called after all faults are repaired. */
+  checkChanges(): void {
+    if (this.site.waitUntil(() => this.#lostChange() === null, GRACE_PERIOD)) return;
+    throw new Violation(`lost: ${this.#lostChange()}`);
+  }
+
+  /** Must be called after all maintenance has ended. */
+  checkPlacement(): void {
+    const { site } = this;
+    const misplaced = (): NodeName | undefined => site.active.find((name) => this.#isBarred(name));
+    site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, GRACE_PERIOD);
+    if (site.active.length > 1) throw new Violation(`split brain: ${DB} stays on two hosts`);
+    if (misplaced() === undefined) return;
+    throw new Violation(`lost: ${DB} stays on ${misplaced()} despite a ban or standby`);
+  }
+
+  #onFault(fault: Fault): void {
+    const { site } = this;
+    if (fault.kind === "stop") {
+      this.#isOutsideTable ||= site.active.includes(fault.node) &&
+        !isCoveredByGuarantee(site.config, "hang");
+    }
+    if (fault.kind === "deaf") this.#isOutsideTable ||= !isCoveredByGuarantee(site.config, "cut");
+    this.#harm.onFault(fault);
+  }
+
+  /** An override ends with the proxy's boot, and requires that starting nodes reach the proxy. */
+  #checkOverride(starting: NodeName): void {
+    const { site } = this;
+    if (starting === this.#proxy) this.#proxy = null;
+    if (this.#proxy === null || !site.active.includes(this.#proxy)) return;
+    this.#isOutsideTable ||= !site.isUp(this.#proxy) || site.isolated.size > 0;
+  }
+
+  #noteOff(node: NodeName): void {
+    if (this.site.hasVotes) this.#knownOff.add(node);
+  }
+
+  #onEffect(name: NodeName, effect: Effect): void {
+    if (effect.kind === "reply") this.admin.onReply(effect);
+    if (effect.kind === "exit") this.site.cluster.onHost(name, 0, () => this.#onExit(name));
+    if (effect.kind === "runFence" && effect.operation.action === "off") {
+      const { target } = effect.operation;
+      if (target !== null && this.#knownOff.has(target)) {
+        throw new Violation(`needless: ${name} fences ${target}, which was known to be off`);
+      }
+    }
+    this.#harm.onEffect(name, effect);
+  }
+
+  /** A shutdown is known only if the final heartbeat could reach another node. */
+  #onExit(name: NodeName): void {
+    const { connected, isolated } = this.site;
+    if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
+  }
+
+  /**
+   * Called when another node fails or shuts down, because an absent node could then regain quorum
+   * unnoticed.
+   */
+  forgetOffNodes(): void {
+    this.#knownOff.clear();
+  }
+
+  #onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+    const { action } = operation;
+    if (outcome === null && (action === "start" || action === "stop")) {
+      const isInWindow = this.#isWindowOpen();
+      if (action === "start") this.#checkExclusive(name, isInWindow);
+      const change = isInWindow ? null : this.#changeAgainst(name, operation);
+      if (change !== null) throw new Violation(`lost: ${name} ${action}s ${DB} despite ${change}`);
+    }
+    if (this.#hasRunUninformed) this.#harm.end();
+    this.#harm.onAgent(name, operation, outcome);
+  }
+
+  #checkExclusive(name: NodeName, isInWindow: boolean): void {
+    const other = this.site.active.find((each) => each !== name);
+    if (other === undefined || this.#isOutsideTable) return;
+    if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) return;
+    throw new Violation(`split brain: ${name} starts ${DB} while it runs on ${other}`);
+  }
+
+  /** Names the acknowledged change that forbids a start or stop, or returns null. */
+  #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
+    const { admin } = this;
+    // A node that has missed the setting stops its resources when it loses its lease.
+    if (action === "stop" && this.#uninformed.has(node)) return null;
+    const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
+    const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
+      .find((each) => admin.isOn(each));
+    if (setting !== undefined) return settingNameOf(setting);
+    return action === "start" && editNumberOf(resource) < admin.contents.edit
+      ? "a later revision"
+      : null;
+  }
+
+  #isWindowOpen(): boolean {
+    const { site } = this;
+    return this.#hasRunUninformed ||= this.#uninformed.values().some((name) => {
+      const file = site.fileOn(name);
+      return site.isUp(name) && isTwoNodeCluster(file) &&
+        !(file.waitForAll && this.#waiting.has(name)) &&
+        file.nodes.some((each) => !site.isUp(each.name) || site.isolated.has(each.name));
+    });
+  }
+
+  #isPausedOn(node: NodeName): boolean {
+    return [MAINTENANCE, UNMANAGE, { kind: "maintenance", node } as const]
+      .some((setting) => this.admin.mayBeOn(setting));
+  }
+
+  #isBarred(node: NodeName): boolean {
+    return (["ban", "standby"] as const).some((kind) => this.admin.isOn({ kind, node }));
+  }
+
+  #couldRun(): boolean {
+    const { site, admin } = this;
+    const { connected, absent, config } = site;
+    // A node that has missed an addition rejects the new node's heartbeats, and so its vote.
+    const voters = connected.filter((name) =>
+      connected.every((peer) => hasNode(site.fileOn(name), peer))
+    );
+    const isMembershipInDoubt = admin.inDoubt.some(({ nodes }) =>
+      nodes.length !== site.members.length
+    );
+    const hasQuorum = voters.length >= site.members.length - 1 ||
+      connected.some((name) => name === this.#proxy);
+    if (!hasQuorum || isMembershipInDoubt) return false;
+    if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
+    // Maintenance pauses the monitor, so hb must assume that the database still runs there.
+    if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
+    const isBlocking = (name: NodeName): boolean =>
+      site.runners.includes(name) &&
+      (this.#mayRun.has(name) ||
+        (site.isFenced && !site.canBeFenced(name) && !this.#knownOff.has(name)));
+    return !absent.some(isBlocking) && connected.some((node) => this.#isEligible(node));
+  }
+
+  #isEligible(node: NodeName): boolean {
+    const { site, admin } = this;
+    // In the two-node window, the node can still obey a setting that has ended.
+    if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
+    const cannotInstall = site.isFull(node) &&
+      [admin.contents, ...admin.inDoubt].some((each) =>
+        site.fileOn(node) !== configForVariant(each)
+      );
+    return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
+      !(["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }));
+  }
+
+  #lostChange(): string | null {
+    const { site, admin } = this;
+    for (const name of site.members) {
+      const status = site.statusOn(name);
+      if (status === undefined) return `${name} has no daemon`;
+      for (const { setting, on } of admin.entries.values()) {
+        const isRemoved = setting.node !== null && !site.members.includes(setting.node);
+        if (on === null || isRemoved || isSettingOn(status, setting) === on) continue;
+        return `${name} lacks the acknowledged ${on ? "" : "end of "}${settingNameOf(setting)}`;
+      }
+      const isCurrent = [admin.contents, ...admin.inDoubt].map(configForVariant).includes(
+        site.fileOn(name),
+      );
+      if (!isCurrent && !this.#mayHaveForked) return `${name} lacks the acknowledged configuration`;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,238 @@
+/**
+ * Changes the configuration as an administrator does, by command and by editing files. Every change
+ * adds a marker and none removes one, so a file that loses a marker has lost a change.
+ */
+import { hashOfText } from "../../../src/config/mod.ts";
+import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import type { Event } from "../../../src/engine/node/mod.ts";
+import { ChangeLedger, markersIn } from "../../support/lab/change_ledger.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { ConfigChangeFault } from "./fault.ts";
+import { configTextOf } from "../cluster/config_distribution.ts";
+import { wipeSavedState } from "./identity_faults.ts";
+import { Violation } from "../checks/violation.ts";
+
+const POLL: Millis = 25;
+const COMMAND_TIMEOUT: Millis = 4000;
+const CONVERGENCE_LIMIT: Millis = 40_000;
+/** The next change overwrites this backup. */
+const ROUTINE_BACKUP = ".old";
+
+export class ConfigAdmin {
+  readonly #ledger = new ChangeLedger();
+  /** The text that each host's daemon loaded last. */
+  readonly #loaded = new Map<NodeName, string>();
+  /** The marker of each manual edit, by the edit's number. */
+  readonly #edits = new Map<number, string>();
+  /** Each host's text after its last manual edit. */
+  readonly #edited = new Map<NodeName, string>();
+  /** True if a manual edit may have made the files differ in a way that hb must not resolve. */
+  #mayConflict = false;
+  /**
+   * True if a daemon started with an installed file that its saved state lacked, and treated it as
+   * a manual edit.
+   */
+  #hasUnsavedInstall = false;
+  /** Each host's text after its last installation by hb. */
+  readonly #installed = new Map<NodeName, string>();
+  /** The markers that each change with `--force` has merged, by the change's own marker. */
+  readonly #forced = new Map<string, readonly string[]>();
+  /** The backup of each node that has lost a fork and has not logged the loss yet. */
+  readonly #unreportedForks = new Map<NodeName, string>();
+
+  constructor(private readonly cluster: SimulatedCluster) {}
+
+  perform(fault: ConfigChangeFault): void {
+    if (this.#divergence() === null) this.#mayConflict = this.#hasUnsavedInstall = false;
+    switch (fault.kind) {
+      case "set":
+        return void this.#change(fault.node);
+      case "edit":
+        return this.#edit(fault);
+      case "merge":
+        return this.#merge(fault.node);
+      case "reinstall":
+        return this.#reinstall(fault);
+    }
+  }
+
+  onStart(name: NodeName): void {
+    const { runtime, disk } = this.cluster.host(name);
+    const text = this.#installed.get(name);
+    if (text === undefined || text !== this.#fileOf(name)) return;
+    this.#hasUnsavedInstall ||= (runtime.saved ?? disk.saved)?.revision?.hash !== hashOfText(text);
+  }
+
+  onLoad(name: NodeName, text: string): void {
+    this.#loaded.set(name, text);
+    failOn(this.#ledger.refusedIn(name, text));
+  }
+
+  /** hb is about to replace the host's cluster.toml, and to save it with the suffix `backup`. */
+  onInstall(name: NodeName, text: string, backup: string): void {
+    const before = this.#fileOf(name);
+    this.#installed.set(name, text);
+    const lost = missingFrom(text, before);
+    if (lost.length === 0) return;
+    const isManual = this.#edited.get(name) === before;
+    if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
+    for (const marker of lost) this.#ledger.finish(marker, "superseded");
+    // A forced file also replaces a change that commits after the administrator has merged the files.
+    const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
+    if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
+    if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
+    if (backup === ROUTINE_BACKUP) failOn(`Fork lost without a backup: ${name} loses ${lost[0]}`);
+    this.#unreportedForks.set(name, backup);
+  }
+
+  onEvent(name: NodeName, event: Event): void {
+    if (event.kind === "revisionDiscarded" && this.#unreportedForks.get(name) === event.backup) {
+      this.#unreportedForks.delete(name);
+    }
+  }
+
+  /** After all faults are repaired, the nodes must converge and accept another change. */
+  verify(): void {
+    const [first] = this.cluster.names as [NodeName];
+    // Heartbeats that were lost before the repair can still cause an election.
+    this.cluster.run(2 * this.cluster.config.deadtime);
+    this.#waitUntil(() => this.#divergence() === null, 2 * COMMAND_TIMEOUT);
+    this.#merge(first);
+    this.#converge();
+    const marker = this.#change(first);
+    const isAccepted = (): boolean => this.#ledger.markers("acknowledged").includes(marker);
+    this.#waitUntil(isAccepted, COMMAND_TIMEOUT);
+    if (!isAccepted()) failOn("Change not accepted by a healthy cluster");
+    this.#converge();
+    for (const name of this.#unreportedForks.keys()) failOn(`Fork lost without a warning: ${name}`);
+  }
+
+  #converge(): void {
+    this.#waitUntil(() => this.#divergence() === null, CONVERGENCE_LIMIT);
+    failOn(this.#divergence());
+  }
+
+  #waitUntil(isMet: () => boolean, limit: Millis): void {
+    const until = later(this.cluster.now, limit);
+    while (!isMet() && this.cluster.now < until) this.cluster.run(10 * POLL);
+  }
+
+  #divergence(): string | null {
+    const { names } = this.cluster;
+    for (const name of names) {
+      const text = this.#fileOf(name);
+      const mismatch = this.#ledger.mismatch(name, text);
+      if (mismatch !== null) return mismatch;
+      if (names.some((other) => this.#loaded.get(other) !== text)) {
+        return `No convergence: not all nodes have loaded the file of ${name}`;
+      }
+      if (this.cluster.host(name).hasStagedFile) return `Staged file left on ${name}`;
+    }
+    return null;
+  }
+
+  /** Runs `hb set`, or `hb apply --force` with the union of all files. Returns the new marker. */
+  #change(name: NodeName, force = false): string {
+    const { cluster } = this;
+    const id = this.#ledger.begin();
+    const daemon = cluster.daemons.get(name);
+    if (daemon === undefined || daemon.paused) return id;
+    const until = later(cluster.now, COMMAND_TIMEOUT);
+    const next = (step: () => void): void =>
+      cluster.onHost(name, POLL, () => {
+        if (cluster.daemons.get(name) !== daemon || cluster.now >= until) return;
+        if (daemon.paused) next(step);
+        else step();
+      });
+    const submit = (): void => {
+      const before = this.#loaded.get(name) ?? "";
+      const source = force ? cluster.names.map((each) => this.#fileOf(each)).join() : before;
+      if (force) this.#forced.set(id, markersIn(source));
+      const text = configTextOf(this.#configWith([...markersIn(source), id]));
+      const options = { what: id, login: null, force, withoutQuorum: false };
+      const request = {
+        kind: "changeConfig" as const,
+        id,
+        text,
+        base: hashOfText(before),
+        ...options,
+      };
+      next(() => {
+        this.#ledger.finish(id, "unknown");
+        cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+        next(poll);
+      });
+    };
+    const poll = (): void => {
+      const { revisions } = daemon.node.snapshot(cluster.host(name).clock.at(cluster.now));
+      const { state = "refused", why = "" } = revisions?.changes.find((one) => one.id === id) ?? {};
+      const isRefused = state === "refused" || state === "conflict";
+      const isActive = state === "committed" && markersIn(this.#fileOf(name)).includes(id);
+      if (!isRefused && !isActive) return next(poll);
+      this.#ledger.finish(id, isActive ? "acknowledged" : "refused");
+      if (state === "conflict") submit();
+      else cluster.note(name, `${id} is ${state} ${why}`);
+    };
+    submit();
+    return id;
+  }
+
+  #edit({ node, edit, then }: ConfigChangeFault & { kind: "edit" }): void {
+    const { cluster } = this;
+    const marker = this.#edits.get(edit) ?? this.#ledger.begin();
+    this.#edits.set(edit, marker);
+    this.#mayConflict = true;
+    const file = this.#configWith([...markersIn(this.#fileOf(node)), marker]);
+    cluster.host(node).file = file;
+    this.#edited.set(node, configTextOf(file));
+    if (then === "reload") cluster.reload(node, file);
+    if (then === "restart" && cluster.daemons.has(node)) {
+      cluster.kill(node);
+      cluster.onHost(node, POLL, () => cluster.start(node));
+    }
+  }
+
+  /** Resolves conflicting files by applying their union. */
+  #merge(name: NodeName): void {
+    // A node that is fenced before it saves its side of a fork treats that file as a manual edit.
+    const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
+    const mayConflict = this.#mayConflict ||
+      (this.#hasUnsavedInstall && this.#isFork(first, second));
+    if (mayConflict && this.#divergence() !== null) this.#change(name, true);
+  }
+
+  /** Until one of two partitioned nodes is fenced, both can commit. hb keeps only one revision. */
+  #isFork(one: string, other: string): boolean {
+    const { nodes, arbiter } = this.cluster.config;
+    return nodes.length === 2 && arbiter === null &&
+      missingFrom(one, other).length > 0 && missingFrom(other, one).length > 0;
+  }
+
+  #reinstall({ node, stale, for: downtime }: ConfigChangeFault & { kind: "reinstall" }): void {
+    const { cluster } = this;
+    wipeSavedState(cluster, node, "disk");
+    const host = cluster.host(node);
+    host.hasStagedFile = false;
+    if (stale) host.file = cluster.config;
+    cluster.onHost(node, downtime, () => cluster.start(node));
+  }
+
+  #fileOf(name: NodeName): string {
+    return configTextOf(this.cluster.host(name).file ?? this.cluster.config);
+  }
+
+  #configWith(markers: readonly string[]): ClusterConfig {
+    const { config } = this.cluster;
+    const attributes = Object.fromEntries(markers.toSorted().map((marker) => [marker, "yes"]));
+    const nodes = config.nodes.map((node, index) => index === 0 ? { ...node, attributes } : node);
+    return { ...config, nodes };
+  }
+}
+
+/** The markers of `source` that `text` lacks. */
+const missingFrom = (text: string, source: string): readonly string[] =>
+  markersIn(source).filter((marker) => !markersIn(text).includes(marker));
+
+function failOn(problem: string | null): void {
+  if (problem !== null) throw new Violation(problem);
+}

@@ -1,0 +1,386 @@
+/**
+ * The faults and administrator commands that a run can contain. Each includes its own duration, so
+ * the shrinker can remove any one of them.
+ */
+import type { Fault as PromisedFault } from "../../../src/config/mod.ts";
+import type {
+  AgentAction,
+  FenceDeviceName,
+  LinkName,
+  Millis,
+  NodeName,
+  PingName,
+  ResourceId,
+} from "../../../src/model/mod.ts";
+import type { Request } from "../../../src/engine/node/mod.ts";
+import type { DatagramKind } from "../cluster/transport.ts";
+import type { FenceBehaviour } from "../cluster/fence_devices.ts";
+import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
+import type { AgentFault } from "../cluster/host.ts";
+
+/** The actions of `config_admin.ts`. */
+export type ConfigChangeFault =
+  /** `hb set` adds a value. */
+  | { readonly kind: "set"; readonly node: NodeName }
+  /** A manual edit of cluster.toml. Edits with the same number add the same value. */
+  | {
+    readonly kind: "edit";
+    readonly node: NodeName;
+    readonly edit: number;
+    readonly then: "nothing" | "reload" | "restart";
+  }
+  /** `hb apply --force` resolves conflicting manual edits, if there are any. */
+  | { readonly kind: "merge"; readonly node: NodeName }
+  /** The host loses its state. If `stale` is set, it also returns with the first cluster.toml. */
+  | {
+    readonly kind: "reinstall";
+    readonly node: NodeName;
+    readonly stale: boolean;
+    readonly for: Millis;
+  };
+
+export type Fault =
+  | ConfigChangeFault
+  | ServiceFault
+  /** The directory of cluster.toml is read-only. */
+  | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
+  /** No write completes during this time. */
+  | { readonly kind: "slowDisk"; readonly node: NodeName; readonly for: Millis }
+  /** The host crashes, and boots again after `for`. */
+  | { readonly kind: "crash"; readonly node: NodeName; readonly for: Millis }
+  /** The daemon is killed with SIGKILL, and its resources keep running. */
+  | { readonly kind: "kill"; readonly node: NodeName; readonly for: Millis }
+  /** The daemon is stopped with SIGSTOP. */
+  | { readonly kind: "stop"; readonly node: NodeName; readonly for: Millis }
+  /**
+   * The host is overloaded, and its agents are slower. The daemon alternates between stalling, for
+   * `stall` plus another `stall` per running agent, and running for `stall`.
+   */
+  | { readonly kind: "busy"; readonly node: NodeName; readonly stall: Millis; readonly for: Millis }
+  /** The whole host is paused or suspended. */
+  | {
+    readonly kind: "freeze";
+    readonly node: NodeName;
+    readonly clock: "stands" | "goes on";
+    readonly for: Millis;
+  }
+  | { readonly kind: "jump"; readonly node: NodeName; readonly by: Millis }
+  /** The listed one-way paths fail on `link`, or on all links if it is absent. */
+  | {
+    readonly kind: "cut";
+    readonly ways: readonly NetworkPath[];
+    readonly link?: LinkName;
+    readonly for: Millis;
+  }
+  /** The resource's preflight fails on the node. */
+  | {
+    readonly kind: "unready";
+    readonly node: NodeName;
+    readonly resource: ResourceId;
+    readonly for: Millis;
+  }
+  /** The path silently drops larger packets. */
+  | { readonly kind: "mtu"; readonly way: NetworkPath; readonly mtu: number; readonly for: Millis }
+  /** The node receives no heartbeats, and during the first `pingsFor` no ping replies either. */
+  | {
+    readonly kind: "deaf";
+    readonly node: NodeName;
+    readonly pingsFor: Millis;
+    readonly for: Millis;
+  }
+  /**
+   * An old datagram is delivered to the node again. It may be from or for an earlier generation.
+   */
+  | {
+    readonly kind: "replay";
+    readonly node: NodeName;
+    readonly what: DatagramKind;
+    readonly nth: number;
+  }
+  /** The next `count` datagrams of one kind are delayed by `by`, or dropped if `by` is null. */
+  | {
+    readonly kind: "mail";
+    readonly way: NetworkPath;
+    readonly what: DatagramKind;
+    readonly count: number;
+    readonly by: Millis | null;
+    readonly for: Millis;
+  }
+  /**
+   * The daemon is killed and loses saved data: /run (`run`), its latest saved state (`last state`),
+   * or both /run and the disk (`all`). With `disk`, the host crashes and gets an empty disk,
+   * because /run would otherwise still hold the state.
+   */
+  | {
+    readonly kind: "wipe";
+    readonly node: NodeName;
+    readonly what: WipeScope;
+    readonly for: Millis;
+  }
+  /**
+   * A snapshot of the virtual machine is taken now, and the machine is rolled back to it after
+   * `for`.
+   */
+  | { readonly kind: "revert"; readonly node: NodeName; readonly for: Millis }
+  /** A clone of the host starts under the same node name. */
+  | { readonly kind: "twin"; readonly node: NodeName; readonly for: Millis }
+  /** An administrator starts a service that cluster.toml does not define yet. */
+  | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
+  /** The service stops responding until it is restarted. */
+  | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
+  /**
+   * A running resource dies: `resource` if it is set, or else the `nth` one that runs on the node.
+   */
+  | {
+    readonly kind: "die";
+    readonly node: NodeName;
+    readonly nth: number;
+    readonly resource?: ResourceId;
+  }
+  /** Another program removes a virtual IP, and the daemon attempts a repair after `delay`. */
+  | {
+    readonly kind: "removeAddress";
+    readonly node: NodeName;
+    readonly nth: number;
+    readonly delay: Millis;
+  }
+  | {
+    readonly kind: "mishap";
+    readonly node: NodeName;
+    readonly action: AgentAction;
+    /** The resource's id without an instance number. */
+    readonly resource: string;
+    readonly how: AgentFault;
+    readonly for: Millis;
+  }
+  | { readonly kind: "disk"; readonly node: NodeName; readonly for: Millis }
+  /**
+   * The host's cluster.toml is replaced with an entry of `RunSpec.files`. The daemon reloads it, or
+   * starts if the node is new.
+   */
+  | { readonly kind: "reload"; readonly node: NodeName; readonly file: number }
+  /** An administrator runs `hb apply` on this node with an entry of `RunSpec.files`. */
+  | { readonly kind: "apply"; readonly node: NodeName; readonly file: number }
+  /** The daemon shuts down cleanly, and starts again after `for`. */
+  | { readonly kind: "leave"; readonly node: NodeName; readonly for: Millis }
+  | { readonly kind: "ask"; readonly node: NodeName; readonly request: Request }
+  | {
+    readonly kind: "device";
+    readonly device: FenceDeviceName;
+    readonly behaviour: FenceBehaviour;
+    readonly for: Millis;
+  }
+  | {
+    readonly kind: "deviceCut";
+    readonly device: FenceDeviceName;
+    readonly node: NodeName;
+    readonly for: Millis;
+  }
+  | { readonly kind: "arbiterDown"; readonly for: Millis }
+  | { readonly kind: "arbiterCut"; readonly node: NodeName; readonly for: Millis }
+  /** The arbiter's store expires the lease early. */
+  | { readonly kind: "arbiterForgets" }
+  | {
+    readonly kind: "pingLost";
+    readonly ping: PingName;
+    readonly nodes: readonly NodeName[];
+    readonly for: Millis;
+  }
+  /** An administrator runs `hb fence confirm`, but only if nothing runs on the host. */
+  | { readonly kind: "confirm"; readonly node: NodeName };
+
+export const WIPE_SCOPES = ["run", "disk", "all", "last state"] as const;
+export type WipeScope = typeof WIPE_SCOPES[number];
+
+export interface NetworkPath {
+  readonly from: NodeName;
+  readonly to: NodeName;
+}
+
+/** A fault and its time, relative to the start of the run. */
+export interface ScheduledFault {
+  readonly at: Millis;
+  readonly fault: Fault;
+}
+
+/**
+ * Returns the rows of the guarantee table that must cover this fault. A stall of up to a quarter of
+ * `deadtime` does not count as a hang.
+ */
+export function guaranteeRowsOf(
+  fault: Fault,
+  deadtime: Millis,
+): readonly (PromisedFault | "unpromised")[] {
+  switch (fault.kind) {
+    case "crash":
+    case "reinstall":
+      return ["crash"];
+    case "kill":
+    case "wipe":
+    case "stop":
+      return fault.for <= deadtime / 4 ? [] : ["hang"];
+    case "busy":
+      return fault.stall * MAX_STALL_FACTOR <= deadtime / 4 ? [] : ["hang"];
+    case "freeze":
+      return ["vmPause"];
+    // A rollback revives resources that now run elsewhere, even if the node was fenced.
+    case "revert":
+      return ["unpromised"];
+    case "cut":
+      return isBidirectional(fault.ways) ? ["cut", "powerUp"] : ["cut", "oneWayCut", "powerUp"];
+    case "deaf":
+      return ["oneWayCut"];
+    case "mishap":
+      if (fault.how === "lies" || (fault.action !== "stop" && fault.action !== "demote")) return [];
+      return ["stopFails", "slowStop"];
+    case "arbiterDown":
+    case "arbiterCut":
+    case "arbiterForgets":
+      return ["arbiterLost"];
+    case "backendDown":
+    case "slowStart":
+    case "startsFail":
+    case "agentMissing":
+    case "jump":
+    case "replay":
+    case "mail":
+    case "mtu":
+    case "unready":
+    case "twin":
+    case "manualStart":
+    case "freezeService":
+    case "removeAddress":
+    case "die":
+    case "disk":
+    case "slowDisk":
+    case "readOnlyConfig":
+    case "set":
+    case "edit":
+    case "merge":
+    case "reload":
+    case "apply":
+    case "leave":
+    case "ask":
+    case "device":
+    case "deviceCut":
+    case "pingLost":
+    case "confirm":
+      return [];
+  }
+}
+
+/**
+ * The largest multiple of `stall` for which a busy daemon stalls: one for itself and one for each
+ * of four agents.
+ */
+const MAX_STALL_FACTOR = 5;
+
+export const isBidirectional = (ways: readonly NetworkPath[]): boolean =>
+  ways.every(({ from, to }) => ways.some((way) => way.from === to && way.to === from));
+
+export function describeFault(fault: Fault): string {
+  const until = "for" in fault ? ` for ${Math.round(fault.for)} ms` : "";
+  switch (fault.kind) {
+    case "backendDown":
+    case "slowStart":
+    case "startsFail":
+    case "agentMissing":
+      return describeServiceFault(fault) + until;
+    case "crash":
+      return `${fault.node} crashes, is back${until.replace("for", "after")}`;
+    case "kill":
+      return `hb on ${fault.node} is killed, is back${until.replace("for", "after")}`;
+    case "stop":
+      return `hb on ${fault.node} is stopped by a signal${until}`;
+    case "busy":
+      return `${fault.node} is busy${until}, hb stands still for ${Math.round(fault.stall)} ms`;
+    case "freeze":
+      return `${fault.node} stands still${until}, its clock ${fault.clock}`;
+    case "jump":
+      return `the clock of ${fault.node} jumps by ${Math.round(fault.by)} ms`;
+    case "cut":
+      return `cut ${formatPaths(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
+    case "deaf":
+      return `${fault.node} receives no heartbeats${until}, no pings for ${fault.pingsFor} ms`;
+    case "replay":
+      return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
+    case "mtu":
+      return `${formatPaths([fault.way])} has an MTU of ${fault.mtu}${until}`;
+    case "unready":
+      return `${fault.node} is not ready for ${fault.resource}${until}`;
+    case "mail": {
+      const fate = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
+      return `the next ${fault.count} ${fault.what} on ${formatPaths([fault.way])} are ${fate}`;
+    }
+    case "wipe":
+      return `hb on ${fault.node} is killed and loses its ${fault.what}, is back after ${
+        Math.round(fault.for)
+      } ms`;
+    case "revert":
+      return `${fault.node} is put back to what it is now after ${Math.round(fault.for)} ms`;
+    case "twin":
+      return `a second ${fault.node}${until}`;
+    case "manualStart":
+      return `${fault.resource} is started manually on ${fault.node}`;
+    case "freezeService":
+      return `${fault.resource} freezes on ${fault.node}`;
+    case "removeAddress":
+      return `address number ${fault.nth} of ${fault.node} is removed`;
+    case "die":
+      return `${fault.resource ?? `resource number ${fault.nth}`} of ${fault.node} dies`;
+    case "mishap":
+      return `${fault.action} of ${fault.resource} on ${fault.node} ${fault.how}${until}`;
+    case "disk":
+      return `the disk of ${fault.node} is full${until}`;
+    case "slowDisk":
+      return `the disk of ${fault.node} stalls${until}`;
+    case "readOnlyConfig":
+      return `cluster.toml on ${fault.node} is read-only${until}`;
+    case "set":
+      return `hb set on ${fault.node}`;
+    case "edit":
+      return `manual edit ${fault.edit} on ${fault.node}, then ${fault.then}`;
+    case "merge":
+      return `conflicting files, if any, are merged on ${fault.node}`;
+    case "reinstall":
+      return `${fault.node} is reinstalled with ${
+        fault.stale ? "a stale" : "its"
+      } file, down${until}`;
+    case "reload":
+      return `${fault.node} reads file ${fault.file}`;
+    case "apply":
+      return `file ${fault.file} is given to all nodes on ${fault.node}`;
+    case "leave":
+      return `hb on ${fault.node} is told to leave, is back${until.replace("for", "after")}`;
+    case "ask":
+      return `asked on ${fault.node}: ${JSON.stringify(fault.request)}`;
+    case "device":
+      return `fence device ${fault.device}: ${fault.behaviour}${until}`;
+    case "deviceCut":
+      return `${fault.node} does not reach fence device ${fault.device}${until}`;
+    case "arbiterDown":
+      return `the arbiter is down${until}`;
+    case "arbiterCut":
+      return `${fault.node} does not reach the arbiter${until}`;
+    case "arbiterForgets":
+      return "the arbiter loses its lease";
+    case "pingLost":
+      return `${fault.nodes.join(" ")} do not reach ping node ${fault.ping}${until}`;
+    case "confirm":
+      return `an operator confirms that ${fault.node} is off, if it is`;
+  }
+}
+
+export const formatPaths = (ways: readonly NetworkPath[]): string =>
+  ways.map(({ from, to }) => `${from}>${to}`).join(" ");
+
+/**
+ * Returns the nodes that a fault refers to. The shrinker drops the fault if it removes one of them.
+ */
+export function nodesInFault(fault: Fault): readonly NodeName[] {
+  if ("way" in fault) return [fault.way.from, fault.way.to];
+  const own = "node" in fault ? [fault.node] : "nodes" in fault ? fault.nodes : [];
+  return fault.kind === "ask" && "node" in fault.request && fault.request.node !== null
+    ? [...own, fault.request.node]
+    : own;
+}

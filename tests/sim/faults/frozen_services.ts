@@ -1,0 +1,64 @@
+/** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
+import { baseResourceId, type Operation } from "../../../src/engine/executor/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
+import type { CheckResult, Instant, Millis, ResourceConfig } from "../../../src/model/mod.ts";
+import type { ScheduledFault } from "./fault.ts";
+import type { RunContext } from "../generate/unscheduled_run.ts";
+import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
+import type { SimulatedHost } from "../cluster/host.ts";
+
+/** Adds a check to every resource, and freezes services shortly before the other faults. */
+export function generateFrozenServiceRun(seed: number): RunSpec {
+  const random = new Random(seed).fork();
+  const spec = generateWorldRun(seed);
+  const resources = spec.config.resources.map((resource) => {
+    const times = { interval: random.between(200, 1000), timeout: random.between(50, 1000) };
+    const counts = { rise: random.pick([1, 2]), fall: random.pick([1, 2, 3]) };
+    return { ...resource, check: { http: "http://127.0.0.1/", ...times, ...counts } };
+  });
+  const victims = resources.filter(isRestartedOnFailure);
+  const freezes = victims.length === 0 ? [] : spec.faults.map(({ at }): ScheduledFault => ({
+    at: Math.max(0, at - random.between(0, 2000)),
+    fault: {
+      kind: "freezeService",
+      node: random.pick(spec.config.nodes).name,
+      resource: random.pick(victims).id,
+    },
+  }));
+  const faults = [...spec.faults, ...freezes].toSorted((one, other) => one.at - other.at);
+  return { ...spec, load: "frozen", config: { ...spec.config, resources }, faults };
+}
+
+const isRestartedOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
+  [onFail.monitor, ...monitors.map((each) => each.onFail)].every((each = "restart") =>
+    each === "restart"
+  );
+
+export function freezeService(host: SimulatedHost, resource: string): void {
+  for (const id of host.running) if (baseResourceId(id) === resource) host.frozenServices.add(id);
+}
+
+/** Returns the result of a health check attempt, and its duration. */
+export function simulateHealthCheck(
+  host: SimulatedHost,
+  { resource: { id, check }, timeout }: Operation,
+  now: Instant,
+): readonly [CheckResult, Millis] {
+  const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);
+  const lacksBackend = host.faults.find("backendDown", id) !== undefined;
+  if (check?.command !== undefined && (isRefused || lacksBackend)) {
+    return [{ verdict: "failed", cause: "exit", detail: "exit status 1" }, 20];
+  }
+  if (isRefused) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
+  if (lacksBackend) return [{ verdict: "failed", cause: "status", detail: "HTTP status 502" }, 2];
+  return host.frozenServices.has(id)
+    ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
+    : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];
+}
+
+export function frozenServiceProblem({ cluster }: RunContext): string | null {
+  for (const [name, { frozenServices, running }] of cluster.hosts) {
+    for (const id of frozenServices) if (running.has(id)) return `${id} is still frozen on ${name}`;
+  }
+  return null;
+}

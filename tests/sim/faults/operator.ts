@@ -1,0 +1,68 @@
+/** The commands that an operator must run after the faults, according to the manual. */
+import { baseResourceId, type Operation, type Outcome } from "../../../src/engine/executor/mod.ts";
+import {
+  type NodeName,
+  type OnFail,
+  type ResourceConfig,
+  type ResourceId,
+  unitsOf,
+} from "../../../src/model/mod.ts";
+import type { Request } from "../../../src/engine/node/mod.ts";
+import type { RunContext } from "../generate/unscheduled_run.ts";
+
+/** These policies keep a failed resource down until a cleanup. */
+const HOLDING: readonly (OnFail | undefined)[] = ["block", "stop", "standby"];
+
+const isHeldOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
+  [...Object.values(onFail), ...monitors.map((each) => each.onFail)]
+    .some((policy) => HOLDING.includes(policy));
+
+export class SimulatedOperator {
+  /** The resources of each node whose stop has failed, or was reported falsely. */
+  readonly #unstopped = new Map<NodeName, Set<ResourceId>>();
+
+  constructor(private readonly context: RunContext) {}
+
+  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: Outcome): void {
+    const hasFailed = action === "stop" && (outcome.kind !== "exited" || outcome.status !== 0);
+    if (!hasFailed && !this.context.cluster.host(name).misreported.has(id)) return;
+    this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));
+  }
+
+  /** Undoes standby, maintenance and unmanage, and cleans up only the failures that require it. */
+  intervene(at?: NodeName): void {
+    const { config, load, last } = this.context;
+    const ask = (request: Request): void => this.#submit(request, at);
+    for (const { name: node } of config.nodes) {
+      // A node must stop its resources before it becomes a witness.
+      const on = last?.nodes.some(({ name, witness }) => name === node && witness) ?? false;
+      ask({ kind: "standby", node, on });
+    }
+    if (load !== "groups") {
+      ask({ kind: "maintenance", node: null, on: false });
+      for (const { name: node } of config.nodes) ask({ kind: "maintenance", node, on: false });
+      for (const unit of unitsOf(config)) {
+        ask({ kind: "manage", name: unit.name, on: true });
+        for (const { id } of unit.members) ask({ kind: "manage", name: id, on: true });
+      }
+    }
+    for (const { id: resource } of config.resources.filter(isHeldOnFailure)) {
+      ask({ kind: "cleanup", resource, node: null });
+    }
+    for (const [node, resources] of this.#unstopped) {
+      for (const resource of resources) ask({ kind: "cleanup", resource, node });
+    }
+  }
+
+  cleanUpAll(): void {
+    this.#submit({ kind: "cleanup", resource: null, node: null });
+  }
+
+  #submit(request: Request, at?: NodeName): void {
+    const { cluster } = this.context;
+    const name = at ?? [...cluster.daemons.keys()][0];
+    const daemon = name === undefined ? undefined : cluster.daemons.get(name);
+    if (name === undefined || daemon === undefined) return;
+    cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+  }
+}

@@ -1,0 +1,59 @@
+/** Faults in a service's backend, start-up or installation. */
+import { baseResourceId } from "../../../src/engine/executor/mod.ts";
+import type { Millis, NodeName, ResourceId } from "../../../src/model/mod.ts";
+
+export type ServiceFault =
+  & {
+    readonly nodes: readonly NodeName[];
+    readonly resource: ResourceId;
+    readonly for: Millis;
+  }
+  & (
+    /** The service runs, but its health check fails. A restart does not help. */
+    | { readonly kind: "backendDown" }
+    /** After a start, the health check fails for `takes`. */
+    | { readonly kind: "slowStart"; readonly takes: Millis }
+    /** The agent's start exits with `status`. */
+    | { readonly kind: "startsFail"; readonly status: number }
+    /** The agent is not installed until the fault ends. */
+    | { readonly kind: "agentMissing" }
+  );
+
+/** The service faults that are active on one host. */
+export class ServiceFaults {
+  readonly #active = new Set<ServiceFault>();
+
+  /** Returns a function that ends the fault. */
+  add(fault: ServiceFault): () => void {
+    this.#active.add(fault);
+    return () => this.#active.delete(fault);
+  }
+
+  clear(): void {
+    this.#active.clear();
+  }
+
+  find<Kind extends ServiceFault["kind"]>(
+    kind: Kind,
+    id: ResourceId,
+  ): (ServiceFault & { kind: Kind }) | undefined {
+    if (this.#active.size === 0) return undefined;
+    return this.#active.values().find((fault): fault is ServiceFault & { kind: Kind } =>
+      fault.kind === kind && fault.resource === baseResourceId(id)
+    );
+  }
+}
+
+export function describeServiceFault(fault: ServiceFault): string {
+  const where = `${fault.resource} on ${fault.nodes.join(" ")}`;
+  switch (fault.kind) {
+    case "backendDown":
+      return `the backend of ${where} is down`;
+    case "slowStart":
+      return `${where} needs ${fault.takes} ms to start`;
+    case "startsFail":
+      return `starts of ${where} exit with status ${fault.status}`;
+    case "agentMissing":
+      return `the agent of ${where} is missing`;
+  }
+}

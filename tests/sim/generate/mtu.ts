@@ -1,0 +1,25 @@
+/**
+ * Generates runs with MTU black holes around network partitions. They pass heartbeats but drop
+ * reports.
+ */
+import { Random } from "../../../src/base/mod.ts";
+import type { ScheduledFault } from "../faults/fault.ts";
+import { generateFocusedRun } from "./focused.ts";
+import type { RunSpec } from "./run_spec.ts";
+
+/** A node that rejoins after a partition must exchange full reports, which are the largest. */
+export function generateMtuRun(seed: number): RunSpec {
+  const random = new Random(seed).fork();
+  const spec = generateFocusedRun(seed, random.pick(["cuts", "cuts", "late", "fencing"] as const));
+  const names = spec.config.nodes.map(({ name }) => name);
+  const holes = spec.faults.flatMap(({ at }): readonly ScheduledFault[] => {
+    const node = random.pick(names);
+    const inbound = names.filter((name) => name !== node).map((from) => ({ from, to: node }));
+    const outbound = inbound.map(({ from }) => ({ from: node, to: from }));
+    const limit = { mtu: random.between(800, 1279), for: random.between(2000, 20_000) };
+    return random.pick([inbound, outbound, [...inbound, ...outbound]])
+      .map((way) => ({ at, fault: { kind: "mtu", way, ...limit } }));
+  });
+  const faults = [...spec.faults, ...holes].toSorted((one, other) => one.at - other.at);
+  return { ...spec, load: "mtu", faults };
+}

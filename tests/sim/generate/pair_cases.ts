@@ -1,0 +1,153 @@
+/**
+ * Enumerates every pair of a permanent network fault and one further event, for each column of the
+ * guarantee table (docs/operate/split-brain.md).
+ */
+import type { ClusterConfig, NodeName } from "../../../src/model/mod.ts";
+import { parseConfigLines } from "./config.ts";
+import type { NetworkPath } from "../faults/fault.ts";
+
+export const DEADTIME = 1000;
+
+export const GUARANTEE_COLUMNS = [
+  "two",
+  "two+fencing",
+  "two+arbiter",
+  "two+witness",
+  "three",
+  "three+arbiter",
+  "three+watchdog",
+  "three+fencing",
+  "five",
+] as const;
+export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
+
+/**
+ * The further events. "holder" is the active node, "lead" is the DC, and "back" means that the node
+ * returns after three deadtimes.
+ */
+export const PAIR_EVENTS = [
+  "nothing",
+  "holder crashes, back",
+  "holder lost",
+  "lead crashes, back",
+  "lead lost",
+  "holder's hb killed",
+  "lead's hb killed",
+  "resource dies",
+  "holder in standby",
+  "holder leaves, back",
+  "lead leaves, back",
+] as const;
+export type PairEvent = typeof PAIR_EVENTS[number];
+
+/**
+ * The times of the event, in deadtimes after the fault: as the fault is detected, and after the
+ * cluster has settled.
+ */
+export const EVENT_DELAYS = [0.9, 6] as const;
+
+export interface PairCase {
+  readonly column: GuaranteeColumn;
+  readonly lead: NodeName;
+  readonly holder: NodeName;
+  readonly fault: LinkFailure;
+  readonly event: PairEvent;
+  /** The time of the event, in deadtimes after the fault. */
+  readonly moment: typeof EVENT_DELAYS[number];
+}
+
+interface LinkFailure {
+  readonly what: string;
+  readonly ways: readonly NetworkPath[];
+}
+
+const FENCING = [
+  '[fencing]\naction = "reboot"\n[[fence]]\nname = "power"\nagent = "fence_first"\ntimeout = "1s"',
+  `monitor = "off"\nrandom_delay = "${DEADTIME / 2}ms"`,
+];
+const ARBITER = [
+  '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "2s"\ntimeout = "400ms"',
+];
+/** The watchdog's timeout is in whole seconds, so its column needs a longer deadtime. */
+const WATCHDOG = ['[watchdog]\ntimeout = "1s"'];
+
+export function configForColumn(column: GuaranteeColumn): ClusterConfig {
+  const [count = "", guard = ""] = column.split("+");
+  const runners = { two: 2, three: 3, five: 5 }[count] ?? 2;
+  const names = Array.from({ length: runners }, (_, index) => `n${index + 1}`);
+  const deadtime = guard === "watchdog" ? 2 * DEADTIME : DEADTIME;
+  return parseConfigLines([
+    `[cluster]\nname = "sim"\nkeepalive = "${deadtime / 5}ms"\nwarntime = "${deadtime / 2}ms"`,
+    `deadtime = "${deadtime}ms"\ninitdead = "${deadtime * 2}ms"`,
+    ...names.map((name) => `[[node]]\nname = "${name}"`),
+    ...guard === "witness" ? ['[[node]]\nname = "n3"\nwitness = true'] : [],
+    '[[link]]\nkind = "bcast"\ninterface = "eth0"',
+    `[[resource]]\nname = "vip"\nagent = "ocf:sim:vip"\nmonitor = "${deadtime / 2}ms"`,
+    ...guard === "fencing" ? FENCING : [],
+    ...guard === "arbiter" ? ARBITER : [],
+    ...guard === "watchdog" ? WATCHDOG : [],
+  ]);
+}
+
+/** Returns all cases of a column, in a stable order. */
+export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
+  const { nodes } = configForColumn(column);
+  const names = nodes.map(({ name }) => name);
+  const runners = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
+  // By symmetry, two of five nodes are enough as the DC and as the active node.
+  const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
+  return few(names).flatMap((lead) =>
+    few(runners).flatMap((holder) =>
+      faultsOf(names).flatMap((fault) =>
+        PAIR_EVENTS.filter((event) => lead !== holder || !event.startsWith("lead")).flatMap((
+          event,
+        ) =>
+          EVENT_DELAYS.filter((moment) => event !== "nothing" || moment === EVENT_DELAYS[0])
+            .map((moment) => ({ column, lead, holder, fault, event, moment }))
+        )
+      )
+    )
+  );
+}
+
+/** Every single one-way and two-way fault, of a link and of a node. */
+function faultsOf(names: readonly NodeName[]): readonly LinkFailure[] {
+  const both = (one: NodeName, two: NodeName) => [{ from: one, to: two }, { from: two, to: one }];
+  return names.flatMap((one, index) => {
+    const others = names.filter((name) => name !== one);
+    const ofNode = [
+      { what: `${one} hears nobody`, ways: others.map((from) => ({ from, to: one })) },
+      { what: `nobody hears ${one}`, ways: others.map((to) => ({ from: one, to })) },
+      { what: `${one} is cut off`, ways: others.flatMap((other) => both(one, other)) },
+    ];
+    if (others.length === 1) return index === 0 ? ofNode : ofNode.slice(0, 1);
+    return [
+      ...ofNode,
+      ...others.map((from) => ({
+        what: `${one} does not hear ${from}`,
+        ways: [{ from, to: one }],
+      })),
+      ...names.slice(index + 1).map((other) => ({
+        what: `no link ${one}-${other}`,
+        ways: both(one, other),
+      })),
+    ];
+  });
+}
+
+export const describePairCase = (
+  { column, lead, holder, fault, event, moment }: PairCase,
+): string =>
+  `${column}: ${holder} holds, ${lead} leads; ${fault.what}; ${event}` +
+  (event === "nothing" ? "" : ` ${moment} deadtimes later`);
+
+/**
+ * Returns at least `count` cases, spread evenly over a column. The stride is prime, so that it does
+ * not keep selecting the same event or fault.
+ */
+export function samplePairCases(column: GuaranteeColumn, count: number): readonly PairCase[] {
+  const all = pairCasesOf(column);
+  const maxStride = Math.max(1, Math.floor(all.length / count));
+  const step = [61, 41, 23, 13, 7, 5, 3].find((each) => each <= maxStride) ?? 1;
+  return all.filter((_, index) => index % step === 0);
+}

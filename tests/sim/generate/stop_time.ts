@@ -1,0 +1,16 @@
+/** Without fencing, hb prevents split brain only if a node stops its resources in a quarter of deadtime. */
+import { resourceInstancesOf, stopOrder, type StopStep } from "../../../src/engine/executor/mod.ts";
+import type { ClusterConfig, Millis } from "../../../src/model/mod.ts";
+
+/** Shortens `usual` so that the longest chain of ordered stops takes at most a fifth of deadtime. */
+export function slowestStopFor(config: ClusterConfig, usual: Millis): Millis {
+  const promotable = resourceInstancesOf(config).flatMap(([{ id }, clone]) =>
+    clone?.promoted ? [id] : []
+  );
+  const depths = new Map<StopStep, number>();
+  for (const step of stopOrder(config)) {
+    const own = Number(step.action === "stop" || promotable.includes(step.resource));
+    depths.set(step, own + Math.max(0, ...step.after.map((each) => depths.get(each) ?? 0)));
+  }
+  return Math.floor(Math.min(usual, config.deadtime / 5 / Math.max(1, ...depths.values())));
+}

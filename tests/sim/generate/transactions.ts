@@ -1,0 +1,139 @@
+/**
+ * Generates concurrent configuration changes, and the faults and manual edits that interrupt them.
+ */
+import { Random } from "../../../src/base/mod.ts";
+import { type Millis, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
+import { generateGroupsToml, parseConfigLines } from "./config.ts";
+import type { Fault, ScheduledFault } from "../faults/fault.ts";
+import { isolationFault, SAFEGUARD_TOML } from "./focused.ts";
+import type { RunSpec } from "./run_spec.ts";
+
+const DEADTIME = 1000;
+const EPISODES = 2;
+/** Long enough for an episode's faults and commands to end. */
+const EPISODE: Millis = 12_000;
+const MERGE_AT: Millis = 10_000;
+const SHAPES = [
+  [3, []],
+  [3, []],
+  [3, []],
+  [3, []],
+  [3, []],
+  [4, []],
+  [5, []],
+  [3, SAFEGUARD_TOML.fencing],
+  [2, SAFEGUARD_TOML.arbiter],
+  [2, SAFEGUARD_TOML.fencing],
+] as const;
+
+interface EpisodeContext {
+  readonly random: Random;
+  readonly names: readonly NodeName[];
+  readonly episode: number;
+  /** Picks a time during the transactions that begin the episode. */
+  readonly midChange: () => Millis;
+}
+
+export function generateTransactionRun(seed: number): RunSpec {
+  const random = new Random(seed);
+  const [nodes, safeguard] = random.pick(SHAPES);
+  const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
+  const shape = { nodes, units: 1, keepalive: 200, deadtime: DEADTIME, failback: false };
+  const [slowest, slowestWrite] = [random.pick([1, 25]), random.pick([0, 20, 100])];
+  const midChange = (): Millis => random.between(25, 60 + 4 * (slowest + slowestWrite));
+  const faults = Array.from({ length: EPISODES }, (_, episode) => {
+    const draw = random.pick([interruption, interruption, manualEdit, rollout, reinstallation]);
+    const merge: ScheduledFault = {
+      at: MERGE_AT,
+      fault: { kind: "merge", node: random.pick(names) },
+    };
+    return [...draw({ random, names, episode, midChange }), merge]
+      .map(({ at, fault }) => ({ at: 2 * DEADTIME + episode * EPISODE + at, fault }));
+  });
+  return {
+    load: "transactions",
+    seed,
+    config: parseConfigLines([...generateGroupsToml(random, shape, names), ...safeguard]),
+    networkConditions: { loss: random.pick([0, 0.03]), doubling: 0.02, slowest },
+    agentProfile: { slowestStart: 50, slowestStop: 30, startFails: 0 },
+    hardware: { ...IDEAL_HARDWARE, boot: DEADTIME, slowestDevice: 100, slowestWrite },
+    starts: {},
+    faults: faults.flat().toSorted((one, other) => one.at - other.at),
+  };
+}
+
+/** Commands before a fault, while it lasts, and as the nodes rejoin. */
+function commands({ random, names }: EpisodeContext): ScheduledFault[] {
+  return [0, random.between(1000, 3000), random.between(3000, 5000)].flatMap((at) =>
+    Array.from({ length: random.between(1, 2) }, (): ScheduledFault => ({
+      at: at + random.pick([0, 0, 5, 40]),
+      fault: { kind: "set", node: random.pick(names) },
+    }))
+  );
+}
+
+function drawFault({ random, names }: EpisodeContext, node: NodeName): Fault {
+  const duration = random.pick([100, random.between(500, 4000), 4000]);
+  return random.pick<Fault>([
+    isolationFault(node, names, false, duration),
+    isolationFault(node, names, random.chance(0.5), duration),
+    { kind: "crash", node, for: duration },
+    { kind: "kill", node, for: random.pick([20, duration]) },
+    { kind: "leave", node, for: DEADTIME + duration },
+    { kind: "disk", node, for: duration },
+    { kind: "readOnlyConfig", node, for: duration },
+    { kind: "slowDisk", node, for: duration },
+  ]);
+}
+
+/**
+ * Interrupts the commands with faults. A two-node cluster gets only one, because its revisions may
+ * fork if each node runs alone in turn.
+ */
+function interruption(draw: EpisodeContext): ScheduledFault[] {
+  const { random, names, midChange } = draw;
+  const at = midChange();
+  const faults = names.length > 2 && random.chance(0.25)
+    ? names.map((node): ScheduledFault => (
+      { at, fault: { kind: "crash", node, for: random.pick([200, 200, 4000]) } }
+    ))
+    : Array.from({ length: names.length > 2 ? random.between(1, 3) : 1 }, (): ScheduledFault => ({
+      at: random.pick([at, at, midChange(), random.between(0, 3000)]),
+      fault: drawFault(draw, random.pick(names)),
+    }));
+  return [...commands(draw), ...faults];
+}
+
+/** One host's file is edited around the commands, possibly while that host has a fault. */
+function manualEdit(draw: EpisodeContext): ScheduledFault[] {
+  const { random, names, episode: edit, midChange } = draw;
+  const node = random.pick(names);
+  const then = random.pick(["nothing", "reload", "restart"] as const);
+  return [
+    ...commands(draw),
+    ...random.chance(0.5) ? [{ at: midChange(), fault: drawFault(draw, node) }] : [],
+    { at: random.pick([0, midChange(), 900]), fault: { kind: "edit", node, edit, then } },
+  ];
+}
+
+/** Configuration management makes the same edit on every host. */
+function rollout(draw: EpisodeContext): ScheduledFault[] {
+  const { random, names, episode: edit } = draw;
+  const then = random.pick(["reload", "restart"] as const);
+  const edits = names.map((node): ScheduledFault => (
+    { at: random.between(0, 2000), fault: { kind: "edit", node, edit, then } }
+  ));
+  return [...edits, ...random.chance(0.5) ? commands(draw) : []];
+}
+
+/**
+ * Reinstalls a host. The episode has no other fault, because a change may be saved on a bare
+ * majority that includes the lost disk.
+ */
+function reinstallation(draw: EpisodeContext): ScheduledFault[] {
+  const { random, names, midChange } = draw;
+  const [node, stale] = [random.pick(names), random.chance(0.5)];
+  const fault: Fault = { kind: "reinstall", node, stale, for: random.between(200, 4000) };
+  return [{ at: midChange(), fault }, ...random.chance(0.7) ? commands(draw) : []];
+}

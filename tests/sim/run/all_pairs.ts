@@ -1,0 +1,62 @@
+/**
+ * Runs every pair of a permanent fault and a further event, and prints the pairs that violate a
+ * guarantee.
+ */
+import {
+  describePairCase,
+  GUARANTEE_COLUMNS,
+  type GuaranteeColumn,
+  type PairCase,
+  pairCasesOf,
+  samplePairCases,
+} from "../generate/pair_cases.ts";
+import { runFaultPair } from "./fault_pair.ts";
+
+/**
+ * Returns the exit status. `named` is a column, `all`, or `COLUMN:N` to print the trace of one
+ * case.
+ */
+export function runAllFaultPairs(named: string, sampled: number | null): number {
+  const [column, number] = named.split(":");
+  if (number !== undefined) {
+    return printCaseTrace(pairCasesOf(column as GuaranteeColumn)[Number(number)]);
+  }
+  let bad = 0, runs = 0, missed = 0;
+  const tally: string[] = [];
+  for (const each of GUARANTEE_COLUMNS.filter((one) => named === "all" || one === named)) {
+    const cases = sampled === null ? pairCasesOf(each) : samplePairCases(each, sampled);
+    const outcomes = cases.map(outcomeOf);
+    const count = (of: Outcome) => outcomes.filter((outcome) => outcome === of).length;
+    tally.push(
+      `${each.padEnd(16)}${count("kept")} as promised, ${count("broken")} not, ` +
+        `${count("not placed")} could not be had`,
+    );
+    runs += cases.length;
+    bad += count("broken");
+    missed += count("not placed");
+  }
+  console.log([...tally, `${runs - bad - missed} passed, ${bad} failed`].join("\n"));
+  return bad === 0 ? 0 : 1;
+}
+
+type Outcome = "kept" | "broken" | "not placed";
+
+function outcomeOf(one: PairCase): Outcome {
+  const { placed, violation } = runFaultPair(one);
+  if (!placed) return "not placed";
+  if (violation === null) return "kept";
+  const number = pairCasesOf(one.column).findIndex((each) =>
+    describePairCase(each) === describePairCase(one)
+  );
+  console.log(
+    `${describePairCase(one)}: ${violation}\n  deno task sim pairs ${one.column}:${number}`,
+  );
+  return "broken";
+}
+
+function printCaseTrace(one: PairCase | undefined): number {
+  if (one === undefined) return 1;
+  const { log, violation } = runFaultPair(one, true);
+  console.log([...log, describePairCase(one), violation ?? "as promised"].join("\n"));
+  return violation === null ? 0 : 1;
+}

@@ -1,0 +1,240 @@
+/**
+ * Runs one permanent fault and one further event, and checks on how many nodes the resource runs.
+ */
+import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  later,
+  type NodeName,
+  unitName,
+} from "../../../src/model/mod.ts";
+import { IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
+import { guaranteesUnder, quorateCoreOf } from "../faults/permanent_faults.ts";
+import { configForColumn, type PairCase, type PairEvent } from "../generate/pair_cases.ts";
+import { catchViolation } from "./result.ts";
+import { submitRequest } from "../faults/inject.ts";
+import { formatTraceEntry } from "../cluster/trace.ts";
+import { Violation } from "../checks/violation.ts";
+
+const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
+const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
+
+/**
+ * The wait after the event, in deadtimes. The resource must then run within `BOUND` deadtimes, for
+ * `STEADY` deadtimes in a row.
+ */
+const SETTLE_TIME = 5;
+const BOUND = 40;
+const STEADY = 3;
+/** Events that must not interrupt the resource, such as a quick restart of a daemon. */
+const HARMLESS_EVENTS: readonly PairEvent[] = ["nothing", "holder's hb killed", "lead's hb killed"];
+
+/** A host or daemon returns after this many deadtimes. */
+const DOWNTIME = 3;
+
+/** The maximum number of elections that are forced to make the intended node the DC. */
+const MAX_ELECTIONS = 4;
+
+export interface FaultPairResult {
+  /** False if the initial state could not be set up, so nothing was checked. */
+  readonly placed: boolean;
+  /** Null if all guarantees held. */
+  readonly violation: string | null;
+  readonly events: number;
+  readonly log: readonly string[];
+}
+
+export function runFaultPair(one: PairCase, logging = false): FaultPairResult {
+  const pair = new FaultPairRun(one, logging);
+  let placed = false;
+  const violation = catchViolation(() => placed = pair.play());
+  const { cluster } = pair;
+  return {
+    placed: placed || violation !== null,
+    violation,
+    events: cluster.events,
+    log: cluster.log.map(formatTraceEntry),
+  };
+}
+
+class FaultPairRun {
+  readonly cluster: SimulatedCluster;
+  readonly #config: ClusterConfig;
+  readonly #dead: NodeName[] = [];
+  readonly #unfit: NodeName[] = [];
+  #boots = false;
+
+  constructor(private readonly one: PairCase, logging: boolean) {
+    this.#config = configForColumn(one.column);
+    const hardware = { ...IDEAL_HARDWARE, boot: this.#config.deadtime, slowestDevice: 100 };
+    this.cluster = new SimulatedCluster(
+      this.#config,
+      new Random(1),
+      RELIABLE_NETWORK,
+      AGENT_PROFILE,
+      hardware,
+    );
+    this.cluster.logging = logging;
+  }
+
+  /** Runs the case. Returns false if its initial state could not be set up. */
+  play(): boolean {
+    if (!this.#setUp()) return false;
+    const { fault: { ways, what }, moment } = this.one;
+    this.cluster.note("fault", what);
+    for (const { from, to } of ways) this.cluster.network.break(from, to);
+    const mayEnd = !this.#mustKeepRunning();
+    this.cluster.afterStep = () => {
+      this.#checkNoSplitBrain();
+      if (!mayEnd) this.#checkStillRunning();
+    };
+    this.#run(moment);
+    this.#injectEvent();
+    this.#run(SETTLE_TIME);
+    this.#checkRecovery();
+    return true;
+  }
+
+  #run(deadtimes: number): void {
+    this.cluster.run(this.#config.deadtime * deadtimes);
+  }
+
+  /** Sets up the case's DC and active node. Returns true on success. */
+  #setUp(): boolean {
+    const { lead, holder } = this.one;
+    this.cluster.start(lead);
+    this.#run(2.5);
+    for (const name of this.cluster.names) if (name !== lead) this.cluster.start(name);
+    this.#run(3);
+    this.#elect(lead);
+    submitRequest(this.cluster, lead, { kind: "move", unit: unitName("vip"), to: holder });
+    this.#run(1);
+    return this.#coordinators.join() === lead && this.#activeNodes.join() === holder;
+  }
+
+  /** Reboots the current DC until `lead` is elected. */
+  #elect(lead: NodeName): void {
+    for (let elections = 0; elections < MAX_ELECTIONS; elections += 1) {
+      const others = this.#coordinators.filter((name) => name !== lead);
+      if (others.length === 0) return;
+      for (const name of others) {
+        this.cluster.crash(name);
+        this.cluster.at(this.#after(2), () => this.cluster.start(name));
+      }
+      this.#run(6);
+    }
+  }
+
+  get #coordinators(): readonly NodeName[] {
+    return this.cluster.names.filter((name) =>
+      (this.cluster.daemons.get(name)?.node.lastPlan ?? null) !== null
+    );
+  }
+
+  get #activeNodes(): readonly NodeName[] {
+    return this.cluster.names.filter((name) => this.cluster.host(name).running.size > 0);
+  }
+
+  #injectEvent(): void {
+    const { event, lead, holder } = this.one;
+    const { cluster } = this;
+    const who = event.startsWith("lead") ? lead : holder;
+    cluster.note("fault", event);
+    const backAfter = (deadtimes: number) =>
+      cluster.at(this.#after(deadtimes), () => cluster.start(who));
+    switch (event) {
+      case "nothing":
+        return;
+      case "holder crashes, back":
+      case "lead crashes, back":
+        this.#boots = true;
+        cluster.crash(who);
+        return backAfter(DOWNTIME);
+      case "holder lost":
+      case "lead lost":
+        this.#dead.push(who);
+        return cluster.crashPermanently(who);
+      case "holder's hb killed":
+      case "lead's hb killed":
+        cluster.kill(who);
+        return backAfter(0.1);
+      case "resource dies":
+        return cluster.host(who).running.clear();
+      case "holder in standby":
+        this.#unfit.push(who);
+        return submitRequest(cluster, who, { kind: "standby", node: who, on: true });
+      case "holder leaves, back":
+      case "lead leaves, back": {
+        this.#boots = true;
+        const daemon = cluster.daemons.get(who);
+        if (daemon !== undefined) cluster.deliver(who, daemon, { kind: "leave" });
+        return backAfter(DOWNTIME);
+      }
+    }
+  }
+
+  #after(deadtimes: number): Instant {
+    return later(this.cluster.now, deadtimes * this.#config.deadtime);
+  }
+
+  get #guarantees(): ReturnType<typeof guaranteesUnder> {
+    const boots = this.#boots || this.#config.fencing.devices.length > 0;
+    return guaranteesUnder(this.#config, this.one.fault, boots);
+  }
+
+  #checkNoSplitBrain(): void {
+    const activeNodes = this.#activeNodes;
+    if (activeNodes.length < 2 || !this.#guarantees.atMostOne) return;
+    throw new Violation(`vip runs on ${activeNodes.join(" and ")}`);
+  }
+
+  /** Returns true if neither the fault nor the event justifies stopping the resource. */
+  #mustKeepRunning(): boolean {
+    const { fault: { ways }, event, holder } = this.one;
+    const core = quorateCoreOf(this.#config, { ways, dead: [], withoutArbiter: [] });
+    // In a partitioned two-node cluster, a restarted daemon has no peer that could grant it a
+    // lease.
+    const isAlone = isTwoNodeCluster(this.#config) && core?.length === 1;
+    if (isAlone && event === "holder's hb killed") return false;
+    return HARMLESS_EVENTS.includes(event) && this.#guarantees.atLeastOne &&
+      core?.includes(holder) === true;
+  }
+
+  #checkStillRunning(): void {
+    if (this.#activeNodes.length === 0) {
+      throw new Violation("vip was stopped, and need not have been");
+    }
+  }
+
+  #checkRecovery(): void {
+    const { fault: { ways } } = this.one;
+    const core = quorateCoreOf(
+      this.#config,
+      { ways, dead: this.#dead, withoutArbiter: [] },
+      this.#unfit,
+    );
+    if (core === null || !this.#guarantees.atLeastOne) return;
+    // Two partitioned nodes with fencing keep fencing each other, so the resource alternates
+    // between them.
+    const turns = this.#config.nodes.length === 2 && this.#config.fencing.devices.length > 0;
+    const enough = turns ? 1 : STEADY;
+    let steady = 0;
+    for (let waited = 0; waited < BOUND && steady < enough; waited += 1) {
+      this.#run(1);
+      steady = this.#isRunningCorrectly() ? steady + 1 : 0;
+    }
+    if (steady < enough) throw new Violation(`vip runs on none, core ${core.join(" ")}`);
+  }
+
+  /**
+   * Returns true if the resource runs. If split brain is ruled out, it must run on exactly one
+   * node, which is not in standby.
+   */
+  #isRunningCorrectly(): boolean {
+    const [holder, second] = this.#activeNodes;
+    if (holder === undefined) return false;
+    return !this.#guarantees.atMostOne || (second === undefined && !this.#unfit.includes(holder));
+  }
+}

@@ -1,0 +1,88 @@
+/** Runs one seed: a safety phase with faults, then a liveness phase without. */
+import { InvariantChecker } from "../checks/invariants.ts";
+import { checkRecovery } from "../checks/recovery.ts";
+import type { Millis } from "../../../src/model/mod.ts";
+import type { CoverageCounts } from "../checks/coverage.ts";
+import { injectRandomFault } from "../faults/random_faults.ts";
+import { SCHEDULED_LOADS, type SimulatorLoad, type UnscheduledLoad } from "../generate/config.ts";
+import { repeatFaultsFor } from "../generate/stress.ts";
+import { executeRun } from "./execute.ts";
+import { catchViolation, type SimulationResult } from "./result.ts";
+import { generateUnscheduledRun } from "../generate/unscheduled_run.ts";
+import { generateRun } from "../generate/by_load.ts";
+import { formatTraceEntry } from "../cluster/trace.ts";
+
+const FAULTS_PER_RUN = 30;
+
+export interface SimulateOptions {
+  readonly logging?: boolean;
+  /** If set, a scheduled load repeats its faults for about this long. */
+  readonly length?: Millis;
+  /** Receives the coverage counts of a scheduled load. */
+  readonly coverage?: CoverageCounts;
+}
+
+export function simulateSeed(
+  seed: number,
+  load: SimulatorLoad,
+  { logging = false, length = 0, coverage }: SimulateOptions = {},
+): SimulationResult {
+  const named = SCHEDULED_LOADS.find((each) => each === load);
+  if (named === undefined) return executeUnscheduledRun(seed, load as UnscheduledLoad, logging);
+  const spec = generateUnlessRejected(() => generateRun(named, seed));
+  if (spec === null) return refused(seed, load);
+  return executeRun(length > 0 ? repeatFaultsFor(spec, length) : spec, {
+    logging,
+    ...coverage === undefined ? {} : { coverage },
+  });
+}
+
+/** Returns the generator's result, or null if hb rejects the generated configuration as invalid. */
+export function generateUnlessRejected<What>(draw: () => What): What | null {
+  try {
+    return draw();
+  } catch (error) {
+    if ((error as Error).message.startsWith("Cannot ")) return null;
+    throw error;
+  }
+}
+
+const refused = (seed: number, load: SimulatorLoad): SimulationResult => ({
+  summary: `seed ${seed} ${load}: refused`,
+  events: 0,
+  seconds: 0,
+  violation: null,
+  log: [],
+});
+
+function executeUnscheduledRun(
+  seed: number,
+  load: UnscheduledLoad,
+  logging: boolean,
+): SimulationResult {
+  const run = generateUnlessRejected(() => generateUnscheduledRun(seed, load));
+  if (run === null) return refused(seed, load);
+  const { cluster, config, random, summary } = run;
+  cluster.logging = logging;
+  const checker = new InvariantChecker(run);
+  cluster.afterStep = (name, daemon) => checker.afterStep(name, daemon);
+  cluster.onAgent = (name, operation, outcome) => checker.onAgent(name, operation, outcome);
+  const violation = catchViolation(() => {
+    for (const name of cluster.names) {
+      cluster.start(name);
+      cluster.run(random.between(0, config.deadtime));
+    }
+    for (let fault = 0; fault < FAULTS_PER_RUN; fault += 1) {
+      cluster.run(random.between(0, config.deadtime * random.pick([0.1, 1, 4])));
+      injectRandomFault(run);
+    }
+    checkRecovery(run, checker);
+  });
+  return {
+    summary,
+    events: cluster.events,
+    seconds: cluster.now / 1000,
+    violation,
+    log: cluster.log.map(formatTraceEntry),
+  };
+}

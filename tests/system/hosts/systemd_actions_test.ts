@@ -1,0 +1,73 @@
+/**
+ * Tests actions of systemd or an administrator on a managed unit. hb must recover only from real
+ * failures.
+ */
+import { assertEquals, assertLess, assertMatch } from "@std/assert";
+import { invocationOf } from "../../../src/engine/executor/mod.ts";
+import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { HOST, operation } from "../../unit/engine/executor/agents.ts";
+import { EVENTUALLY, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  awaitBothReportActive,
+  failCountOnN1,
+  hostScenario,
+  killNginx,
+  printDowntime,
+} from "./host_scenario.ts";
+
+hostScenario(
+  "daemon-reexec causes no failure, hb overrides Restart=always, and a masked unit fails over",
+  {},
+  async (hosts) => {
+    const { n1, n2, probe, holding } = hosts;
+    const reexec = labNow();
+    for (let round = 0; round < 3; round += 1) await n1.shell("systemctl daemon-reexec");
+    assertLess(printDowntime(probe, reexec, "systemctl daemon-reexec"), MAX_UNDISTURBED_GAP);
+    assertEquals(await failCountOnN1(hosts), 0);
+
+    await n1.shell(ALWAYS);
+    const killed = labNow();
+    await killNginx(n1);
+    await until("hb has seen it", EVENTUALLY, async () => await failCountOnN1(hosts) === 1);
+    await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > killed + 500);
+    printDowntime(probe, killed, "nginx with Restart=always killed");
+    assertEquals(
+      await n1.shell("systemctl show --property=NRestarts,Restart nginx"),
+      "Restart=no\nNRestarts=0\n",
+    );
+
+    const masked = labNow();
+    await n1.shell("systemctl mask nginx");
+    assertEquals(probe.last?.from, "n1");
+    await killNginx(n1);
+    await awaitBothReportActive(hosts, "n2");
+    printDowntime(probe, masked, "nginx masked and killed");
+    assertMatch((await n1.hb("status", "-1f")).output, /masked/);
+
+    await n1.shell("systemctl unmask nginx && hb cleanup");
+    const off = labNow();
+    await n2.run("systemctl", "poweroff");
+    await n1.sees("web", "n1", EVENTUALLY);
+    printDowntime(probe, off, "poweroff of the active host");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
+
+hostScenario("stopping a unit leaves none of its processes running", {}, async ({ n1 }) => {
+  assertEquals((await n1.hb("maintenance", "on")).code, 0);
+  await n1.shell(`systemctl stop nginx
+    groups=/sys/fs/cgroup; [ ! -d $groups/systemd ] || groups=$groups/systemd
+    mkdir -p $groups/system.slice/nginx.service
+    sleep 1234 >/dev/null 2>&1 &
+    echo $! >$groups/system.slice/nginx.service/cgroup.procs`);
+  const isLeft = async () => (await n1.run("pgrep", "-f", "^sleep 1234")).code === 0;
+  assertEquals(await isLeft(), true);
+  const stop = invocationOf(operation("systemd:nginx", "stop"), HOST);
+  const [program = "", ...args] = [...stop?.programs ?? [], ...stop?.args ?? []];
+  const stopped = await n1.run(program, ...args);
+  assertEquals([stopped.code, await isLeft()], [0, false], stopped.output);
+});
+
+const ALWAYS = `mkdir -p /etc/systemd/system/nginx.service.d
+printf '[Service]\\nRestart=always\\n' >/etc/systemd/system/nginx.service.d/override.conf
+systemctl daemon-reload`;

@@ -1,0 +1,189 @@
+/**
+ * `deno task package-test [EXECUTABLE]`: installs, upgrades and removes both packages on booted
+ * hosts under a client. EXECUTABLE is the last release. CI runs only tests/system/hosts/package_test.ts.
+ */
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { type HttpProbe, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { exitWithError } from "../../../tools/command.ts";
+import { inTemporaryDirectory } from "../../../tools/package/contents.ts";
+import { requireBinary, ROOT } from "../../../tools/suite.ts";
+import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  awaitBothReportActive,
+  bareHostScenario,
+  printDowntime,
+  serveHostName,
+  setUpWebCluster,
+} from "../hosts/host_scenario.ts";
+import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
+import { buildRelease } from "../upgrade/release.ts";
+import {
+  assertRemoved,
+  assertRunsPackage,
+  DEB,
+  PACKAGE_PATH,
+  RPM,
+  runCleanly,
+  uploadPackage,
+} from "./rpm_and_dpkg.ts";
+
+const problem = await bootProblem();
+if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+await requireBinary();
+const OLD = Deno.args[0] ?? await buildRelease();
+const TIMERS = { deadtime: "10s", initdead: "20s" } as const;
+
+type Pair = readonly [BootedHost, BootedHost];
+
+const serves = (probe: HttpProbe, node: string) =>
+  until(`${node} serves`, EVENTUALLY, () => probe.last?.from === node);
+
+const SECOND_CLUSTER = `set -e
+sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\
+  /etc/hb/cluster.toml >/etc/hb/two.toml
+printf '[status]\\nlisten = "off"\\n' >>/etc/hb/two.toml
+systemctl enable --now hb@two`;
+
+for (const manager of [RPM, DEB]) {
+  bareHostScenario(
+    `${manager.name}: the package replaces the last release, upgrades, downgrades and is removed`,
+    async (lab) => {
+      const [n1, n2] = lab.hosts as Pair;
+      const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+      await setUpWebCluster([n1, n2], TIMERS, OLD);
+      await serves(probe, "n1");
+      await n1.shell(`${SECOND_CLUSTER}; echo '# local' >>/etc/systemd/system/hb.service`);
+      const state = () => n1.shell("systemctl show -P MainPID hb hb@two nginx; cat /etc/hb/*.toml");
+      const [before, began] = [await state(), labNow()];
+      const assertUndisturbed = async (): Promise<void> => {
+        for (const unit of ["hb", "hb@two"]) await assertRunsPackage(n1, unit);
+        await awaitBothReportActive({ n1, n2 }, "n1");
+        assertEquals(await state(), before);
+        assertEquals(probe.firstFrom("n2", began), null);
+      };
+
+      // The first package replaces the release, and the second is an upgrade.
+      for (const release of [1, 2]) {
+        await uploadPackage(n1, manager, release);
+        await runCleanly(n1, manager.install);
+        await assertUndisturbed();
+      }
+      printDowntime(probe, began, "two upgrades of the active node");
+      assertMatch(await n1.shell("cat /etc/systemd/system/hb.service.old"), /# local\n$/);
+      assertMatch(await n1.shell("man hb 2>&1"), /--from-package/);
+      await assertInstallDefersToPackage(n1);
+      assertEquals(await n1.shell(manager.verify), "");
+
+      // A downgrade with an invalid configuration leaves that daemon running.
+      await uploadPackage(n1, manager, 1);
+      await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
+      const output = await n1.shell(manager.install);
+      assertMatch(output, /cluster\.toml:\d+:\d+: error[^]*Reload failed: hb\.service/);
+      assertMatch(output, /reloaded: hb@two\.service/);
+      await n1.shell("sed -i '$d' /etc/hb/cluster.toml && systemctl reload hb");
+      await assertUndisturbed();
+
+      await runCleanly(n1, manager.remove);
+      await serves(probe, "n2");
+      await assertRemoved(n1);
+      await n1.shell("firewall-cmd --reload");
+      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      if (manager === DEB) {
+        await runCleanly(n1, "dpkg --purge hb");
+        assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
+      }
+
+      // The script imitates a build that does not support rolling upgrades.
+      await uploadPackage(n2, manager, 1);
+      await n2.shell("rm /usr/local/bin/hb");
+      await n2.write("/usr/local/bin/hb", "#!/bin/sh\necho 'hb 0.1.0 (0f512df)'\n", 0o755);
+      assertMatch(await n2.shell(`! ${manager.install} && test ! -e /usr/bin/hb`), /split brain/);
+    },
+  );
+}
+
+async function assertInstallDefersToPackage(host: BootedHost): Promise<void> {
+  assertNotMatch(await host.shell("hb install"), /written|removed|linked/);
+  assertMatch(await host.shell("! hb install --uninstall"), /dnf remove hb/);
+  // Byte 15 is padding in the ELF header, so the copy differs but still runs.
+  const other = await host.shell(`cp /usr/bin/hb /root/hb
+    printf x | dd of=/root/hb bs=1 seek=15 conv=notrunc status=none; ! /root/hb install`);
+  assertMatch(other, /would hide \/usr\/bin\/hb/);
+}
+
+/** Checks that the RPM uses only features of rpm 4.14, the version in RHEL 8. */
+async function assertFitsRhel8(host: BootedHost): Promise<void> {
+  const query = (format: string) => host.shell(`rpm -qp --qf '${format}' ${PACKAGE_PATH}`);
+  assertEquals(
+    await query("%{PAYLOADCOMPRESSOR} %{FILEDIGESTALGO} %{PAYLOADDIGESTALGO}"),
+    "gzip 8 8",
+  );
+  const features = (await query("[%{REQUIRENAME} ]")).match(/(?<=rpmlib\()\w+/g);
+  assertEquals(features, ["CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix"]);
+}
+
+/** Builds the committed sources, copies the results to the hosts, and deletes the clone. */
+function uploadFromClone([n1, n2]: Pair): Promise<void> {
+  return inTemporaryDirectory(async (clone) => {
+    await runOrThrow(["git", "clone", "--quiet", "--depth=1", `file://${ROOT}`, clone]);
+    await runOrThrow(["env", "-C", clone, Deno.execPath(), "task", "package"]);
+    const checked = await runOrThrow([
+      "env",
+      "-C",
+      `${clone}/dist`,
+      "sha256sum",
+      "-c",
+      "SHA256SUMS",
+    ]);
+    const [, rpm, deb] = /^hb: OK\n(.*\.rpm): OK\n(.*\.deb): OK\n$/.exec(checked) ?? [];
+    assert(rpm !== undefined, checked);
+    await n1.copy(`${clone}/dist/${rpm}`, PACKAGE_PATH);
+    await n2.copy(`${clone}/dist/${deb}`, PACKAGE_PATH);
+    for (const host of [n1, n2]) await host.copy(`${clone}/dist/hb`, "/root/hb", 0o755);
+  });
+}
+
+bareHostScenario("the packages and the executable from a fresh clone fail over", async (lab) => {
+  const [n1, n2] = lab.hosts as Pair;
+  await uploadFromClone([n1, n2]);
+  await assertFitsRhel8(n1);
+  const keys = await n1.shell("/root/hb keygen");
+  const groups = [{
+    name: GROUP_NAME,
+    address: SERVICE_ADDRESS,
+    agent: "systemd:nginx",
+    prefer: ["n1"],
+  }];
+  const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
+  for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
+    await runCleanly(host, manager.install);
+    await host.shell("cmp /root/hb /usr/bin/hb && test -s /etc/hb/cluster.toml");
+    const idle = "systemctl is-active hb; systemctl is-enabled hb; firewall-cmd --list-ports";
+    assertEquals(await host.shell(idle), "inactive\ndisabled\n\n");
+    await serveHostName(host);
+    await host.write("/etc/hb/keys", keys, 0o600);
+    await host.write("/etc/hb/cluster.toml", file, 0o640);
+    assertMatch(await host.shell("hb install"), /^opened: firewalld: 694/m);
+  }
+  const probe = lab.probe(SERVICE_ADDRESS);
+  for (const host of [n1, n2]) {
+    await host.shell("systemctl enable --now hb");
+    await assertRunsPackage(host);
+  }
+  await serves(probe, "n1");
+
+  // n2 switches from the package to the standalone executable. A later purge must not delete its
+  // configuration.
+  await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
+  await n2.shell("systemctl enable --now hb");
+  await awaitBothReportActive({ n1, n2 }, "n1");
+  await n1.powerOff();
+  await serves(probe, "n2");
+
+  await n1.powerOn();
+  await assertRunsPackage(n1);
+  await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
+  await n2.powerOff();
+  await serves(probe, "n1");
+});

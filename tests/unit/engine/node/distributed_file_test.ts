@@ -1,0 +1,88 @@
+/**
+ * Distributing one cluster.toml: every node validates it first, and then all nodes apply it or none
+ * does.
+ */
+import "../../../support/pure.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import type { ClusterConfig } from "../../../../src/model/mod.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { ReconfigurationRig } from "./reconfiguration_rig.ts";
+import { WEB } from "./rig.ts";
+
+const slower = (config: ClusterConfig): ClusterConfig => ({
+  ...config,
+  deadtime: config.deadtime * 2,
+  warntime: config.warntime * 2,
+});
+
+/** Sends both requests of a two-step apply. @returns the reply to the second. */
+function apply(
+  { rig }: ReconfigurationRig,
+  on: ReconfigurationRig["activeNode"],
+  file: ClusterConfig,
+): string | null {
+  const text = configTextOf(file);
+  assertEquals(rig.sendRequest(on, { kind: "giveFile", text }), null);
+  assertStringIncludes(
+    rig.sendRequest(on, { kind: "applyFile", text }) ?? "",
+    "has not validated the file yet",
+  );
+  rig.run(1000);
+  return rig.sendRequest(on, { kind: "applyFile", text });
+}
+
+const nodesUsing = ({ rig }: ReconfigurationRig, file: ClusterConfig): readonly string[] =>
+  rig.names.filter((name) => rig.host(name).disk.config?.inForce.deadtime === file.deadtime);
+
+Deno.test("a file that is applied on one node becomes active on all nodes without downtime", () => {
+  const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
+  const file = slower(cluster.config);
+  assertEquals(apply(cluster, cluster.others[0]!, file), null);
+  cluster.rig.run(4000);
+  assertEquals(nodesUsing(cluster, file), cluster.rig.names);
+  assertEquals([cluster.splitBrains, cluster.wasStopped], [[], false]);
+});
+
+Deno.test("no node applies a file that one node rejects, and the error names that node", () => {
+  const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
+  const [gone] = cluster.others;
+  const file = slower({
+    ...cluster.config,
+    nodes: cluster.config.nodes.filter(({ name }) => name !== gone),
+  });
+  assertStringIncludes(
+    apply(cluster, cluster.activeNode, file) ?? "",
+    `${gone} rejected the configuration`,
+  );
+  cluster.rig.run(4000);
+  assertEquals(nodesUsing(cluster, file), []);
+});
+
+Deno.test("an offline node installs the file when it returns, but not again after a manual revert", () => {
+  const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
+  const [away, here] = cluster.others;
+  cluster.rig.kill(away!);
+  cluster.rig.run(5000);
+  const file = slower(cluster.config);
+  assertEquals(apply(cluster, here!, file), null);
+  cluster.rig.run(4000);
+  cluster.rig.start(away!);
+  cluster.rig.run(8000);
+  assertEquals(nodesUsing(cluster, file), cluster.rig.names);
+  // An administrator reverts the file manually. The distributed file must not be installed again.
+  cluster.reload(cluster.config, ...cluster.rig.names);
+  cluster.rig.run(4000);
+  cluster.rig.kill(away!);
+  cluster.rig.start(away!);
+  cluster.rig.run(8000);
+  assertEquals(nodesUsing(cluster, cluster.config), cluster.rig.names);
+});
+
+Deno.test("a partition without quorum refuses to distribute a file", () => {
+  const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
+  cluster.isolateActiveNode();
+  cluster.rig.run(5000);
+  const text = configTextOf(slower(cluster.config));
+  const answer = cluster.rig.sendRequest(cluster.activeNode, { kind: "giveFile", text });
+  assertStringIncludes(answer ?? "", "has no quorum");
+});

@@ -1,0 +1,102 @@
+/** A test helper that changes a simulated cluster's configuration by command and by reload. */
+import { hashOfText } from "../../../../src/config/mod.ts";
+import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
+import type { ConfigChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
+import { ACCEPTED } from "../../../../src/engine/reconfiguration/records.ts";
+import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { Rig, WEB } from "./rig.ts";
+
+export class TransactionRig {
+  readonly rig: Rig;
+
+  constructor(nodes = 3) {
+    this.rig = Rig.settled({ ...WEB, nodes });
+  }
+
+  /** Returns a numbered version of the file. Versions differ in their quorum configuration. */
+  file(version: number): ClusterConfig {
+    return { ...this.rig.config, initdead: this.rig.config.initdead + version * 1000 };
+  }
+
+  /** The version of each node's cluster.toml. */
+  get versions(): readonly number[] {
+    const { config, names } = this.rig;
+    return names.map((name) => (this.#fileOf(name).initdead - config.initdead) / 1000);
+  }
+
+  #fileOf(name: NodeName): ClusterConfig {
+    return this.rig.host(name).file ?? this.rig.config;
+  }
+
+  snapshot(name: NodeName): Snapshot {
+    return this.rig.daemons.get(name)!.node.snapshot(this.rig.host(name).clock.at(this.rig.now));
+  }
+
+  get numbers(): readonly number[] {
+    return this.rig.names.map((name) => this.snapshot(name).revisions!.loaded.number);
+  }
+
+  submit(name: NodeName, version: number, more: Partial<ConfigChangeRequest> = {}): string | null {
+    return this.rig.sendRequest(name, {
+      kind: "changeConfig",
+      id: "test",
+      text: configTextOf(this.file(version)),
+      base: hashOfText(configTextOf(this.#fileOf(name))),
+      what: "set cluster.initdead",
+      login: "alice",
+      force: false,
+      withoutQuorum: false,
+      ...more,
+    }, "root (uid 0)");
+  }
+
+  outcome(name: NodeName): string | undefined {
+    return this.snapshot(name).revisions?.changes.at(-1)?.state;
+  }
+
+  change(
+    name: NodeName,
+    version: number,
+    more: Partial<ConfigChangeRequest> = {},
+  ): string | undefined {
+    const refusal = this.submit(name, version, more);
+    this.rig.run(2000);
+    return refusal ?? this.outcome(name);
+  }
+
+  stop(...names: readonly NodeName[]): void {
+    for (const name of names) this.rig.kill(name);
+    this.rig.run(5000);
+  }
+
+  start(name: NodeName): void {
+    this.rig.start(name);
+    this.rig.run(5000);
+  }
+
+  reinstall(name: NodeName, version: number): void {
+    this.stop(name);
+    const host = this.rig.host(name);
+    host.disk.saved = host.runtime.saved = host.disk.config = null;
+    host.file = this.file(version);
+    this.start(name);
+  }
+
+  isolate(name: NodeName): void {
+    for (const other of this.rig.names.filter((one) => one !== name)) {
+      this.rig.network.cut(name, other);
+      this.rig.network.cut(other, name);
+    }
+  }
+
+  /** Partitions `isolated` in the step in which the first peer saves the accepted entry. */
+  isolateOnAccept(isolated: NodeName): void {
+    this.rig.afterStep = () => {
+      const hasSaved = (name: NodeName) =>
+        name !== isolated && ACCEPTED.read(this.rig.host(name).disk.saved!.settings) !== null;
+      if (!this.rig.names.some(hasSaved)) return;
+      this.isolate(isolated);
+      this.rig.afterStep = () => {};
+    };
+  }
+}

@@ -1,0 +1,120 @@
+/** Tests convergence: successive plans that run without failures end in an idle plan. */
+import "../../../support/pure.ts";
+import fc from "fast-check";
+import { assertEquals } from "@std/assert";
+import {
+  type CloneConfig,
+  nodeName,
+  type OrderConstraint,
+  reasonText,
+  unitName,
+  unitsOf,
+} from "../../../../src/model/mod.ts";
+import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { fuzzRuns } from "../../../support/fuzz.ts";
+import { randomCluster } from "./random_cluster.ts";
+import { executeUntilIdle } from "./execute_plans.ts";
+import { aResourceConfig, parseScheduleScenario, STOPPED } from "./story.ts";
+
+/** Asserts that the random cluster for `seed` converges. */
+function assertConverges(seed: number, picks: readonly number[]): void {
+  const cluster = randomCluster(seed);
+  fc.pre(cluster !== null);
+  if (cluster !== null) executeUntilIdle(cluster, picks);
+}
+
+/** Seeds are not shrunk, because a smaller seed does not produce a smaller cluster. */
+const cluster = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
+const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
+
+/** Execution orders: whole plans first, then several orders that replan after each action. */
+const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
+
+Deno.test("plans converge if each is executed completely", () => {
+  fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
+});
+
+Deno.test("plans converge if the DC replans after every action", () => {
+  fc.assert(fc.property(cluster, picks, assertConverges), fuzzRuns(100));
+});
+
+const REGRESSION_SEEDS = [
+  [302, "an instance whose score depends on where it runs"],
+  [745, "alternating starts and stops"],
+  [1021, "unique instances that swap nodes"],
+  [1233, "a promotion without a preceding start"],
+] as const;
+
+for (const [seed, what] of REGRESSION_SEEDS) {
+  Deno.test(`plans converge for regression seed ${seed}: ${what}`, () => {
+    for (const picks of PICKS) assertConverges(seed, picks);
+  });
+}
+
+/**
+ * Three promotable clones, each ordered after the promotion of the previous one. No instance can be
+ * promoted.
+ */
+function chainOfPromotions(): ScheduleInput {
+  const resources = ["a", "b", "c"].map((id) => aResourceConfig(id));
+  const clones = resources.map(({ id }): CloneConfig => ({
+    name: unitName(`all-${id}`),
+    of: id,
+    prefer: [],
+    meta: { promotable: true, interleave: false, ordered: (id as string) === "b" },
+  }));
+  const orders = ["a b", "b c"].map((pair): OrderConstraint => {
+    const [first, then] = pair.split(" ").map((id) => `all-${id}`) as [string, string];
+    return {
+      id: `${first}-then-${then}`,
+      first,
+      firstAction: "promote",
+      then,
+      thenAction: "start",
+      kind: "mandatory",
+      symmetrical: true,
+      requireAll: true,
+    };
+  });
+  const story = parseScheduleScenario(["n1: a"]);
+  const config = {
+    ...story.config,
+    resources,
+    clones,
+    orders,
+    // The second clone could be promoted if it could start.
+    locations: [{
+      id: "b-promoted",
+      resource: "all-b",
+      where: { kind: "node" as const, node: nodeName("n1"), score: 100 },
+      role: "promoted" as const,
+      discovery: "always" as const,
+    }],
+  };
+  return {
+    ...story,
+    config,
+    units: unitsOf(config),
+    nodes: story.nodes.map((node) => ({
+      ...node,
+      resources: {
+        ...node.resources,
+        ...Object.fromEntries(["b", "c"].map((id) => [id, STOPPED])),
+      },
+    })),
+    definitions: Object.fromEntries(resources.map(({ id }) => [id, "new"])),
+  };
+}
+
+Deno.test("a resource that the next plan would stop is not started, and is reported as blocked", () => {
+  const input = chainOfPromotions();
+  const { actions, blocked } = schedule(input);
+  assertEquals(actions.map(({ id }) => id), []);
+  assertEquals(
+    blocked.filter(({ unit }) => unit as string === "all-c").map((
+      { reason, passing },
+    ) => [reasonText(reason), passing]),
+    [["c would have to be stopped again", false]],
+  );
+  executeUntilIdle(input, []);
+});
