@@ -9,7 +9,7 @@ import { isNewerThanSources, ROOT } from "../../tools/suite.ts";
 export const FUTURE_VERSION = "9.9.9-tomorrow";
 const NAME = "hb-tomorrow";
 const COPY = `${ROOT}/.cache/tomorrow`;
-const OWN = ["tests/contracts/future_version.ts", "tests/support/with_more.ts"].map((file) =>
+const OWN = ["tests/contracts/future_version.ts", "tests/support/unknown_fields.ts"].map((file) =>
   `${ROOT}/${file}`
 );
 
@@ -20,19 +20,19 @@ export interface SourcePatch {
   readonly put: string;
 }
 
-const withMoreIn = (file: string): SourcePatch => {
+const importUnknownFields = (file: string): SourcePatch => {
   const up = "../".repeat(file.split("/").length - 2);
-  const more = `import { withUnknownFields } from "${up}model/with_more.ts";`;
+  const more = `import { withUnknownFields } from "${up}model/unknown_fields.ts";`;
   return { file, find: "import * as v", put: `${more}\nimport * as v` };
 };
 
 export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/engine/wire/levels.ts",
-    find: "LEVELS: Levels = { lowest: 1, highest: 3,",
-    put: "LEVELS: Levels = { lowest: 1, highest: 4,",
+    find: "PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 3,",
+    put: "PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 4,",
   },
-  withMoreIn("src/engine/wire/addressed_message.ts"),
+  importUnknownFields("src/engine/wire/addressed_message.ts"),
   {
     file: "src/engine/wire/addressed_message.ts",
     find: "JSON.stringify({ ...message, ...changed, level, to, at })",
@@ -59,17 +59,17 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
     find: "const SENTENCES: Sentences = {",
     put: 'const SENTENCES: Sentences = {\n  ...{ sung: () => info("has sung") },',
   },
-  withMoreIn("src/daemon/state/saved_state.ts"),
-  { file: "src/daemon/state/saved_state.ts", find: "const FORMAT = 1;", put: "const FORMAT = 2;" },
+  importUnknownFields("src/daemon/state/saved_state.ts"),
+  { file: "src/daemon/state/saved_state.ts", find: "const SAVED_STATE_FORMAT = 1;", put: "const SAVED_STATE_FORMAT = 2;" },
   {
     file: "src/daemon/state/saved_state.ts",
-    find: "{ format: FORMAT, ...believable }",
-    put: "{ format: FORMAT, readableFrom: 1, ...withUnknownFields(believable) }",
+    find: "{ format: SAVED_STATE_FORMAT, ...bounded }",
+    put: "{ format: SAVED_STATE_FORMAT, readableFrom: 1, ...withUnknownFields(bounded) }",
   },
   {
     file: "src/daemon/state/lease_file.ts",
-    find: "JSON.stringify(left, neverAsWord)",
-    put: "JSON.stringify({ ...left, news: { of: 2030 } }, neverAsWord)",
+    find: "JSON.stringify(left, neverReplacer)",
+    put: "JSON.stringify({ ...left, news: { of: 2030 } }, neverReplacer)",
   },
 ];
 
@@ -90,7 +90,7 @@ export async function buildFutureVersion(): Promise<string> {
   for (const file of ["main.ts", "deno.json", "deno.lock"]) {
     await Deno.copyFile(`${ROOT}/${file}`, `${COPY}/${file}`);
   }
-  await Deno.copyFile(`${ROOT}/tests/support/with_more.ts`, `${COPY}/src/model/with_more.ts`);
+  await Deno.copyFile(`${ROOT}/tests/support/unknown_fields.ts`, `${COPY}/src/model/unknown_fields.ts`);
   for (const patch of FUTURE_PATCHES) {
     const file = `${COPY}/${patch.file}`;
     const changed = applyPatch(patch, await Deno.readTextFile(file));

@@ -15,13 +15,13 @@ Deno.test("every future-version patch matches the current sources exactly once",
   assertEquals(unmatched, []);
 });
 
-Deno.test("the imports that the patches add resolve to src/model/with_more.ts", () => {
+Deno.test("the imports that the patches add resolve to src/model/unknown_fields.ts", () => {
   const found = FUTURE_PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname
     )
   );
-  assertEquals([...new Set(found)], ["/src/model/with_more.ts"]);
+  assertEquals([...new Set(found)], ["/src/model/unknown_fields.ts"]);
 });
 
 Deno.test("applyPatch returns null if the text to replace is missing or occurs twice", () => {

@@ -33,8 +33,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node takes over after half of deadtime",
     file: "src/engine/membership/peer.ts",
     guards: [[
-      "if (now >= later(heardAt, deadtime)) {",
-      "if (now >= later(heardAt, deadtime / 2)) {",
+      "if (now >= later(lastHeartbeatAt, deadtime)) {",
+      "if (now >= later(lastHeartbeatAt, deadtime / 2)) {",
     ]],
     focus: "cuts",
     seed: 1,
@@ -53,7 +53,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node keeps its resources after losing quorum",
     file: "src/engine/node/lifecycle.ts",
     guards: [[
-      "if (this.#releasing !== null || this.mayRun(config, now)) return [];",
+      "if (this.#localStop !== null || this.mayRun(config, now)) return [];",
       "if (now > 0) return [];",
     ]],
     focus: "cuts",
@@ -63,7 +63,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "an unreachable node counts as off before it is fenced",
     file: "src/engine/node/node_states.ts",
     guards: [[
-      "if (!fencesNodes(config.fencing)) return timedOut(name, sources);",
+      "if (!isFencingEnabled(config.fencing)) return timedOut(name, sources);",
       "if (config.nodes.length > 0) return timedOut(name, sources);",
     ]],
     focus: "fencing",
@@ -87,7 +87,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node counts the arbiter's vote after its lease has expired",
     file: "src/engine/arbiter/arbiter_lease.ts",
     guards: [[
-      "this.#until = later(sentAt, ttl * COUNTED_PART);",
+      "this.#until = later(sentAt, ttl * VALID_FRACTION);",
       "this.#until = later(now, ttl * 3);",
     ]],
     focus: "arbiter",
@@ -113,7 +113,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a lease is nearly as long as deadtime",
     file: "src/model/time.ts",
-    guards: [["export const LEASE_PART = 0.75;", "export const LEASE_PART = 0.95;"]],
+    guards: [["export const LEASE_FRACTION = 0.75;", "export const LEASE_FRACTION = 0.95;"]],
     focus: "cuts",
     seed: 2,
   },
@@ -121,8 +121,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node activates a new configuration without waiting for its peers",
     file: "src/engine/reconfiguration/config_change.ts",
     guards: [[
-      "if (this.#number === 0 || this.#isInForce",
-      "if (this.#number >= 0 || this.#isInForce",
+      "if (this.#number === 0 || this.#isActive",
+      "if (this.#number >= 0 || this.#isActive",
     ]],
     focus: "changes",
     seed: 1044,
@@ -143,8 +143,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/engine/reconfiguration/active_config.ts",
     guards: [
       [
-        "({ ...of, digest: digestOfTerms(of) })",
-        "({ ...of, deadtime: Math.max(config.deadtime, next?.deadtime ?? 0), digest: digestOfTerms(of) })",
+        "digest: digestOfQuorumConfig(of),",
+        "deadtime: Math.max(config.deadtime, next?.deadtime ?? 0), digest: digestOfQuorumConfig(of),",
       ],
       [
         "deadtime: Math.max(config.deadtime, next.deadtime),",
@@ -212,14 +212,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a restart of the last of two nodes stops its resources",
     file: "src/engine/membership/majority.ts",
-    guards: [["return this.#left?.peers[name] === NEVER &&", "return false &&"]],
+    guards: [["return this.#inherited?.peers[name] === NEVER &&", "return false &&"]],
     focus: "restarts",
     seed: 1,
   },
   {
     bug: "a node is fenced after a clean shutdown",
     file: "src/engine/node/node_states.ts",
-    guards: [["if (hasLastReport(name, peer, sources)) {", "if (false) {"]],
+    guards: [["if (hasFinalReport(name, peer, sources)) {", "if (false) {"]],
     focus: "restarts",
     seed: 11,
   },
@@ -242,7 +242,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/engine/executor/failure/failure_clearing.ts",
     guards: [
       ["isExplained && mayRecoverAutomatically(record)", "false"],
-      ['!isFinal(meaning) && meaning.verdict !== "failed"', "false"],
+      ['!isHardFailure(meaning) && meaning.verdict !== "failed"', "false"],
     ],
     focus: "outages",
     seed: 13,
@@ -258,7 +258,7 @@ const COPIED = [
   "tests/unit/engine/scheduler/verify.ts",
   "tests/support/cluster_config.ts",
   "tests/support/lab/change_ledger.ts",
-  "tests/support/with_more.ts",
+  "tests/support/unknown_fields.ts",
   "deno.json",
   "deno.lock",
 ];

@@ -293,7 +293,7 @@ export class Node {
 
   /**
    * Begins a new generation because a clone or a restored snapshot of this host has used the
-   * current one (Unique identity, in docs/safety.md).
+   * current one (Unique identity, in docs/internals/safety.md).
    */
   #restartAsNewGeneration(now: Instant): void {
     this.#beginGeneration(null, now);

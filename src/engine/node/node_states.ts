@@ -224,7 +224,7 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * The state of a reachable peer (Current reports, in docs/safety.md). A report is usable only while
+ * The state of a reachable peer (Current reports, in docs/internals/safety.md). A report is usable only while
  * nothing but this DC's orders can invalidate it. A member must therefore have written it while
  * following this DC in this epoch. For a node that follows no DC, only the latest report is usable.
  */

@@ -1,5 +1,5 @@
 /**
- * The lease that a daemon passes to its successor in the same boot. See docs/safety.md, "Lease
+ * The lease that a daemon passes to its successor in the same boot. See docs/internals/safety.md, "Lease
  * inheritance".
  */
 import * as v from "valibot";

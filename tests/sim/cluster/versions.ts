@@ -11,7 +11,7 @@ import {
   sealEnvelope,
 } from "../../../src/engine/wire/mod.ts";
 import { readRelayed } from "../../../src/engine/wire/relayed.ts";
-import { withUnknownFields } from "../../support/with_more.ts";
+import { withUnknownFields } from "../../support/unknown_fields.ts";
 
 export const CURRENT_RELEASE: Release = { version: "0.1.0", ...PROTOCOL_LEVELS };
 export const NEWER_RELEASE: Release = {

@@ -13,7 +13,7 @@ import {
   nodeName,
 } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
-import { withUnknownFields } from "../../support/with_more.ts";
+import { withUnknownFields } from "../../support/unknown_fields.ts";
 
 const WALL = 1_700_000_000_000;
 /** Files that real versions of hb wrote in this format. Never regenerate them. */

@@ -7,7 +7,7 @@ import {
   type Message,
   PROTOCOL_LEVELS,
 } from "../../../../src/engine/wire/mod.ts";
-import { withUnknownFields } from "../../../support/with_more.ts";
+import { withUnknownFields } from "../../../support/unknown_fields.ts";
 import { addressedMessageOf, anyMessage, messages, sentMessages } from "./arbitrary_message.ts";
 
 const decoded = (text: string, levels = PROTOCOL_LEVELS) =>

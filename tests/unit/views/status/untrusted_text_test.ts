@@ -106,8 +106,8 @@ Deno.test("untrusted text adds no control codes or lines to the text status", ()
         statusTextOf(documentWithText("x"), flags),
       );
       const coloured = statusTextOf(documentWithText(text), flags, { colour: true });
-      // deno-lint-ignore no-control-regex -- those are hb's own
       assertPlain(
+        // deno-lint-ignore no-control-regex -- hb itself adds these colour codes.
         coloured.replaceAll(/\x1b\[(0|1|2|31|32|33)m/g, ""),
         statusTextOf(documentWithText("x"), flags),
       );
