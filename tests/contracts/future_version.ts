@@ -60,7 +60,11 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
     put: 'const SENTENCES: Sentences = {\n  ...{ sung: () => info("has sung") },',
   },
   importUnknownFields("src/daemon/state/saved_state.ts"),
-  { file: "src/daemon/state/saved_state.ts", find: "const SAVED_STATE_FORMAT = 1;", put: "const SAVED_STATE_FORMAT = 2;" },
+  {
+    file: "src/daemon/state/saved_state.ts",
+    find: "const SAVED_STATE_FORMAT = 1;",
+    put: "const SAVED_STATE_FORMAT = 2;",
+  },
   {
     file: "src/daemon/state/saved_state.ts",
     find: "{ format: SAVED_STATE_FORMAT, ...bounded }",
@@ -90,7 +94,10 @@ export async function buildFutureVersion(): Promise<string> {
   for (const file of ["main.ts", "deno.json", "deno.lock"]) {
     await Deno.copyFile(`${ROOT}/${file}`, `${COPY}/${file}`);
   }
-  await Deno.copyFile(`${ROOT}/tests/support/unknown_fields.ts`, `${COPY}/src/model/unknown_fields.ts`);
+  await Deno.copyFile(
+    `${ROOT}/tests/support/unknown_fields.ts`,
+    `${COPY}/src/model/unknown_fields.ts`,
+  );
   for (const patch of FUTURE_PATCHES) {
     const file = `${COPY}/${patch.file}`;
     const changed = applyPatch(patch, await Deno.readTextFile(file));

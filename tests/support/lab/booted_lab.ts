@@ -2,7 +2,7 @@
 import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import type { HbCommand } from "../../../src/cli/demo/lab/helper_process.ts";
+import type { HbCommand } from "../../../src/cli/demo/lab/child_process.ts";
 import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";
 import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
 import { addClient, LabSite } from "../../../src/cli/demo/lab/site.ts";

@@ -1,6 +1,6 @@
 /** Captures UDP datagrams and sends arbitrary ones, from lab hosts outside the cluster. */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import { HelperProcess, reportToLab } from "../../../src/cli/demo/lab/helper_process.ts";
+import { HelperProcess, reportToLab } from "../../../src/cli/demo/lab/child_process.ts";
 import { scriptCommand } from "./script_command.ts";
 
 /** The helper process that listens on a UDP port and reports every datagram until it is killed. */

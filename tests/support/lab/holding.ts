@@ -7,7 +7,7 @@ import {
   HelperProcess,
   reportToLab,
   withRealTimePriority,
-} from "../../../src/cli/demo/lab/helper_process.ts";
+} from "../../../src/cli/demo/lab/child_process.ts";
 import { labNow, pause } from "../../../src/cli/demo/lab/until.ts";
 import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 import { scriptCommand } from "./script_command.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { HelperProcess } from "../../../src/cli/demo/lab/helper_process.ts";
+import { HelperProcess } from "../../../src/cli/demo/lab/child_process.ts";
 
 Deno.test("a test whose event loop was blocked sees all reports of a lab process", async () => {
   const marker = await Deno.makeTempFile();

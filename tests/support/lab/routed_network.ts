@@ -6,7 +6,7 @@
  */
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/helper_process.ts";
+import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 import { configureExample, readExample, replaceEach } from "./examples.ts";
 
 export const ROUTED_LAB = { nodes: 3, networks: 4 } as const;

@@ -9,7 +9,7 @@
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/helper_process.ts";
+import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 import {
   awaitAllReportActive,
   awaitEvent,

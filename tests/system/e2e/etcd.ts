@@ -1,6 +1,6 @@
 /** Runs a single-member etcd on a lab node that is not part of the cluster. */
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/helper_process.ts";
+import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 
 /** The programs that etcd tests need, with their packages. The tests are skipped without them. */
 export const ETCD_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };

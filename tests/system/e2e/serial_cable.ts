@@ -7,7 +7,7 @@ import {
   HelperProcess,
   reportToLab,
   withRealTimePriority,
-} from "../../../src/cli/demo/lab/helper_process.ts";
+} from "../../../src/cli/demo/lab/child_process.ts";
 import { NullModem } from "../../unit/daemon/null_modem.ts";
 
 const TIMEOUT = 60_000;

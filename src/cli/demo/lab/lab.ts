@@ -3,7 +3,7 @@ import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { Namespace } from "./namespace.ts";
 import { PRIVATE_MOUNTS_SCRIPT } from "./own_files.ts";
-import { type HbCommand, helperCommand } from "./helper_process.ts";
+import { type HbCommand, helperCommand } from "./child_process.ts";
 import { HttpProbe } from "./probe.ts";
 import { addClient, LabSite } from "./site.ts";
 import { WEB_PID, webService } from "./web_service.ts";

@@ -3,7 +3,7 @@ import { ClusterNode } from "./cluster_node.ts";
 import { type CommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
 import { type Namespace, processesIn } from "./namespace.ts";
 import { POWER_LOSS_SCRIPT } from "./own_files.ts";
-import { type HbCommand, withRealTimePriority } from "./helper_process.ts";
+import { type HbCommand, withRealTimePriority } from "./child_process.ts";
 import type { LabHost } from "./site.ts";
 import { labNow } from "./until.ts";
 import { WEB_PID } from "./web_service.ts";

@@ -6,7 +6,7 @@ import {
   HelperProcess,
   realTimeHelperCommand,
   reportToLab,
-} from "./helper_process.ts";
+} from "./child_process.ts";
 import { labNow, pause } from "./until.ts";
 
 const INTERVAL = 10;

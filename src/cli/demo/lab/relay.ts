@@ -9,7 +9,7 @@ import {
   helperCommand,
   HelperProcess,
   reportToLab,
-} from "./helper_process.ts";
+} from "./child_process.ts";
 
 /**
  * The helper process inside the lab, which forwards connections from the Unix socket to the target

@@ -4,7 +4,7 @@
  */
 import { shellWord } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
-import { helperArguments, withInheritedRealTimePriority } from "./helper_process.ts";
+import { helperArguments, withInheritedRealTimePriority } from "./child_process.ts";
 
 export interface WebService {
   /** The init script's name: `nginx`. */

@@ -1,5 +1,5 @@
 /** The entry points of the lab's helper processes, by name. */
-import { HELPER_VARIABLE } from "./helper_process.ts";
+import { HELPER_VARIABLE } from "./child_process.ts";
 import { runHttpProbe } from "./probe.ts";
 import { runPortForwarder } from "./relay.ts";
 import { runWebServer } from "./web_service.ts";
