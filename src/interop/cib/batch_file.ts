@@ -19,7 +19,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
 export interface BatchFile {
-  /** The digest of the text that the batch was copied from. */
+  /** The digest of the cluster.toml that this batch file was copied from. */
   readonly base: string;
   /** The edited cluster.toml, with its secrets. */
   readonly text: string;
@@ -28,12 +28,13 @@ export interface BatchFile {
 }
 
 /**
- * Replaces cluster.toml in a CIB printed to standard output, which usually cannot contain that
- * file. It only identifies the configuration by digests.
+ * Stands in for the embedded cluster.toml when a CIB is printed to standard output, where that file
+ * usually cannot be included. It holds only digests that identify the configuration.
  */
 export interface BatchReference {
   /**
-   * The digest of the printed configuration. `view` is the digest of the `<configuration>` element.
+   * `shown` is the digest of the configuration text from which the CIB was printed. `view` is the
+   * digest of the CIB's `<configuration>` element.
    */
   readonly shown: string;
   readonly view: string;
@@ -72,8 +73,9 @@ export const formatTomlBatch = ({ base, text }: BatchFile): string =>
   `${TOML_HEADER}${base}\n${text}`;
 
 /**
- * Compresses the stamp to base64. A `~` between all characters keeps a substitution such as
- * `s/30/60/` from matching inside it.
+ * Encodes a batch file's metadata (`BatchStamp` or `BatchReference`) as gzipped base64. A `~`
+ * between all characters keeps a script's substitution, such as `s/30/60/`, from matching inside
+ * it.
  */
 const encode = (stamp: XmlBatch["stamp"]): string =>
   [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");

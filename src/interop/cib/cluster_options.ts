@@ -49,7 +49,10 @@ export function readClusterOptions(
   };
 }
 
-/** `suicide` falls back to `stop` unless fencing is enabled and the partition has had quorum. */
+/**
+ * Parses `no-quorum-policy`. The value `suicide` falls back to `stop` unless fencing is enabled and
+ * the partition has had quorum.
+ */
 function readNoQuorumPolicy(
   cib: Element,
   value: string | undefined,

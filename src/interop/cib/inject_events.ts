@@ -13,7 +13,7 @@ import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
 import { readInteger } from "./value.ts";
 
 /**
- * Returns the CIB with the changes applied.
+ * Returns a copy of the CIB whose status section includes the simulated events.
  *
  * @param known the scheduler input read from the unchanged CIB.
  */

@@ -57,7 +57,10 @@ function offsetOf(zone: string): number {
 const utc = (year: number, month: number, day: number): number =>
   Date.UTC(year, month - 1, day) / 1000;
 
-/** Week 1 is the one with the year's first Thursday. */
+/**
+ * Returns the start of an ISO 8601 week in seconds since 1970. Week 1 contains the year's first
+ * Thursday.
+ */
 function mondayOfWeek(year: number, week: number): number {
   const fourth = utc(year, 1, 4);
   const weekday = (Math.floor(fourth / DAY) + 3) % 7;

@@ -33,7 +33,7 @@ function upgradeConfiguration(configuration: Element): Element {
   );
 }
 
-/** Properties that have become defaults of resources or operations. */
+/** Legacy cluster properties that newer schemas keep in `rsc_defaults` or `op_defaults`. */
 const MOVED: Readonly<Record<string, readonly [section: string, name: string]>> = {
   "default-action-timeout": ["op_defaults", "timeout"],
   "default-resource-stickiness": ["rsc_defaults", "resource-stickiness"],
@@ -72,8 +72,8 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
 }
 
 /**
- * Returns the value of a moved property. Failure stickiness has an equivalent only for -INFINITY,
- * which becomes `migration-threshold=1`.
+ * Returns the value that a legacy property has after the upgrade, or null to drop it. Failure
+ * stickiness has an equivalent only for -INFINITY, which becomes `migration-threshold=1`.
  */
 function movedValue(pair: Element): string | null {
   const { value = "" } = pair.attributes;
@@ -109,8 +109,8 @@ const UNDERSCORED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds the moved properties as a set with the lowest score, so that existing defaults take
- * precedence.
+ * Adds legacy cluster properties to `rsc_defaults` or `op_defaults`. Their set has the lowest
+ * score, so that existing defaults take precedence.
  */
 function addDefaults(
   configuration: Element,
@@ -141,8 +141,8 @@ function upgradeResource(element: Element): readonly Element[] {
 }
 
 /**
- * Moves an operation's `requires` to its resource, and its other settings from instance attributes
- * to meta attributes.
+ * Upgrades the operations of a legacy resource: `requires` moves to the resource, and settings such
+ * as `timeout` move from instance attributes to meta attributes.
  */
 function upgradeOperations(resource: Element): Element {
   const operations = resource.children.filter(({ name }) => name === "operations")

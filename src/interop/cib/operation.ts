@@ -86,8 +86,8 @@ export function readOperation(
 export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "onFail"> {
   const onFail = readOnFail(settings.get("on-fail"));
   if (onFail === null) return {};
-  // These two reactions come from the recorded failure. When actions are scheduled, they count as a
-  // restart.
+  // The reactions `ban` and `restart-container` take effect when a recorded failure is interpreted.
+  // For scheduling actions, both count as a restart.
   return { onFail: onFail === "ban" || onFail === "restart-container" ? "restart" : onFail };
 }
 
@@ -110,6 +110,9 @@ const ON_FAIL = [
   ...["restart-container", "migrate", "nothing"] as const,
 ];
 
-/** Pacemaker before 1.1.17 keeps one fail count per resource instead of one per operation. */
+/**
+ * True if the CIB comes from Pacemaker before 1.1.17, which keeps one fail count per resource
+ * instead of one per operation.
+ */
 export const hasFailcountsByResource = (cib: Element): boolean =>
   compareVersions(cib.attributes["crm_feature_set"] ?? null, "3.0.13") < 0;

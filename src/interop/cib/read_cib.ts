@@ -70,8 +70,8 @@ export function readCib(
 }
 
 /**
- * Reports clones that take the total above `MAX_INSTANCES`. No cluster could run that many, and
- * planning would take too long.
+ * Reports the clones that raise the total number of clone instances above `MAX_INSTANCES`. No
+ * cluster could run that many, and planning would take too long.
  */
 function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
   let all = 0;
@@ -90,8 +90,8 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
   const unfencing = usesUnfencing(reading.configuration);
   const options = readClusterOptions(cib, readProperties(reading), unfencing);
   const nodes = readNodes(reading, cib, options);
-  // Copy the nodes before the histories can mark them as unclean. The scheduler repeats that
-  // decision itself, in order.
+  // Copy the nodes before interpreting the operation histories, which can mark nodes as unclean.
+  // The scheduler marks them itself, in the order in which it processes the failures.
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readResources(reading, options);
   const states = childrenOf(childOf(cib, "status"), "node_state");
@@ -168,8 +168,8 @@ function fencer(
 }
 
 /**
- * Returns all fail counts. Those of a resource with an `on-fail=block` failure are marked as
- * `lasting` and never expire.
+ * Returns all fail counts. If a resource has a failure with `on-fail=block` on a node, its fail
+ * counts there are marked as `lasting` and never expire.
  */
 function failuresOf(
   failcounts: Failcounts,

@@ -12,7 +12,10 @@ export interface CibProblem {
    * letter.
    */
   readonly text: string;
-  /** Groups problems whose texts differ only in an id. Other problems group if they are identical. */
+  /**
+   * The category under which problems are grouped if their messages differ only in an id. Problems
+   * without a category are grouped only if they are identical.
+   */
   readonly kind?: "unknownReference" | "duplicateId";
 }
 

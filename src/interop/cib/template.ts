@@ -38,7 +38,10 @@ export function expandTemplate(
   };
 }
 
-/** An operation of the resource replaces the template's of the same name and role. */
+/**
+ * Merges the operations of a template and a resource. If both define an operation with the same
+ * name and role, the resource's applies.
+ */
 function mergeOperations(theirs: Element | null, own: Element | null): Element | null {
   if (theirs === null || own === null) return own ?? theirs;
   const taken = new Set(own.children.map(keyOf));

@@ -20,7 +20,7 @@ export interface Conversion {
   /** The text of the keys file, with a new key for all nodes. */
   readonly keys: string;
   readonly attachments: readonly GeneratedFile[];
-  /** The remarks on the input statements, in file and line order. */
+  /** Notes on how each statement of the input files was converted, in file and line order. */
   readonly remarks: readonly ConversionRemark[];
   /** Messages about the problems that remain in the new configuration. */
   readonly open: readonly string[];
@@ -140,7 +140,10 @@ const TITLES: Partial<Readonly<Record<StatementOutcome, string>>> = {
   needless: "No longer needed:",
 };
 
-/** Renders remarks as TOML comments, grouping the statements that have the same remark. */
+/**
+ * Renders the conversion's remarks as TOML comments, grouping the input statements that have the
+ * same remark.
+ */
 function remarksAsComments(
   remarks: readonly ConversionRemark[],
   fates: readonly StatementOutcome[],

@@ -7,7 +7,8 @@ import { isPrototypeKey, printable } from "../../base/mod.ts";
 import type { OutcomeLedger, SourceStatement } from "./statement.ts";
 
 /**
- * The input statements that a value comes from, or a text that explains why `hb convert` chose it.
+ * The source of a value in the generated cluster.toml: the input statements that it comes from, or
+ * a text that explains why `hb convert` chose it.
  */
 export type ValueOrigin = SourceStatement | readonly SourceStatement[] | string;
 
@@ -17,7 +18,7 @@ interface Entry {
   readonly origin: ValueOrigin;
 }
 
-/** The order of the tables in the file. */
+/** The order of the tables in the generated cluster.toml. */
 const ORDER = [
   "[cluster]",
   "[[node]]",
@@ -104,7 +105,7 @@ export class ConfigDraft {
     return name;
   }
 
-  /** The text of all tables that have a key or a comment. */
+  /** The TOML lines of all tables, omitting those that have neither a key nor a comment. */
   get lines(): readonly string[] {
     return this.#tables
       .toSorted((one, other) => tableOrderOf(one) - tableOrderOf(other))
@@ -113,7 +114,8 @@ export class ConfigDraft {
 }
 
 /**
- * Replaces the characters that a name cannot contain, and truncates it. The result may be empty.
+ * Turns any text into a valid name for cluster.toml by replacing forbidden characters and
+ * truncating it. The result may be empty.
  */
 export const sanitizeName = (wanted: string, maxLength: number): string =>
   wanted.replaceAll(/[^A-Za-z0-9_.-]+/g, "-").replace(/^[^A-Za-z0-9]+/, "")
@@ -138,7 +140,10 @@ export class DraftTable {
 
   constructor(readonly header: string, readonly account: OutcomeLedger) {}
 
-  /** Sets a key. A second value replaces the first, as in the source formats. */
+  /**
+   * Sets a key and marks its input statements as converted. Setting a key again replaces its value,
+   * as a repeated setting does in the input formats.
+   */
   set(key: string, value: TomlValue, origin: ValueOrigin): this {
     for (const statement of statementsOf(origin)) this.account.carried(statement);
     const at = this.#entries.findIndex((entry) => entry.key === key);
@@ -178,7 +183,10 @@ export class DraftTable {
       this.#inner.every((table) => table.isEmpty);
   }
 
-  /** Renders the table. Consecutive keys with the same origin share one comment. */
+  /**
+   * Renders the table as TOML lines. Consecutive keys that come from the same input statements
+   * share one comment.
+   */
   get lines(): readonly string[] {
     const words = this.#entries.map(({ origin }) => this.#describeOrigin(origin));
     const isOne = words.length > 1 && words.every((each) => each === words[0]);
@@ -195,7 +203,10 @@ export class DraftTable {
     ];
   }
 
-  /** Describes an origin by quoting the input statements and the changes made to them. */
+  /**
+   * Returns the comment that explains where a value comes from. It quotes the input statements and
+   * lists how the conversion changed them.
+   */
   #describeOrigin(origin: ValueOrigin): string {
     if (typeof origin === "string") return origin;
     return statementsOf(origin)

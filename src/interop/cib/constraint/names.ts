@@ -13,7 +13,7 @@ export class ConstraintReferences {
   readonly #expansions = new Map<string, readonly string[]>();
   readonly topLevel: readonly string[];
 
-  /** @param recorded the resource ids that appear in the operation history. */
+  /** @param recorded the resource ids that appear in the CIB's operation history. */
   constructor(
     configuration: Element,
     { inputs, primitives, derived }: CibResources,

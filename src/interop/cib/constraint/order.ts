@@ -67,7 +67,10 @@ export function readOrder(
   };
 }
 
-/** Legacy configurations mark an order as optional with a score of 0. */
+/**
+ * Reads the `kind` of an order constraint. Legacy configurations have no `kind` and mark an order
+ * as optional with a score of 0.
+ */
 function readKind(reading: CibReadContext, element: Element): OrderConstraint["kind"] {
   const { kind, score } = element.attributes;
   if (kind === undefined) {

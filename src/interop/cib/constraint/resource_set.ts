@@ -8,7 +8,10 @@ import type { ConstraintReferences } from "./names.ts";
 export interface ParsedResourceSet extends ResourceSet {
   /** The `ordering` attribute. With `group`, each member is colocated with its predecessor. */
   readonly ordering: string;
-  /** False if a member does not exist. `resources` then ends before that member. */
+  /**
+   * False if the set names a resource that does not exist. `resources` then lists only the members
+   * before the unknown one.
+   */
   readonly complete: boolean;
   /** The last member, or null if that resource does not exist. */
   readonly last: string | null;

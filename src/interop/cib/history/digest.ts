@@ -15,8 +15,8 @@ import { type CibPrimitive, effectiveResourceParams } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
 
 /**
- * The result of comparing digests. `other` means that the change is reloadable, or that the entry
- * has no digest.
+ * The result of comparing an operation's recorded digests with the configuration. `other` means
+ * that a reload can apply the change, or that the history entry has no digest.
  */
 export type DigestComparison = "same" | "other" | "restart";
 
@@ -35,7 +35,10 @@ interface CachedOperation {
    * is "".
    */
   readonly paramsByNode: Map<string, DigestedParams>;
-  /** For each node, whether the first entry that was compared has a restart digest. */
+  /**
+   * For each node, whether the first history entry compared for this operation had an
+   * `op-restart-digest`.
+   */
   readonly hasRestartDigest: Map<string, boolean>;
 }
 
@@ -47,8 +50,10 @@ export class OperationDigests {
   constructor(readonly reading: CibReadContext) {}
 
   /**
-   * @param expired the entry's failure has expired. This counts as a changed restart digest, so
-   * that the operation is scheduled again.
+   * Compares the parameter digests of a history entry with the current configuration.
+   *
+   * @param expired true if the entry is a failure that has expired. This counts as a changed
+   * restart digest, so that the operation is scheduled again.
    */
   compare(
     primitive: CibPrimitive,
@@ -63,8 +68,8 @@ export class OperationDigests {
     if (all === undefined && restart === undefined) return "other";
     const operation = this.#operationOf(primitive, entry);
     const { params, sum } = this.#paramsFor(primitive, operation, node);
-    // Pacemaker caches an operation's digests, so it never compares a restart digest if the first
-    // entry has none.
+    // Pacemaker caches an operation's digests per node. If the first history entry that it compares
+    // has no restart digest, it ignores the restart digests of later entries too.
     const isKept = getOrInsertComputed(
       operation.hasRestartDigest,
       node.name,
@@ -87,8 +92,8 @@ export class OperationDigests {
   }
 
   /**
-   * True if the digest of the non-secret parameters matches. Pacemaker records that digest because
-   * crm_report masks secrets.
+   * True if the recorded digest of the non-secret parameters (`op-secure-digest`) matches the
+   * configuration. Pacemaker records that digest because crm_report masks secrets.
    */
   onlySecretsDiffer(primitive: CibPrimitive, entry: LrmOperation, node: CibNode): boolean {
     const { attributes } = entry.element;

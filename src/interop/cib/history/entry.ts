@@ -57,8 +57,8 @@ export interface LrmOperation {
   readonly key: string;
   readonly onNode: string | null;
   /**
-   * True for a simulated entry, which counts as run with the current parameters regardless of
-   * digests.
+   * True for a simulated history entry. It counts as having run with the currently configured
+   * parameters, so its digests are not compared.
    */
   readonly current?: boolean;
 }

@@ -18,7 +18,7 @@ const VALID: FailureExpiry = { expired: false, clear: null };
 
 export interface FailureExpiryInput {
   readonly entry: LrmOperation;
-  /** The total fail count of the resource on the entry's node. */
+  /** The total fail count of the resource on the node where the operation ran. */
   readonly failures: FailcountTotal;
   /** The current time, in seconds since 1970. */
   readonly now: number;
@@ -60,7 +60,10 @@ const PROBE_RESULTS: readonly number[] = [
   EXIT.degradedPromoted,
 ];
 
-/** True if a probe determined the resource's state. Such a result never expires. */
+/**
+ * True if the history entry is a probe that determined the resource's state. Such a result never
+ * expires.
+ */
 const isProbeResult = (entry: LrmOperation): boolean =>
   isProbe(entry) && PROBE_RESULTS.includes(entry.exit);
 

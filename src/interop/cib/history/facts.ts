@@ -1,6 +1,6 @@
 /**
- * Reduces the operation histories to one `ResourceFact` per resource and node, in Pacemaker's
- * order.
+ * Reduces the operation histories to one summary (`ResourceFact`) per resource and node, in the
+ * order in which Pacemaker reads them.
  */
 import { instanceNumber, isTrue, stripInstanceSuffix } from "../../../model/mod.ts";
 import {

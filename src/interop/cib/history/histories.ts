@@ -1,6 +1,6 @@
 /**
- * The operation histories of a CIB. As in crm_simulate, simulated actions can be appended, and the
- * resource state is then derived again.
+ * Holds the operation histories of a CIB. As in crm_simulate, simulated actions can be appended,
+ * after which the resources' states are computed again.
  */
 import { INFINITY } from "../../../model/mod.ts";
 import type {
@@ -16,8 +16,8 @@ import { readResourceFacts } from "./facts.ts";
 import type { HistoryContext } from "./state.ts";
 
 /**
- * The input for interpreting the histories. Its nodes reflect only their `node_state`, and no
- * history yet.
+ * The input for interpreting the operation histories. Its nodes are as `node_state` describes them:
+ * no failure in a history has marked them as unclean yet.
  */
 export interface HistorySource extends HistoryContext {
   readonly states: readonly Element[];

@@ -95,7 +95,8 @@ function timeoutOf(
 }
 
 /**
- * Handles an expired entry, and returns true if the entry must be skipped. Only failures expire.
+ * Handles a history entry that is older than `failure-timeout`. Returns true if the entry must be
+ * skipped, which applies only to failures.
  */
 function dropExpired(state: HistoryState, entry: LrmOperation, outcome: OperationOutcome): boolean {
   if (isMaskedProbe(entry) && entry.exit !== entry.expected) {
@@ -105,8 +106,8 @@ function dropExpired(state: HistoryState, entry: LrmOperation, outcome: Operatio
   if (outcome.exit === entry.expected) return false;
   if (entry.interval === 0) return true;
   if (!state.node.online || state.node.unclean !== null) return false;
-  // Only changed results are reported, so a monitor that still fails would go unnoticed. Reschedule
-  // it.
+  // A recurring monitor reports only changes of its result, so a failure that persists after it
+  // expired would go unnoticed. Reschedule the monitor.
   state.stale.push(entry);
   return true;
 }
@@ -164,8 +165,8 @@ function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): b
 }
 
 /**
- * Cancels the pending recovery after a later success. The reactions stop, fence, ban and standby
- * remain.
+ * Cancels the recovery from an earlier failure, because a later operation succeeded. A recovery by
+ * stop, fence, ban or standby is not cancelled.
  */
 function cancelRecovery(state: HistoryState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;
@@ -202,8 +203,8 @@ function fail(state: HistoryState, entry: LrmOperation, { exit }: OperationOutco
 }
 
 /**
- * Sets the role after a failed demote. Unless it is blocked, the resource must not stay promoted,
- * or every plan would repeat the demote.
+ * Sets the role after a failed demote. Unless `on-fail` is `block`, the resource no longer counts
+ * as promoted, because otherwise every plan would repeat the demote.
  */
 function failDemotion(state: HistoryState, exit: number, reaction: FailureReaction): void {
   if (reaction === "block") {

@@ -31,7 +31,7 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   }
   state.role = "started";
   const there = onlineNode(state, target);
-  // If the state on the target is unknown, a probe will determine it.
+  // If the resource's state on the migration target is unknown, a probe will determine it.
   if (there !== null && records.isUnknown(id, target)) return;
   const onTarget = !targetMovedOn && there !== null;
   if (arrival !== null && arrival.execution !== EXECUTION_STATUS.pending) {
@@ -71,7 +71,8 @@ export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation)
 }
 
 /**
- * True if the resource has a history on the node `end`, and nothing in it supersedes the migration.
+ * True if the resource may be active on one of the migration's two nodes: that node has a history
+ * for the resource, and nothing in that history supersedes the migration.
  */
 const mayBeAt = (
   state: HistoryState,
@@ -99,9 +100,9 @@ function findSuccessful(
 }
 
 /**
- * Returns the id under which to look up the resource's history on other nodes. Pacemaker looks up
- * an anonymous clone instance by a number that its history need not have, so such an instance gets
- * an id that matches nothing.
+ * Returns the id under which to look up the resource's history on other nodes. For an anonymous
+ * clone instance it returns an id that matches nothing. This imitates Pacemaker, which searches for
+ * an instance number that the history need not contain.
  */
 const nameOf = ({ record, primitive }: HistoryState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;

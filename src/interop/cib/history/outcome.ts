@@ -8,8 +8,9 @@ export interface OperationOutcome {
 }
 
 /**
- * Returns the remapped statuses. Also updates `state` if the exit status shows that the resource is
- * stopped or promoted, or must be blocked.
+ * Returns an operation's execution status and exit status, adjusted for the result that was
+ * expected. Also updates `state` if the exit status shows that the resource is stopped or promoted,
+ * or must be blocked.
  */
 export function remapOutcome(state: HistoryState, entry: LrmOperation): OperationOutcome {
   let execution = entry.execution ?? EXECUTION_STATUS.error;

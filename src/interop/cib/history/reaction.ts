@@ -88,7 +88,10 @@ function configuredReaction(
   return asked;
 }
 
-/** A failed demote uses the `on-fail` of a monitor for the promoted role. */
+/**
+ * Returns the `on-fail` of the resource's monitor for the promoted role. It applies to a failed
+ * demote that has no `on-fail` of its own.
+ */
 function promotedReaction(primitive: CibPrimitive): FailureReaction | null {
   for (const operation of primitive.operations) {
     const asked = readOnFail(operation.element.attributes["on-fail"]);

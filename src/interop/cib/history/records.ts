@@ -89,8 +89,9 @@ export class HistoryRecords {
   }
 
   /**
-   * Adds an entry to the history of the first of `names` that has one on the node, or else to a new
-   * history under the last name. The entry replaces any entry with the same id.
+   * Adds an operation to a resource's history on `node`, replacing any entry with the same id.
+   * `names` lists the ids that the resource may have there. The first id with a history is used; if
+   * none has one, a history is created under the last id.
    */
   add(
     node: string,
@@ -114,7 +115,8 @@ export class HistoryRecords {
   }
 
   /**
-   * Returns the first entry for `task`. For a migration, `peer` selects the node at the other end.
+   * Returns the resource's first history entry for the action `task` on `node`. For a migration,
+   * `peer` selects the node at the other end.
    */
   find(resource: string, task: string, node: string, peer: string | null): LrmOperation | null {
     const other = task === "migrate_to" ? "migrate_target" : "migrate_source";

@@ -61,13 +61,15 @@ export class HistoryState {
     return roleRank(this.role) >= roleRank("started");
   }
 
-  /** Discards the next role that earlier failures have set. */
+  /** Discards the target role (`nextRole`) that the recovery from earlier failures has set. */
   clearNextRole(): void {
     this.nextRole = null;
     this.nextRoleCleared = true;
   }
 
-  /** Sets the next role to `role`, unless it is already higher. */
+  /**
+   * Sets the role that the resource will have after recovery, unless a higher role is already set.
+   */
   raiseNextRole(role: Role): void {
     if (this.nextRole === null || roleRank(this.nextRole) < roleRank(role)) this.nextRole = role;
   }

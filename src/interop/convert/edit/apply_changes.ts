@@ -35,7 +35,10 @@ export interface AppliedCibChanges {
   readonly notes: readonly string[];
 }
 
-/** @param isLive the result becomes active immediately, so no later command can complete it. */
+/**
+ * @param isLive true if the edited configuration becomes active immediately, so that it cannot rely
+ * on later commands to add missing fence devices.
+ */
 export function applyCibChanges(
   text: string,
   changes: readonly CibChange[],
@@ -54,8 +57,8 @@ export function applyCibChanges(
 }
 
 /**
- * Wraps `applyCibChanges` as an edit of the running cluster's configuration. The notes are
- * discarded.
+ * Wraps `applyCibChanges` as an edit of the running cluster's configuration. Its notes for the
+ * administrator are discarded.
  */
 export const cibEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
   const applied = applyCibChanges(text, changes, true);
@@ -165,7 +168,10 @@ function add(file: EditedFile, element: Element, replace: boolean): void {
   if (description !== undefined) file.describe(id, description);
 }
 
-/** Pacemaker cannot express these keys, so a replacement keeps them. */
+/**
+ * Returns the keys of a table that Pacemaker cannot express. They are kept when a crm or pcs
+ * command replaces the object.
+ */
 const nativeKeys = (table: TomlTable): TomlTable =>
   Object.fromEntries(
     Object.entries(table).filter(([key]) =>

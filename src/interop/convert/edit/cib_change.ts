@@ -20,8 +20,9 @@ export type CibChange =
    */
   | { readonly kind: "delete"; readonly id: string }
   /**
-   * crm's delete: the members of a group or clone remain, and the first inherits its constraints.
-   * The caller refuses to delete a running resource unless `force` is set.
+   * Deletes objects as `crm configure delete` does: the members of a deleted group or clone remain,
+   * and its constraints move to the first member. The caller refuses to delete a running resource
+   * unless `force` is set.
    */
   | { readonly kind: "delete-only"; readonly ids: readonly string[]; readonly force: boolean }
   /**
@@ -37,7 +38,9 @@ export type CibChange =
   | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: Element }
   /** Removes the operations that match every attribute of the `<op>`. */
   | { readonly kind: "op-remove"; readonly id: string; readonly op: Element }
-  /** Creates the group if necessary, and moves the members out of other groups. */
+  /**
+   * Adds members to a group, creating the group if necessary and removing them from other groups.
+   */
   | {
     readonly kind: "group-add";
     readonly id: string;

@@ -1,5 +1,5 @@
 /**
- * Expresses the difference between two `<configuration>` elements as changes.
+ * Computes the list of `CibChange`s that turns one `<configuration>` element into another.
  *
  * Only values that differ become changes. An exported CIB also contains defaults, runtime settings
  * and redacted secrets, and these must not reach cluster.toml.
@@ -41,8 +41,8 @@ function onlyIn(these: readonly Element[], others: readonly Element[]): readonly
 }
 
 /**
- * @param stored the names of the objects in cluster.toml. Other constraints are derived from keys
- * or bans.
+ * @param stored the names of the objects that cluster.toml defines. A constraint with any other
+ * name was generated for the export, from a configuration key or a ban.
  */
 export function cibDifference(before: Element, after: Element, stored: readonly string[]): Changes {
   refuseOtherChanges(before, after, SECTIONS);

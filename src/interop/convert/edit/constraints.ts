@@ -71,7 +71,10 @@ const REFERENCES = [
   ["then", "then-action"],
 ] as const;
 
-/** Resolves the resources of a constraint. A cloned resource stands for its clone. */
+/**
+ * Looks up the resources that a constraint refers to. A reference to a cloned resource resolves to
+ * its clone.
+ */
 function namesOf(file: EditedFile, element: Element): ConvertedNames {
   const names = new ConvertedNames();
   const parts = [element, ...descendantsOf(element)];

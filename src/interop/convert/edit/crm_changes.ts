@@ -1,4 +1,4 @@
-/** Parses `crm configure` commands into changes, with the reader of `hb convert`. */
+/** Parses `crm configure` commands into `CibChange`s, using the same crm parser as `hb convert`. */
 import type { Element } from "../../cib/mod.ts";
 import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
 import { parseCrmCommand } from "../pacemaker/crm_commands.ts";
@@ -76,7 +76,8 @@ export function readCrmScript({ file, text, replace, nodeLines }: Script): Parse
 }
 
 /**
- * Session commands, which are skipped because a script is validated and committed once, at its end.
+ * Commands that only control an interactive crm session. They are skipped because a script is
+ * validated and committed once, at its end.
  */
 const SESSION: readonly string[] = ["configure", "verify", "commit", "commit force", "end", "up"];
 

@@ -1,4 +1,7 @@
-/** Location constraints that forbid a node to run a fence device. hb stores them in `from`. */
+/**
+ * Handles location constraints that forbid a node to run a fence device. hb stores them in the
+ * device's `from` key, which lists the nodes that may use it.
+ */
 import { deviceBanId } from "../../../model/mod.ts";
 import { asNameList, type EditedFile, isTable, omitKeys } from "./edited_file.ts";
 import { readFenceDevice, writeFenceDevice } from "./fence_devices.ts";
@@ -9,8 +12,8 @@ const usersOf = (file: EditedFile, id: string): readonly string[] =>
 export function banDevice(file: EditedFile, id: string, node: string, constraint: string): void {
   const device = readFenceDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
-  // A node never fences itself. If only one node may still use the device, that node is no longer a
-  // target.
+  // A node never fences itself. If only one node may still use the device, remove that node from
+  // the nodes that the device fences.
   const [user = "", ...others] = from;
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);

@@ -1,4 +1,7 @@
-/** Applies the edits that a script or an administrator has made to an XML batch file. */
+/**
+ * Applies to cluster.toml the edits that a script or an administrator has made to a CIB file from
+ * `pcs cluster cib`.
+ */
 import {
   batchDigest,
   type BatchStamp,
@@ -25,9 +28,10 @@ export function cibConfigurationDigest(xml: string): string | null {
 }
 
 /**
- * Returns cluster.toml with the edits of a batch file applied. A text substitution often matches in
- * both the XML and the TOML. It must have the same result as in hb 0.2.0, whose files had no XML,
- * so an edit of the TOML takes precedence.
+ * Returns cluster.toml with the edits of a `pcs -f` batch file applied. The file holds the
+ * configuration as both XML and TOML, and a script's text substitution often matches in both. If
+ * both were edited, only the TOML is used, which gives the same result as hb 0.2.0, whose files had
+ * no XML.
  */
 export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
