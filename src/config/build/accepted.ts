@@ -1,14 +1,14 @@
 /**
- * Converts error-free drafts to the model: narrows their types, and renames the file's keys to the
- * fields of the configuration.
+ * Converts the parsed tables of an error-free cluster.toml to parts of `ClusterConfig`: narrows
+ * their types, and renames the file's keys to field names.
  */
 import { assert } from "../../base/mod.ts";
 import type { SchemaField, TableSchema } from "../schema/decode.ts";
 import { type ModelName, modelName } from "../schema/model_names.ts";
 
 /**
- * The type of an error-free draft: `undefined`, which marks an invalid value, is excluded at every
- * depth.
+ * The type of a parsed table (a draft) that is known to have no errors. The parser stores
+ * `undefined` for an invalid value, so this type excludes `undefined` at every depth.
  */
 export type Accepted<Draft> = Draft extends readonly (infer Item)[]
   ? readonly Accepted<Exclude<Item, undefined>>[]
@@ -21,7 +21,10 @@ export function assertAccepted<Draft>(draft: Draft): Accepted<Draft> {
   return draft as Accepted<Draft>;
 }
 
-/** Returns true if the draft contains an invalid (undefined) value at any depth. */
+/**
+ * Returns true if the parsed table contains `undefined`, which marks an invalid value, at any
+ * depth.
+ */
 export const hasInvalidValue = (draft: unknown): boolean =>
   draft === undefined ||
   (typeof draft === "object" && draft !== null && Object.values(draft).some(hasInvalidValue));
@@ -35,7 +38,10 @@ type SetIn<S extends TableSchema> = {
   readonly [Key in keyof S as ModelName<Key>]?: Exclude<ValueOf<S[Key]>, null>;
 };
 
-/** Returns the draft's values for the keys of `schema`, under their field names in the model. */
+/**
+ * Copies the keys of `schema` from a parsed table, and renames each to its field name in
+ * `ClusterConfig`.
+ */
 export const toModel = <S extends TableSchema>(schema: S, draft: Table<S>): Built<S> =>
   Object.fromEntries(
     Object.keys(schema).map((key) => [modelName(key), draft[key as keyof S]]),

@@ -1,4 +1,4 @@
-/** Builds the `ClusterConfig` from the draft of an error-free file, and fills in all defaults. */
+/** Builds the `ClusterConfig` from a parsed, error-free cluster.toml, and fills in all defaults. */
 import {
   type ClusterConfig,
   type LinkConfig,
@@ -24,7 +24,10 @@ import {
 } from "../schema/cluster_schema.ts";
 import { heartbeatTimesOf } from "./times.ts";
 
-/** @param draft must have no errors; `directory` and `constraints` must be derived from it. */
+/**
+ * @param draft the parsed cluster.toml. It must have no errors, and `directory` and `constraints`
+ * must have been built from it.
+ */
 export function buildConfig(
   draft: ConfigDraft,
   directory: NameDirectory,

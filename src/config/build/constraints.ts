@@ -1,6 +1,6 @@
 /**
- * Builds the model's constraints from the file's: expands tags and templates to their resources,
- * and fills in defaults.
+ * Builds the constraints of `ClusterConfig` from the tables in cluster.toml: expands tags and
+ * templates to their resources, and fills in defaults.
  */
 import type {
   ColocationConstraint,
@@ -33,8 +33,8 @@ export interface Constraints {
 }
 
 /**
- * Builds the constraints whose own keys are valid. It does not check that the resources they name
- * exist.
+ * Builds the constraints, and skips those whose table contains an invalid value. It does not check
+ * that the resources they name exist.
  */
 export function readConstraints(draft: ConfigDraft, directory: NameDirectory): Constraints {
   const names = new ConstraintNames(draft);
@@ -185,8 +185,8 @@ function readOrder(
 }
 
 /**
- * Returns the default of `then_action`, which is `first_action`. If the resource is not promotable,
- * promote becomes start and demote becomes stop.
+ * Returns the default of an order constraint's `then_action`, which is its `first_action`. If the
+ * `then` resource is not promotable, promote becomes start and demote becomes stop.
  */
 function defaultThenAction(first: OrderedAction, isPromotable: boolean): OrderedAction {
   if (isPromotable) return first;

@@ -1,6 +1,6 @@
 /**
- * An index of the names in a draft: the kind of each object, and the group, clone or template that
- * it belongs to.
+ * An index of the names in a parsed cluster.toml: the kind of each object, and the group, clone or
+ * template that it belongs to.
  */
 import { didYouMean } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
@@ -10,7 +10,7 @@ import { type MergedResource, mergeWithTemplate } from "./templates.ts";
 
 export const NAMED_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
 
-/** The kinds of tables that share one namespace. */
+/** The kinds of tables in cluster.toml whose names must all differ from each other. */
 export type NamedKind = typeof NAMED_KINDS[number];
 
 export class NameDirectory {
@@ -19,12 +19,13 @@ export class NameDirectory {
   /** The valid node names. */
   readonly nodes: readonly string[];
   /**
-   * False if a node has an invalid name. A reference to an unknown node may then mean that node.
+   * False if any [[node]] has an invalid name. Unknown node names are then not reported, because
+   * they may refer to that node.
    */
   readonly knowsAllNodes: boolean;
   /**
-   * False if a resource, group, clone, template or tag has an invalid name. An unknown reference
-   * may then mean that object.
+   * False if any resource, group, clone, template or tag has an invalid name. Unknown names are
+   * then not reported, because they may refer to that object.
    */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
@@ -78,8 +79,8 @@ export class NameDirectory {
   }
 
   /**
-   * Returns an error message if no node has this name. Null if the node exists, or if it may be a
-   * node whose name is invalid.
+   * Returns an error message if no node has this name. Returns null if the node exists, or if the
+   * node list is incomplete because some [[node]] has an invalid name.
    */
   explainUnknownNode(name: string): string | null {
     const { nodes } = this;
@@ -119,7 +120,10 @@ export class NameDirectory {
     return this.#byName.get(name);
   }
 
-  /** The members of a group, tag or template; empty for other kinds. */
+  /**
+   * Returns the members of a group or tag, or the resources that use a template. The list is empty
+   * for any other name.
+   */
   membersOf(name: string): readonly string[] {
     return this.#membersOf.get(name) ?? [];
   }
@@ -167,6 +171,6 @@ export class NameDirectory {
 const namesIn = (list: readonly ({ name?: string | undefined } | undefined)[] | undefined) =>
   (list ?? []).flatMap((each) => each?.name ?? []);
 
-/** Returns the valid entries of a draft's list. */
+/** Returns a parsed list without its invalid (undefined) items. */
 const present = <Value>(list: readonly (Value | undefined)[] | undefined): readonly Value[] =>
   (list ?? []).filter((each) => each !== undefined);

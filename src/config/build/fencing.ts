@@ -1,5 +1,5 @@
 /**
- * Builds the configuration of [fencing], [[fence]] and [watchdog] from their drafts, and fills in
+ * Builds the configuration from the parsed [fencing], [[fence]] and [watchdog] tables, and fills in
  * defaults.
  */
 import {
@@ -47,7 +47,8 @@ export function buildFencing(
 
 function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): FenceDeviceConfig {
   const unfencing = draft.unfencing ?? usesReservations(draft.agent);
-  // A witness usually has no connection to the storage.
+  // A device with unfencing controls access to shared storage. Its default nodes exclude witnesses,
+  // which usually have no connection to that storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
   const { command, ...device } = toModel(FENCE, draft);
   const targets = fenceTargetsOf(draft, nodes);
@@ -62,7 +63,8 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
     timeout: draft.timeout ?? timeout,
     from: draft.from?.map(nodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
-    // fence_scsi and fence_mpath verify the reservation keys themselves.
+    // By default, hb confirms a fencing with a status query, except for fence_scsi and fence_mpath,
+    // which check the reservation keys themselves.
     verify: draft.verify ?? (canVerify(draft.agent) && !usesReservations(draft.agent)),
     monitor: draft.monitor ?? defaultMonitorInterval(draft.agent),
   };
@@ -109,8 +111,8 @@ export const buildWatchdog = (
   };
 
 /**
- * The default is ¾ of deadtime, in whole seconds, so that a hung host is reset before its peers
- * take over.
+ * Returns the default watchdog timeout: ¾ of deadtime in whole seconds, so that a hung host is
+ * reset before its peers take over.
  */
 const defaultWatchdogTimeout = (deadtime: Millis): Millis =>
   Math.max(1, Math.floor(deadtime * 0.75 / 1000)) * 1000;
@@ -138,8 +140,8 @@ export const defaultWaitForAll = (fencing: FencingConfig, voters: Voters): boole
 /** Two nodes detect the same link failure at most this many keepalive intervals apart. */
 const MAX_DETECTION_SKEW_KEEPALIVES = 2;
 /**
- * The default priority delay as a fraction of deadtime. A larger one would noticeably slow every
- * failover.
+ * The default of `priority_delay` as a fraction of deadtime. A longer delay would noticeably slow
+ * every failover.
  */
 const DELAY_FRACTION_OF_DEADTIME = 0.2;
 

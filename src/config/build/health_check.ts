@@ -1,4 +1,4 @@
-/** Completes a health check with the defaults that depend on other keys. */
+/** Builds a health check from its parsed table, and fills in the default interval and timeout. */
 import type { HealthCheck, MonitorConfig } from "../../model/mod.ts";
 import { CHECK, type CheckDraft } from "../schema/check_schema.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";

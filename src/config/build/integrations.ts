@@ -1,5 +1,5 @@
 /**
- * Builds the configuration of [arbiter], [[ping]] and [compat] from their drafts, and fills in
+ * Builds the configuration from the parsed [arbiter], [[ping]] and [compat] tables, and fills in
  * defaults.
  */
 import {
@@ -32,9 +32,10 @@ export const buildArbiter = (
   };
 
 /**
- * Returns the arbiter's lease TTL and request timeout, with defaults. The arbiter's vote is valid
- * for ¾ of the TTL, which outlasts a leader election in the store (two seconds in etcd). A node
- * that lost the vote stops its resources in the last quarter. The store accepts only whole seconds.
+ * Returns the TTL of the arbiter's etcd lease and the request timeout, with defaults. A node counts
+ * the arbiter's vote for ¾ of the TTL, which outlasts an etcd leader election (two seconds). A node
+ * that has lost the vote stops its resources in the last quarter. etcd accepts only whole seconds
+ * as a TTL.
  */
 export function arbiterLeaseTimes(
   { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,

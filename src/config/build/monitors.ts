@@ -11,7 +11,7 @@ export interface MonitorDefaults {
 
 /**
  * Returns a resource's monitors: first the plain monitor (depth 0, no role), then those with a
- * depth or role in file order. Invalid values are skipped, so this also works on a draft with
+ * depth or role in file order. Invalid values are skipped, so this also works on a file with
  * errors.
  *
  * Pacemaker identifies a recurring monitor by its interval, so the monitors that hb adds avoid the
@@ -65,8 +65,8 @@ function buildMonitor(
   { onFail: usual }: MonitorDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (allowsOnFail("monitor", role, usual) ? usual : null);
-  // The plain monitor shares its timeout with probes, so that timeout is stored in the resource's
-  // `timeouts`.
+  // The monitor with depth 0 and no role shares its timeout with probes, so that timeout is stored
+  // in the resource's `timeouts` instead of here.
   const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
   return {
     interval,

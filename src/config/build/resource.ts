@@ -1,6 +1,6 @@
 /**
- * Builds a resource's configuration from its draft and the values that it inherits from its group,
- * its clone and [defaults].
+ * Builds a resource's configuration from its parsed [[resource]] table and the values that it
+ * inherits from its group, its clone and [defaults].
  */
 import {
   type Millis,
@@ -56,8 +56,8 @@ export function buildResource(
 }
 
 /**
- * Returns the timeout of each action. The `monitor` entry applies to the plain monitor and to
- * probes.
+ * Returns the timeout of each action. The `monitor` timeout applies to probes and to the monitor
+ * with depth 0 and no role.
  */
 function buildTimeouts(
   resource: MergedResource,
@@ -82,8 +82,8 @@ const buildOnFail = (
   );
 
 /**
- * Returns the actions that can run on this resource. Defaults and templates may also configure
- * other actions.
+ * Returns the actions that can run on this resource; for example, promote requires a promotable
+ * clone. [defaults] and templates may contain settings for actions that do not apply.
  */
 function applicableActions(
   resource: MergedResource,

@@ -3,16 +3,16 @@ import type { AgentRef } from "../../model/mod.ts";
 import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
 
 /**
- * A resource's keys, merged with those of its template. A null value is inherited from the group,
- * the clone or [defaults].
+ * A parsed [[resource]] table, merged with its template. Null marks a key that neither sets, and
+ * that may be inherited from the group, the clone or [defaults].
  */
 export interface MergedResource extends Omit<ResourceDraft, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
 /**
- * Parameters, utilization and operations are merged entry by entry. For any other key, the
- * resource's value replaces the template's.
+ * Merges a resource with its template. Parameters, utilization and operations are merged entry by
+ * entry. For any other key, the resource's value replaces the template's.
  */
 export function mergeWithTemplate(
   resource: ResourceDraft,
@@ -54,7 +54,8 @@ function completeOperations(
   const added = taken.filter((below) =>
     below !== undefined && !own.some((each) => each !== undefined && isSame(each, below))
   );
-  // The resource's `monitor` key overrides the template's interval for the plain monitor.
+  // If the resource sets its `monitor` key, that interval overrides the template's interval for the
+  // monitor with depth 0 and no role.
   return [...completed, ...added].map((operation) =>
     operation && monitor !== null && isPlainMonitor(operation)
       ? { ...operation, interval: null }

@@ -12,13 +12,16 @@ export interface HeartbeatTimes {
   readonly initdead: Millis | undefined;
 }
 
-/** Time for the other host to boot and to bring up its network. */
+/**
+ * The lower limit of the default `initdead`. It gives a peer time to boot and to bring up its
+ * network.
+ */
 const MIN_INITDEAD: Millis = 12_000;
 
 /**
- * The minimum number of keepalive intervals in deadtime. A node stops all resources ¾ of deadtime
- * after its last echoed heartbeat, and an echo can be two intervals old on arrival. The remainder
- * allows for delayed datagrams.
+ * Deadtime must be at least this many keepalive intervals. A node stops all resources ¾ of deadtime
+ * after it sent its last acknowledged heartbeat, and an acknowledgement can take two intervals to
+ * arrive. The rest is a margin for delayed datagrams.
  */
 export const MIN_KEEPALIVES_PER_DEADTIME = 3;
 

@@ -11,7 +11,10 @@ import { differingKeys, redefinedKeys } from "./difference.ts";
 export interface ChangedCheck {
   readonly resource: ResourceId;
   readonly check: HealthCheck;
-  /** The same change restarts the service or gives it a new address, which may make the check pass. */
+  /**
+   * True if the same configuration change also starts or restarts the checked service, or adds the
+   * checked address. A check that fails now may then pass after the change.
+   */
   readonly altersService: boolean;
 }
 
@@ -24,7 +27,7 @@ export function changedChecks(
     const old = previous.get(resource.id);
     return old === undefined || redefinedKeys(old, resource).length > 0 ? resource.id : [];
   }));
-  // A group member restarts with any member before it.
+  // If a group member restarts, all later members of the group restart too.
   for (const { members } of after.groups) {
     const first = members.findIndex((id) => altered.has(id));
     if (first >= 0) members.slice(first).forEach((id) => altered.add(id));
@@ -41,8 +44,8 @@ export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> 
   new Set(resources.flatMap(resourceAddressesOf).map(({ address }) => address));
 
 /**
- * Returns true if the change cannot make a check attempt fail: it alters only the interval, `rise`
- * or `fall`, or raises the timeout.
+ * Returns true if the new health check passes whenever the old one does: it differs only in the
+ * interval, `rise`, `fall` or a longer timeout.
  */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&

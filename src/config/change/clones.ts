@@ -1,4 +1,7 @@
-/** Clones and unclones a resource or group. Constraints and `prefer` follow the outermost object. */
+/**
+ * Edits cluster.toml to clone or unclone a resource or group. Constraints and `prefer` move to the
+ * new clone, or back to the resource or group.
+ */
 import { ok } from "../../base/mod.ts";
 import { isTable, itemsOf } from "../toml/document.ts";
 import { inSequence, setValue, unsetValue } from "../toml/edits.ts";
@@ -29,9 +32,11 @@ export const moveToClone = (name: string): ConfigEdit =>
     ]));
 
 /**
- * Operations and constraints that need a promotable clone are removed with it.
+ * Removes a clone but keeps its resources. Operations and constraints that need a promotable clone
+ * are removed too.
  * @param name the clone, or the resource or group in it.
- * @param constraints what happens to the other constraints: pcs removes them too.
+ * @param constraints whether the clone's other constraints move to its resource or group, or are
+ * removed as in pcs.
  */
 export const removeClone = (name: string, constraints: "move" | "remove" = "move"): ConfigEdit =>
   withClone(name, (clone, child, objects) => {
@@ -73,7 +78,10 @@ const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject)
     ? ok
     : inSequence([setValue([...to.path, "prefer"], prefer), unsetValue([...path, "prefer"])]);
 
-/** The monitor of the unpromoted role becomes the basic monitor, unless there is one. */
+/**
+ * Removes a resource's promote, demote and role-specific operations. The monitor of the unpromoted
+ * role is kept without its role if the resource has no ordinary monitor.
+ */
 function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
   const operations = itemsOf(table.operation).filter(isTable);
   const hasBasicMonitor = (table.monitor ?? "off") !== "off" ||
@@ -89,7 +97,10 @@ function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
   return kept.length === 0 ? unsetValue(key) : setValue(key, kept);
 }
 
-/** Each key that names resources, and the keys that give their role or action. */
+/**
+ * Maps each constraint key that names resources to the keys that give those resources' role or
+ * action.
+ */
 const QUALIFIERS: Readonly<Record<string, readonly string[]>> = {
   resource: ["role"],
   with: ["with_role"],
@@ -109,7 +120,10 @@ const needsPromotion = (constraint: TomlTable, clone: string): boolean =>
     })
   );
 
-/** Returns the constraint with `target` in place of each of the names. */
+/**
+ * Returns a copy of the constraint in which every reference to one of `names` is replaced by
+ * `target`.
+ */
 function withTarget(
   constraint: TomlTable,
   names: readonly string[],

@@ -1,5 +1,8 @@
 /** The type of a function that edits the text of cluster.toml. */
 import type { Result } from "../../base/mod.ts";
 
-/** Returns the new text or a problem. It must be pure, because hb repeats it after a conflict. */
+/**
+ * Takes the text of cluster.toml, and returns the edited text or an error message. It must be pure,
+ * because hb runs it again if the file was changed concurrently.
+ */
 export type ConfigEdit = (text: string) => Result<string, string>;

@@ -1,6 +1,6 @@
 /**
- * Compares two configurations. Changes to the quorum configuration must be applied by all nodes
- * together; each node applies other changes when it loads its file. The running cluster follows the
+ * Compares two configurations. All nodes must apply a change to the quorum settings together; each
+ * node applies other changes as soon as it loads its file. The daemon classifies changes by the
  * same rules.
  */
 import {
@@ -28,7 +28,10 @@ export interface ConfigDifference {
   readonly atOnce: readonly string[];
   /** The existing resources whose agent or parameters change. */
   readonly redefined: ReadonlySet<ResourceId>;
-  /** The guarantees that the change weakens, at most one for each kind of fault. */
+  /**
+   * The availability and split-brain guarantees that the change weakens, at most one for each kind
+   * of fault.
+   */
   readonly weaker: readonly { readonly before: Guarantee; readonly after: Guarantee }[];
 }
 
@@ -89,8 +92,8 @@ function together(before: ClusterConfig, after: ClusterConfig): readonly string[
 }
 
 /**
- * Describes changes to the nodes that are in both configurations. The fields `added` and `removed`
- * cover the others.
+ * Describes changes to the votes, witness flags and order of the nodes that are in both
+ * configurations. Added and removed nodes are reported separately.
  */
 function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const lines = after.nodes.flatMap((node) => {
@@ -107,7 +110,10 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
   return [...lines, ...orderLines("node", before.nodes, after.nodes)];
 }
 
-/** Describes the changes outside the quorum configuration. */
+/**
+ * Describes the changes that do not affect quorum, which each node applies without waiting for its
+ * peers.
+ */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
     !QUORUM_KEYS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
@@ -159,7 +165,10 @@ const CONSTRAINTS = {
   orderSets: "order constraint",
 } as const;
 
-/** Flattens `where`, because in the file its keys belong directly to the [[location]] table. */
+/**
+ * Prepares a constraint for comparison. The fields of a location constraint's `where` move to the
+ * top level, as they are in the [[location]] table.
+ */
 const constraintKeys = (
   { id, where, ...rest }: { readonly id: string; readonly where?: object },
 ): Named => ({ ...rest, ...where, name: id });
@@ -168,8 +177,8 @@ const constraintKeys = (
 const NODE_QUORUM_KEYS = ["name", "votes", "witness"];
 
 /**
- * Describes changes to the [arbiter] keys outside the quorum configuration: its endpoints and
- * connection settings.
+ * Describes changes to the [arbiter] keys that do not affect quorum: its endpoints and connection
+ * settings.
  */
 function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   if (before.arbiter === null || after.arbiter === null) return [];
@@ -234,8 +243,8 @@ function namedLines(
 }
 
 /**
- * Reports a change of order, which matters: file order breaks ties in placement, and orders the
- * fence devices of a level.
+ * Reports if the tables of one kind were reordered. File order matters: it breaks ties in
+ * placement, and it is the order in which the fence devices of a level run.
  */
 function orderLines(
   label: string,
@@ -298,8 +307,9 @@ function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["
 }
 
 /**
- * Split-brain prevention outweighs availability, which outweighs a new condition. A condition does
- * not weaken a guarantee that permits a split brain.
+ * Returns true if `after` is a weaker guarantee than `before`. It compares split-brain prevention
+ * first, then availability. If both are equal and split brain is prevented, a new precondition
+ * (`provided`) also counts as weaker.
  */
 function isWeaker(before: Guarantee, after: Guarantee): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;

@@ -22,7 +22,10 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 
-/** A message has space for the digests of this many keys. More than two keys are rare. */
+/**
+ * The maximum number of cluster keys for which a message carries digests. A cluster rarely has more
+ * than two keys.
+ */
 const MAX_KEYS = 15;
 
 /**
@@ -60,7 +63,8 @@ export class ConfigDigests {
         ...Object.fromEntries(shared),
         options: unlessUsual(config.options, DEFAULT_OPTIONS),
         fencing: unlessUsual(config.fencing, NO_FENCING),
-        // The default is omitted, so that the digest equals that of versions without this key.
+        // Omit `retryFailed` if it has its default value, so that the digest equals that of older
+        // hb versions, which lack this setting.
         retryFailed: config.retryFailed ? undefined : false,
       });
     });
@@ -98,8 +102,9 @@ export function digestOfQuorumConfig(config: ClusterConfig): string {
 }
 
 /**
- * The digest of a resource's agent, parameters and check. It has no key, so that it survives a key
- * rotation. It must therefore stay in the node's saved state, which only root can read.
+ * Returns a digest of a resource's agent, parameters and health check. It is a plain hash, not an
+ * HMAC, so a key rotation does not change it. Because it would allow password guessing, it must
+ * stay in the node's saved state, which only root can read.
  */
 export const digestOfDefinition = (resource: ResourceConfig): string =>
   getOrInsertComputed(DEFINITION_DIGEST_CACHE, resource, ({ agent, params, check }) => {
@@ -110,8 +115,8 @@ export const digestOfDefinition = (resource: ResourceConfig): string =>
 const DEFINITION_DIGEST_CACHE = new WeakMap<ResourceConfig, string>();
 
 /**
- * Cached, because this digest is sent in every heartbeat and compared with every heartbeat
- * received.
+ * Caches the digest of the quorum configuration, which is sent in every heartbeat and compared with
+ * every heartbeat received.
  */
 const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 
@@ -121,7 +126,9 @@ const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 export const keyFingerprintOf = ({ secret }: ClusterKey): string =>
   createHmac("sha256", Buffer.from(secret)).update("hb: which key").digest("hex").slice(0, 16);
 
-/** The settings that may differ between hosts. The digest excludes them. */
+/**
+ * The settings that may differ between hosts, and that the configuration digest therefore excludes.
+ */
 const PER_HOST: readonly (keyof ClusterConfig)[] = ["log", "status", "keysFile"];
 
 /**

@@ -7,7 +7,7 @@ import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
-/** A node's end of a network link. */
+/** A node's interface and address on one heartbeat link. */
 export interface LinkEnd {
   readonly interface: string;
   readonly address: string;
@@ -27,13 +27,16 @@ const editTables =
 const nodeNames = (text: string): readonly string[] =>
   readTables(text, ["node"]).map(({ name }) => String(name));
 
-/** @param ends the new node's interface and address on each link; null for a serial link. */
+/**
+ * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
+ * @param ends the new node's interface and address on each link; null for a serial link.
+ */
 export const addNode =
   (name: string, witness: boolean, ends: readonly (LinkEnd | null)[]): ConfigEdit => (text) =>
     inSequence([
       insertItem(["node"], witness ? { name, witness } : { name }),
-      // If `from` excludes only the device's own target, the new node must be allowed to use the
-      // device too.
+      // If a fence device's `from` list allows every node except the device's own target, add the
+      // new node to that list.
       editTables("fence", ({ nodes, from }, path) => {
         const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
         const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
@@ -43,7 +46,8 @@ export const addNode =
       }),
       editTables("link", ({ kind, device, interface: usual }, path) => {
         if (device !== undefined) {
-          // The short form, `device`, is valid only in a two-node cluster.
+          // A serial link's `device` key is valid only in a two-node cluster, so replace it with a
+          // `devices` table that names the existing nodes.
           const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
           return inSequence([
             setValue([...path, "devices"], devices),
@@ -58,7 +62,10 @@ export const addNode =
       }),
     ])(text);
 
-/** Returns the name for a manual fence device if no device would target a new node, otherwise null. */
+/**
+ * Returns an unused name for a manual fence device for a new node. Returns null if none is needed,
+ * because an existing device targets all nodes.
+ */
 export function missingFenceDevice(node: string, text: string): string | null {
   const devices = readTables(text, ["fence"]);
   if (devices.some(({ nodes }) => nodes === undefined)) return null;
@@ -99,7 +106,8 @@ export function removeNode(name: string): ConfigEdit {
           : inSequence([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
     ),
     editTables("location", ({ node }, path) => node === name ? unsetValue(path) : ok),
-    // Do not just unset `nodes` or `from`: a table without them applies to all nodes.
+    // If the removed node is the only one in `nodes` or `from`, do not just unset that key: a table
+    // without it applies to all nodes.
     editTables("fence", (device, path) => {
       if (isAlone(device.nodes)) return unsetValue(path);
       return isAlone(device.from)

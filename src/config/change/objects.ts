@@ -17,7 +17,10 @@ export type ObjectKind = typeof OBJECT_KINDS[number];
 
 export interface ConfigObject {
   readonly kind: ObjectKind;
-  /** For a constraint without a name, this is the generated name that hb uses in messages. */
+  /**
+   * The object's name. For an unnamed constraint, it is the generated name that hb uses in
+   * messages.
+   */
   readonly name: string;
   readonly path: readonly [ObjectKind, number];
   readonly table: TomlTable;
@@ -54,7 +57,10 @@ function constraintNames(text: string): ReadonlyMap<string, string> {
 export const isConstraint = ({ kind }: ConfigObject): boolean =>
   CONSTRAINT_KINDS.some((each) => each === kind);
 
-/** Constraints and fence devices may share a name with a resource; `kinds` then selects one. */
+/**
+ * Finds an object of one of the given `kinds` by name. It fails if the name is unknown or
+ * ambiguous: a constraint or fence device may have the same name as a resource.
+ */
 export function findObject(
   objects: readonly ConfigObject[],
   name: string,
@@ -75,7 +81,10 @@ export function findObject(
   return refuse(`there is no ${noun} ${name}${hint}`);
 }
 
-/** Appends a table after the others of its kind. */
+/**
+ * Adds a table to cluster.toml after the other tables of its kind. It fails if the name is already
+ * in use.
+ */
 export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
   const taken = listConfigObjects(text).find(({ name }) => name === table.name);
   return taken === undefined

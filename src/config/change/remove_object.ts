@@ -16,7 +16,10 @@ import {
 /** The keys of constraints whose value is NAME, NAME:ROLE or NAME:ACTION. */
 const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
 
-/** A group or clone is removed with its resources. Emptied groups, clones and tags are removed too. */
+/**
+ * Removes the named object from cluster.toml. A group or clone is removed with its resources.
+ * Groups, clones and tags that become empty are removed too.
+ */
 export const removeObject = (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
   const objects = listConfigObjects(text);
   const found = findObject(objects, name, kinds);
@@ -71,8 +74,9 @@ export const dissolveContainer =
   };
 
 /**
- * The generated names of similar constraints are numbered, so a removal can renumber them. This
- * edit writes the old name explicitly into each affected constraint.
+ * Keeps the generated names of the remaining constraints stable after a removal. Similar unnamed
+ * constraints are numbered and could be renumbered, so this edit writes the old name into each
+ * affected table.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
   inSequence(
@@ -119,7 +123,8 @@ function pruneConstraint(
   if (!all.some(isRemoved)) return ok;
   if (all.filter((member) => !isRemoved(member)).length < 2) return unsetValue(path);
   return inSequence([
-    // Write the name explicitly, because a generated name would change with the members.
+    // Write the constraint's name into the file, because its generated name would change when
+    // members are removed from its sets.
     setValue([...path, "name"], name),
     ...sets.toReversed().map(({ members, at, key }) =>
       members.every(isRemoved) ? unsetValue(at) : removeItems([...at, ...key], isRemoved)

@@ -65,8 +65,8 @@ function unseal(bytes: Buffer, key: ClusterKey): Buffer | null {
 }
 
 /**
- * Decompression needs no size limit: the sender has a cluster key, and could already run any
- * command through the file.
+ * Decompresses a decrypted cluster.toml. No size limit is needed: the sender has a cluster key, and
+ * could already run any command through the file.
  */
 function unpack(packed: Buffer): Result<string, string> {
   try {

@@ -25,7 +25,7 @@ import { listConfigObjects } from "./objects.ts";
 interface Target {
   readonly path: TomlPath;
   readonly accepts: (value: TomlValue) => boolean;
-  /** Creates the table that contains the key. */
+  /** An edit that must run first, to create the missing table that will contain the key. */
   readonly prepare?: ConfigEdit;
 }
 
@@ -79,7 +79,8 @@ function locate(
   }
   const path = [...parent, key];
   const read = getOwn(schema, key)?.read;
-  // Validation reports an unknown key, with a suggestion.
+  // Accept an unknown key here. The later validation of the file reports it and suggests a
+  // correction.
   if (read === undefined) return ok({ path: [...path, ...rest], accepts: () => true });
   if (rest.length === 0) return ok({ path, accepts: (value) => isValid(read, value) });
   const { keys, isMany } = read.form ?? {};
@@ -115,7 +116,10 @@ function locateItem(
   return target.ok ? ok({ ...target.value, prepare: insertItem(path, { name }) }) : target;
 }
 
-/** Returns undefined unless the whole text is one TOML value, without a comment or further keys. */
+/**
+ * Parses the typed text as a TOML value. Returns undefined unless the whole text is one value,
+ * without a comment or further keys.
+ */
 function literalOf(typed: string): TomlValue | undefined {
   const source = `value=${typed}`;
   const document = parseDocument(source);

@@ -1,6 +1,6 @@
 /**
- * The context that every configuration check receives: the draft, and methods for reporting
- * problems.
+ * The context that every configuration check receives: the parsed cluster.toml, and methods for
+ * reporting problems.
  */
 import { type Constraints, readConstraints } from "../build/constraints.ts";
 import { NameDirectory } from "../build/directory.ts";
@@ -17,7 +17,10 @@ export type ConfigCheck = (checking: CheckContext) => void;
 export class CheckContext {
   readonly draft: ConfigDraft;
   readonly directory: NameDirectory;
-  /** The constraints whose own keys are valid. */
+  /**
+   * The constraints whose tables contain no invalid value. The resources that they name may not
+   * exist.
+   */
   readonly constraints: Constraints;
   readonly #root: TableTree;
   readonly #problems: ProblemList;

@@ -25,7 +25,10 @@ export const checkClones: ConfigCheck = (checking) => {
   }
 };
 
-/** Checks the total number of resource instances, and reports an excess at the largest clone. */
+/**
+ * Checks the total number of resources and clone instances against hb's limits, and reports the
+ * problem at the line of the largest clone.
+ */
 function checkInstances(checking: CheckContext): void {
   const { directory, draft } = checking;
   const clones = validEntries(draft.clone).map(({ index, value: { of, max, ...clone } }) => {

@@ -7,7 +7,7 @@ export class ColocatedUnits {
   readonly #ties = new Map<string, ColocationPair[]>();
   readonly #components = new Map<string, readonly string[]>();
 
-  /** @param pairs the positive colocations. */
+  /** @param pairs the mandatory colocations that keep two units together. */
   constructor(pairs: readonly ColocationPair[]) {
     for (const pair of pairs) {
       for (const { unit } of [pair.one, pair.other]) {
@@ -70,7 +70,7 @@ export interface ColocationPair {
 }
 
 export interface ColocationSide {
-  /** The name that the constraint uses, which may be a member of the unit. */
+  /** The name as written in the constraint. It may be a member of the group or clone in `unit`. */
   readonly name: string;
   readonly unit: string;
   readonly role: Role | null;
@@ -86,7 +86,8 @@ export function colocationPairsOf(
   const side = (name: string, role: Role | null): ColocationSide => ({
     name,
     unit: directory.unitOf(name),
-    // `started` is the only role of a resource that cannot be promoted.
+    // Treat `started` like no role, because it is the only role of a resource that cannot be
+    // promoted.
     role: role === "started" ? null : role,
   });
   const pairs: ColocationPair[] = [];

@@ -93,7 +93,7 @@ const refuseBeside = (checking: CheckContext, path: TomlPath, key: string): void
 
 type SomeTarget = ConstraintTarget<string> | null | undefined;
 
-/** A constraint has either two resources or sets. */
+/** Checks that a constraint names either two different resources or resource sets, but not both. */
 function checkSides(
   checking: CheckContext,
   path: TomlPath,
@@ -182,8 +182,8 @@ function explainTarget({ directory }: CheckContext, name: string): string | null
 }
 
 /**
- * Returns an error message if the target's role or action is given twice, or requires a promotable
- * clone that the target is not. Otherwise returns null.
+ * Returns an error message if a constraint gives a resource's role or action twice, or uses a
+ * promotion role or action on a resource that is not promotable. Otherwise returns null.
  */
 function explainRoleOrAction(
   { directory }: CheckContext,

@@ -206,8 +206,8 @@ function checkParams(checking: CheckContext, path: TomlPath, { agent, params }: 
 }
 
 /**
- * Conflicts between devices are only warnings here, because an existing file must still load. The
- * editing commands refuse to create a conflict.
+ * Warns of fence devices that conflict with each other. These are not errors, because an existing
+ * file must still load; the editing commands refuse to create a conflict.
  */
 export function checkFenceConflicts(checking: CheckContext, { fencing }: ClusterConfig): void {
   for (const conflict of fenceConflicts(fencing)) {

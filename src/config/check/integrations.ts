@@ -12,8 +12,8 @@ export const checkWatchdog: ConfigCheck = (checking) => {
 };
 
 /**
- * Rejects a fraction of a second, because watchdog devices and the arbiter's store accept only
- * whole seconds.
+ * Rejects a duration that is not a whole number of seconds, which watchdog devices and etcd leases
+ * require.
  */
 function refuseFractions(checking: CheckContext, table: string, key: string, millis: number): void {
   if (millis % 1000 === 0) return;

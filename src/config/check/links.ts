@@ -26,7 +26,7 @@ export const checkLinks: ConfigCheck = (checking) => {
   }
 };
 
-/** Maps each kind-specific key to the kinds of link that accept it. */
+/** Maps each [[link]] key to the kinds of link that accept it. */
 const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   interface: ["ucast", "bcast", "mcast"],
   interfaces: ["ucast", "bcast", "mcast"],
@@ -59,7 +59,8 @@ function checkAddresses(checking: CheckContext, index: number, link: LinkDraft):
   if (kind !== "ucast" || addresses === undefined) return;
   const nodes = nodeNames(checking);
   const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
-  // Skip this error if a node's name is invalid, because the address may be listed under that name.
+  // Report missing addresses only if all node names are valid, because an address may be listed
+  // under an invalid name.
   if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
     checking.error(
       addresses === null ? path : [...path, "addresses"],
@@ -145,7 +146,10 @@ function checkEachAddress(
   }
 }
 
-/** Two links with the same interface and port would receive each other's datagrams. */
+/**
+ * Rejects a link with the same interface and port as an earlier link, because the two would receive
+ * each other's datagrams.
+ */
 function checkSocket(
   checking: CheckContext,
   index: number,
@@ -155,7 +159,8 @@ function checkSocket(
   const port = link.port === null ? checking.draft.cluster?.udpport : link.port;
   if (port === undefined) return;
   const path = ["link", index];
-  // The empty name stands for the default interface, which also names the link.
+  // The loop below checks each node's interface, and first, under the empty node name, the link's
+  // default interface.
   const nodes = nodeNames(checking);
   const fallback = link.interface ?? getOwn(link.interfaces ?? {}, nodes[0] ?? "");
   for (const node of ["", ...nodes]) {

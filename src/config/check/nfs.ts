@@ -5,7 +5,8 @@ import type { CheckContext } from "./checking.ts";
 export function checkNfsScope(checking: CheckContext, config: ClusterConfig): void {
   for (const [index, { id, agent, params }] of config.resources.entries()) {
     if (agent.class !== "ocf" || agent.type !== "nfsserver" || params["nfs_server_scope"]) continue;
-    // The instances of a clone do not share their lock state, so they need different scopes.
+    // Skip a cloned NFS server: its instances do not share their lock state, so they must not share
+    // one `nfs_server_scope`.
     if (checking.directory.enclosingClone(id) !== undefined) continue;
     checking.warning(
       ["resource", index, "agent"],

@@ -46,8 +46,8 @@ function checkEach(checking: CheckContext, path: TomlPath, owner: Owner): void {
       continue;
     }
     rememberLine(checking, operation, here, lines);
-    // This is only a warning, because pcs and crmsh create a resource with one command and its
-    // clone with the next.
+    // A promotion-related operation outside a promotable clone is only a warning, because pcs and
+    // crmsh create a resource with one command and its clone with the next.
     const unused = explainRole(checking, operation, owner);
     if (unused !== null) {
       checking.warning(here, `Operation "${operation.name}" has no effect: ${unused}`);

@@ -19,7 +19,8 @@ export const checkOrderLoops: ConfigCheck = (checking) => {
       .at(-1);
     if (last === undefined) return;
     report(checking, loop, last);
-    // The remaining constraints may form further cycles.
+    // Remove the reported constraint's edges and search again, because the other constraints may
+    // form further cycles.
     const own = String(last.path);
     steps = pruneAcyclic(steps.filter(({ path }) => path === null || String(path) !== own));
   }
@@ -78,7 +79,10 @@ function pruneSources(
   return steps.filter((step) => !gone.has(step));
 }
 
-/** Returns one cycle. After pruning, every edge has a successor, so any walk ends in a cycle. */
+/**
+ * Returns one cycle among the edges that `pruneAcyclic` has left. Each of those edges has a
+ * successor, so any walk ends in a cycle.
+ */
 function findLoop(steps: readonly OrderEdge[]): readonly OrderEdge[] {
   const next = new Map<string, OrderEdge>();
   for (const step of steps) if (!next.has(step.from)) next.set(step.from, step);
@@ -103,8 +107,8 @@ export interface OrderEdge {
   readonly from: string;
   readonly to: string;
   /**
-   * The text for error messages, such as `db before web`. Empty for an internal edge, such as from
-   * a group to its member.
+   * The text for error messages, such as `db before web`. It is empty for an edge that messages
+   * omit, such as from a group to its member.
    */
   readonly label: string;
   readonly path: TomlPath | null;
@@ -158,8 +162,9 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
 }
 
 /**
- * Returns the implicit edges: group members act in sequence, and the action of a group or clone
- * encloses the actions of its members.
+ * Returns the ordering edges that exist without constraints: group members start and stop in
+ * sequence, and an action of a group or clone begins before, and ends after, the same action of its
+ * members.
  */
 function implicitEdges({ directory }: CheckContext): readonly OrderEdge[] {
   const groups = directory.namesOf("group").flatMap((group) => {

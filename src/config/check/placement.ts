@@ -129,7 +129,7 @@ function covers(
 
 /**
  * Checks that colocated units have an allowed node in common. It reports one error for each set of
- * colocated units, at the set's last colocation.
+ * colocated units, at the line of the set's last constraint.
  */
 function checkTogether(
   checking: CheckContext,
@@ -141,8 +141,8 @@ function checkTogether(
   for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
-    // Include the clones that these units are colocated with: a clone runs on several nodes, so it
-    // only limits their choice of node.
+    // Also include the clones that these units are colocated with, because the units can run only
+    // on a node where the clone is allowed.
     const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
     const allowed = [...new Set(units)].map((unit) =>
       [unit, [...places.get(unit)?.nodes ?? []]] as const
@@ -163,7 +163,7 @@ function checkTogether(
 /** The nodes on which a unit may run. */
 export interface AllowedNodes {
   readonly nodes: ReadonlySet<string>;
-  /** The constraints that exclude other nodes. */
+  /** The location constraints that keep the unit off the other nodes. */
   readonly bans: readonly ConstraintWithPath<LocationConstraint>[];
 }
 
@@ -196,7 +196,10 @@ function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, Allowed
   }));
 }
 
-/** With `symmetric_cluster = false` a node in `prefer` counts as allowed. */
+/**
+ * Maps each unit to the nodes in its `prefer` lists. With `symmetric_cluster = false`, those nodes
+ * count as allowed.
+ */
 function preferences({ draft, directory }: CheckContext): Map<string, ReadonlySet<string>> {
   const preferred = new Map<string, Set<string>>();
   for (const kind of ["resource", "group", "clone"] as const) {

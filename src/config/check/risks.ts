@@ -16,8 +16,8 @@ import { checkStopTime } from "./stop_time.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /**
- * Each warning states the possible consequence, because only the administrator can decide to accept
- * a risk.
+ * Warns of risky settings. Each warning states the possible consequence, because only the
+ * administrator can decide to accept a risk.
  */
 export function checkRisks(checking: CheckContext, config: ClusterConfig): void {
   for (
@@ -38,7 +38,10 @@ export function checkRisks(checking: CheckContext, config: ClusterConfig): void 
   checkStopTime(checking, config);
 }
 
-/** A file that was made from redacted output would give agents the wrong passwords. */
+/**
+ * Warns if a value contains the placeholder for a redacted secret. A file copied from redacted
+ * output would give agents the wrong passwords.
+ */
 function checkRedactedValues(checking: CheckContext, config: ClusterConfig): void {
   const keys = new Set<string>();
   rewriteMarked(config, () => ({ name, words }) => {
@@ -72,8 +75,8 @@ const warnOfSingleLink: ConfigCheck = (checking) => {
 };
 
 /**
- * Measured sizes, in bytes on the serial line, of a short heartbeat in a two-node cluster and of a
- * full heartbeat that is queued behind an order.
+ * Measured sizes in bytes on a serial line. `SHORT` is a short heartbeat in a two-node cluster.
+ * `LONG` is a full heartbeat plus a command from the DC that is queued ahead of it.
  */
 const [SHORT, LONG] = [130, 370];
 
@@ -83,10 +86,11 @@ function warnOfSlowSerialLinks(
 ): void {
   for (const [index, link] of links.entries()) {
     if (link.kind !== "serial") continue;
-    // Reserve half of the bandwidth for reports and orders.
+    // Compute the minimum keepalive so that heartbeats use at most half of the bandwidth. The rest
+    // is for reports and the DC's commands.
     const beat = Math.max(keepalive, Math.ceil(serialTransmitTime(SHORT, link) * 2 / 100) * 100);
-    // A heartbeat must arrive, and its echo must return in the peer's next heartbeat, within two
-    // thirds of deadtime.
+    // Compute the minimum deadtime: a heartbeat must arrive, and the peer's next heartbeat must
+    // acknowledge it, within two thirds of deadtime.
     const least = Math.ceil((beat + serialTransmitTime(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(

@@ -13,8 +13,8 @@ import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: SafetyFacts) => void;
 
 /**
- * Each warning states the possible consequence. `guaranteesOf` reports the guarantees that still
- * hold.
+ * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
+ * guarantees that still hold.
  */
 export function checkSafety(checking: CheckContext, config: ClusterConfig): void {
   const grounds = safetyFactsOf(config);
@@ -76,8 +76,8 @@ const slowStop: SafetyCheck = (checking, config, grounds) => {
 };
 
 /**
- * Warns if quorum depends on a single node. The warning is limited to unequal votes, because with
- * equal votes the dependency is obvious.
+ * Warns if the failure of one particular node causes a loss of quorum. It warns only if the nodes
+ * have unequal votes, because otherwise the risk is obvious.
  */
 const quorumDependsOnOneNode: SafetyCheck = (checking, { nodes }, { indispensable, votes }) => {
   const isEqual = nodes.every((node) => node.votes === nodes[0]?.votes);

@@ -4,8 +4,8 @@ import { addressWords } from "../schema/vip_params.ts";
 import type { CheckContext } from "./checking.ts";
 
 /**
- * The deadtime needed for each virtual IP. Removing one takes about 0.5 ms on a busy host, and all
- * stops must finish in a quarter of deadtime.
+ * The deadtime needed for each virtual IP. Removing a virtual IP takes about 0.5 ms on a busy host,
+ * and all removals must finish in a quarter of deadtime.
  */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 

@@ -48,8 +48,8 @@ export const checkTimes: ConfigCheck = (checking) => {
 };
 
 /**
- * Reports the error at whichever of the two keys the file sets, and suggests a valid value for
- * each.
+ * Reports that keepalive is too long for deadtime, at the line of whichever of the two keys the
+ * file sets. The message suggests a valid value for each.
  */
 function refuseLongKeepalive(checking: CheckContext, keepalive: Millis, deadtime: Millis): void {
   const path = checking.firstSetPath("cluster", "keepalive", "deadtime");

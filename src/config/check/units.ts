@@ -5,8 +5,8 @@ import { NAMED_KINDS } from "../build/directory.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /**
- * The namespaces: the kinds of tables that share each one, and the error message for a duplicate
- * name.
+ * Each item lists the kinds of tables that share one namespace, and gives the error message for a
+ * duplicate name in it.
  */
 const NAMED = [
   {
@@ -80,7 +80,8 @@ function explainMember(
   const kind = directory.kindOf(member);
   if (kind !== "resource") {
     if (kind !== null) return `it is a ${kind}; a group can contain only resources`;
-    // The member may be a resource whose name is invalid.
+    // Do not report an unknown member if some object has an invalid name, because the member may
+    // refer to that object.
     if (!directory.knowsAllNames) return null;
     return `there is no such resource${didYouMean(member, directory.namesOf("resource"))}`;
   }
