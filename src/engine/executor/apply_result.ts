@@ -1,4 +1,7 @@
-/** Applies the result of a finished operation to its resource's record. */
+/**
+ * Applies the result of a finished operation to the executor's state of that resource
+ * (`ResourceRecord`).
+ */
 import {
   type AgentAction,
   type Event,
@@ -38,7 +41,10 @@ import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
 
 export interface AppliedResult {
   readonly events: readonly Event[];
-  /** Whether the report has changed. False for a monitor that repeats its previous result. */
+  /**
+   * Whether the resource's report to the DC has changed. False for a monitor that repeats its
+   * previous result.
+   */
   readonly changesReport: boolean;
 }
 
@@ -49,7 +55,6 @@ interface OperationContext {
   readonly startFailureIsFatal: boolean;
 }
 
-/** The result of an operation. */
 interface Result {
   readonly operation: Operation;
   readonly meaning: InterpretedResult;
@@ -196,8 +201,8 @@ function checkCrash(
 }
 
 /**
- * The threshold of a crash loop. It replaces systemd's start limit, whose default is five starts in
- * ten seconds.
+ * A resource is in a crash loop if it has failed `failures` times, most recently within `uptime` of
+ * its start. This replaces systemd's start limit, whose default is five starts in ten seconds.
  */
 const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
   failures: 5,
@@ -205,8 +210,9 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
 };
 
 /**
- * Unlike `crashedAtStart`, this also covers SIGKILL and a clean exit. The fail count does not
- * include the current failure yet.
+ * Whether the resource has failed repeatedly and has again exited soon after its start. Unlike
+ * `crashedAtStart`, this also covers SIGKILL and a clean exit. 1 is added because the fail count
+ * does not include the current failure yet.
  */
 const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
@@ -269,7 +275,8 @@ function apply(record: ResourceRecord, result: Result, repeated: boolean): reado
 
 function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): readonly Event[] {
   const { now } = ended;
-  // A failed probe does not prove a demotion.
+  // A promoted instance still counts as promoted after a failed probe, because the failure does not
+  // prove a demotion.
   const staysPromoted = record.promoted && meaning.verdict === "failed";
   record.promoted = (meaning.promoted || staysPromoted) && isPromotable(record);
   switch (meaning.verdict) {
@@ -323,7 +330,9 @@ function applyStart(record: ResourceRecord, result: Result): void {
     record.startedAt = now;
     return scheduleMonitors(record, now);
   }
-  // The built-in agent may have added some of its addresses before it ran out of descriptors.
+  // If the agent could not be executed, nothing has changed on the host. The exception is the
+  // built-in virtual IP agent, which may have added some addresses before it ran out of file
+  // descriptors.
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);
@@ -377,7 +386,10 @@ function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result)
   noteFailure(record, entry, isHardFailure(meaning), ended.now);
 }
 
-/** Successful probes and monitors are not logged. */
+/**
+ * Returns the events to log for a finished operation. There are none for probes, or for successful
+ * monitors and notifications.
+ */
 function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result): readonly Event[] {
   const { action, reason, took, interval } = entry;
   const good = meaning.verdict === "done" || meaning.verdict === "running";
@@ -401,7 +413,7 @@ function recordAddressConflicts(record: ResourceRecord, outcome: Outcome): reado
 const resultKeyOf = ({ verdict, status, text }: InterpretedResult): string =>
   `${verdict} ${status} ${text}`;
 
-/** Whether a recurring monitor has the same result again. */
+/** Whether a recurring monitor has the same result as in its previous run. */
 const isRepeated = (
   record: ResourceRecord,
   operation: Operation,

@@ -12,7 +12,7 @@ interface Changed {
 }
 
 export class ResourceChanges {
-  /** Starts at 1, because a base version of 0 requests the full report. */
+  /** The change counter. It starts at 1, because `since(0)` requests the full report. */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();
 

@@ -20,12 +20,12 @@ export interface CloneTraits {
   readonly promoted: { readonly max: number; readonly nodeMax: number } | null;
 }
 
-/** `stripInstanceSuffix` for a resource id. */
+/** Returns a resource id without the instance number of a unique clone: `web:1` becomes `web`. */
 export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffix(id) as ResourceId;
 
 /**
- * Returns every resource that a node can be ordered to run, under its local name. A globally unique
- * clone has one entry per instance.
+ * Returns every resource that can run on a node, with its clone settings. A globally unique clone
+ * has one entry per instance: `web:0`, `web:1`, …
  */
 export function resourceInstancesOf(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
@@ -58,7 +58,10 @@ function traitsByResource(
   );
 }
 
-/** Source of the defaults: Pacemaker Explained 2.1, "Clones" and "Promotable clones". */
+/**
+ * Returns a clone's settings, with the defaults from Pacemaker Explained 2.1, "Clones" and
+ * "Promotable clones".
+ */
 function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): CloneTraits {
   const promoted = { max: all.promotedMax ?? 1, nodeMax: all.promotedNodeMax ?? 1 };
   return {

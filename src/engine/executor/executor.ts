@@ -92,7 +92,7 @@ export class Executor {
   });
   readonly #operations = new OperationFactory(() => this.#rules);
   #saved = 0;
-  /** The time of the last tick or result. */
+  /** The time of the last call of `tick` or `finished`. */
   #lastInput = instant(0);
   #rules: ExecutorRules;
 
@@ -133,8 +133,8 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepRemovedDefinition(record, before);
-      // The reported digests may have changed, and so may whether a reload can apply the new
-      // definition.
+      // Report a running resource again, because the new configuration may change the digest of its
+      // definition and whether a reload can apply it.
       if (record.runningAs !== null) this.#changes.note(record);
       if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
     }
@@ -159,7 +159,7 @@ export class Executor {
     return this.#saved;
   }
 
-  /** Executes an action that the DC has dispatched. Duplicate and outdated orders are ignored. */
+  /** Executes an action that the DC has ordered. Duplicate and outdated orders are ignored. */
   order(
     id: ResourceId,
     action: OrderAction,
@@ -173,7 +173,10 @@ export class Executor {
     this.#begin(record, { action, meta });
   }
 
-  /** Reports an order as finished without executing it, so that the DC plans again. */
+  /**
+   * Reports an action that the DC has ordered as finished without executing it, so that the DC
+   * plans again.
+   */
   decline(id: ResourceId, instruction: OrderId): void {
     const record = this.#records.get(id);
     if (record === undefined || isStaleOrder(record, instruction)) return;
@@ -182,8 +185,9 @@ export class Executor {
   }
 
   /**
-   * Advances the local stop of all resources except the spared ones. @returns true once no resource
-   * is left to stop.
+   * Begins the next stops and demotions while this node stops its resources without a DC. Resources
+   * that match `spared` keep running.
+   * @returns true once no resource is left to stop.
    */
   stopLocally(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
@@ -229,7 +233,8 @@ export class Executor {
   }
 
   /**
-   * Sets the tag that is reported with each stopped resource
+   * Sets each resource's `manualControl` tag, which is present while an administrator may start the
+   * resource manually. The tag is reported to the DC for stopped resources
    * (`engine/node/resources/manual_control.ts`).
    */
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
@@ -241,8 +246,8 @@ export class Executor {
   }
 
   /**
-   * Marks the started resources whose monitors are paused. If the state of such a resource is in
-   * doubt, it is probed once.
+   * Marks the started resources whose monitors are paused as unmonitored. Such a resource is probed
+   * once if `isInDoubt` becomes true for it.
    */
   verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
     for (const record of this.#records.values()) {
@@ -289,7 +294,8 @@ export class Executor {
   cleanUp(id: ResourceId | null, why: FailureClearReason = "cleanup"): void {
     const named = id === null ? undefined : this.#records.get(id);
     if (named !== undefined) return this.#failures.cleanUp(named, why);
-    // The instances of a unique clone have numbered records.
+    // The instances of a globally unique clone are stored as `web:0`, `web:1`, …, so compare their
+    // base names.
     for (const record of this.#records.values()) {
       if (id === null || baseResourceId(record.id) === id) this.#failures.cleanUp(record, why);
     }
@@ -304,8 +310,8 @@ export class Executor {
   }
 
   /**
-   * Retries these resources, which have passed a readiness verification after failing an earlier
-   * one.
+   * Clears the failed probes and starts of these resources, because the periodic check that this
+   * node could run them has passed after failing earlier.
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
@@ -335,7 +341,8 @@ export class Executor {
 
   #cancel(record: ResourceRecord): void {
     if (record.running === null || record.running.cancelled) return;
-    // The agent has succeeded, and only the wait for the health check remains.
+    // If the agent has already succeeded and the operation only waits for the health check, finish
+    // the operation instead of cancelling it.
     const succeeded = this.#checks.interrupt(record);
     if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
     record.running.cancelled = true;
@@ -350,7 +357,8 @@ export class Executor {
     if (storesMetaVariables(action)) record.meta = persistentMetaVariables(meta);
     const operation = this.#operations.action(record, requested);
     if (appliesNewDefinition(action)) {
-      // The resource may run with this definition as soon as the operation begins.
+      // Record the new definition before the agent runs, because the service may use it as soon as
+      // the operation begins.
       record.runningAs = operation.resource;
       record.addressConflicts.clear();
       this.#saved += 1;
@@ -429,7 +437,10 @@ export class Executor {
     }
   }
 
-  /** The service of a removed resource runs under a new name now, so it must not be stopped. */
+  /**
+   * Forgets a removed resource without stopping it, because its service now runs as the resource
+   * `successor`.
+   */
   #dropFormerName(record: ResourceRecord, successor: ResourceId): void {
     this.#cancel(record);
     clearMonitors(record);
@@ -458,12 +469,16 @@ export class Executor {
     this.#dropRemoved([record]);
   }
 
-  /** Begins the queued operation. If there is none, marks the order as finished. */
+  /**
+   * Begins the resource's queued operation. If there is none, marks the action that the DC ordered
+   * as finished.
+   */
   #runNextOrFinish(record: ResourceRecord, done: AgentAction): void {
     if (record.next !== null) {
       const next = record.next;
       record.next = null;
-      // A removed resource that has just stopped has no definition to start with.
+      // Skip the queued action if the resource was removed from the configuration and has just
+      // stopped, because no definition is left to run it with.
       if ((record.config ?? record.runningAs) !== null) return this.#execute(record, next);
     }
     if (record.instruction !== null && done !== "monitor" && done !== "probe") {

@@ -52,8 +52,8 @@ function canBegin(record: ResourceRecord): boolean {
 }
 
 /**
- * Whether a running probe will show if the instance needs a demotion. The stop waits for only one
- * such probe.
+ * Whether a probe in progress will show if the instance is promoted and needs a demotion. False
+ * after a probe has produced no result, so that the stop does not wait forever.
  */
 const isProbingRole = (record: ResourceRecord): boolean =>
   isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&

@@ -37,11 +37,14 @@ export interface Operation {
   readonly pidFiles?: readonly string[];
   /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
-  /** A start restarts a systemd service that was active before this time of CLOCK_MONOTONIC. */
+  /**
+   * For a start: a systemd service that has been active since before this CLOCK_MONOTONIC time is
+   * restarted, because it may have an outdated configuration.
+   */
   readonly staleBefore?: Millis;
   /** If set, this health check runs instead of the agent. */
   readonly attempt?: CheckAttempt;
-  /** The service may be frozen, so it receives SIGCONT. */
+  /** If set, the service is sent SIGCONT, because it may be frozen and unable to stop. */
   readonly resumesService?: true;
   /** True if the node is stopping its resources without a DC; see `RequestedAction`. */
   readonly isLocal?: true;
@@ -58,7 +61,7 @@ export interface CheckAttempt {
 /** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
 export type ReloadAction = "reload-agent" | "reload";
 
-/** Builds a one-off operation that belongs to no order and no configured monitor. */
+/** Builds a one-off operation that neither the DC nor a recurring monitor has requested. */
 export const standaloneOperation = (
   resource: ResourceConfig,
   action: AgentAction,
@@ -74,11 +77,17 @@ export type Outcome =
     readonly output: string;
     /** Address conflicts that the agent has detected. */
     readonly notes: readonly AddressConflictNote[];
-    /** The status of `ocf:hb:check`; absent if it is unchanged or not reported. */
+    /**
+     * The health check status that the agent `ocf:hb:check` reports. Absent if it is unchanged or
+     * not reported.
+     */
     readonly checkStatus?: CheckStatus;
     /** The node attribute that `ocf:hb:check` sets; null deletes it. */
     readonly attribute?: { readonly name: string; readonly value: string | null };
-    /** The result of an operation's `attempt`. */
+    /**
+     * The result of the health check, if the operation ran one instead of the agent
+     * (`Operation.attempt`).
+     */
     readonly checkResult?: CheckResult;
   }
   | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }

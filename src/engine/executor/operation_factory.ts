@@ -15,7 +15,10 @@ export class OperationFactory {
 
   constructor(private readonly rules: () => ExecutorRules) {}
 
-  /** Must be called before the action replaces the record's definition or resets its check. */
+  /**
+   * Builds the operation for a requested action. Call it before updating `record` for that action,
+   * because it reads the previous definition and health check status.
+   */
   action(record: ResourceRecord, { action, meta, isLocal }: RequestedAction): Operation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&

@@ -2,11 +2,12 @@
  * Limits the number of concurrent agents (Pacemaker: node-action-limit), because they share the
  * processors with the engine and the services.
  *
- *     submit ─► orders             ┐
+ *     submit ─► start, stop, …     ┐
  *               probes, monitors   ┴─► begin, while fewer than the limit are busy ─► end
  *
- * Orders go first. Built-in agents run no process and are never queued. An agent that has run for a
- * while is probably blocked and uses no CPU, so it no longer counts toward the limit.
+ * Probes and monitors have the lower priority. Built-in agents run no process and are never queued.
+ * An agent that has run for a while is probably blocked and uses no CPU, so it no longer counts
+ * toward the limit.
  */
 import {
   earliest,

@@ -1,4 +1,4 @@
-/** Relates removed resources to new ones that may manage the same service under another name. */
+/** Detects renamed resources: a removed resource and a new one that may manage the same service. */
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
 import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 

@@ -47,15 +47,15 @@ export const appliesNewDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
 /**
- * Whether the action's variables are stored for later operations, so that a reload gets the same
- * clone variables as the start.
+ * Whether the action's `CRM_meta` variables are stored for later operations, so that a reload gets
+ * the same clone variables as the start.
  */
 export const storesMetaVariables = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";
 
 /**
- * Returns the variables that remain valid after the start: all except those of notifications and
- * migrations.
+ * Returns the `CRM_meta` variables that remain valid after the start: all except those of
+ * notifications and migrations.
  */
 export const persistentMetaVariables = (meta: RequestedAction["meta"]): RequestedAction["meta"] =>
   Object.fromEntries(Object.entries(meta).filter(([name]) => !/^(notify|migrate)_/.test(name)));

@@ -40,7 +40,10 @@ export interface ResourceRecord {
   promoted: boolean;
   migration: Migration | null;
   startedAt: Instant | null;
-  /** The additional variables that the agent received at the start, such as the instance number. */
+  /**
+   * The additional `CRM_meta` variables that the agent received at the start, such as the clone
+   * instance number.
+   */
   meta: Readonly<Record<string, string>>;
   /** The operation in progress. A resource has at most one, and `next` waits for it. */
   running: RunningOperation | null;
@@ -55,19 +58,25 @@ export interface ResourceRecord {
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
-   * True if a peer has recovered from the same check failure. This node's failure is then cleared
-   * when its back-off ends.
+   * True if another node has recovered from the same health check failure without a restart. This
+   * node's failure is then cleared when its back-off ends.
    */
   isCauseGone: boolean;
   /** The duration of the last start that led to a passing check, on any node; null if unknown. */
   usualStartTime: Millis | null;
-  /** Derived from the failures and the back-off at each tick. */
+  /**
+   * When and why hb retries the failed resource, or null if it does not. Recomputed at each tick
+   * from the failures and the back-off.
+   */
   retry: RetryStatus | null;
-  /** Set while an administrator may start the resource manually. */
+  /**
+   * A tag that is set while an administrator may start the resource manually. It is reported to the
+   * DC while the resource is stopped.
+   */
   manualControl: string | undefined;
   /**
-   * True if the state "started" is unverified, because the resource's monitors have been paused
-   * since.
+   * True if the resource was last known as "started", but its monitors are paused, so that it may
+   * have stopped unnoticed.
    */
   isUnmonitored: boolean;
   history: readonly HistoryEntry[];
@@ -79,13 +88,18 @@ export interface ResourceRecord {
   /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
   check: CheckStatus | null;
-  /** The health check is failing, so a successful monitor does not end the failure. */
+  /**
+   * True if the failing health check has put the resource into the state "failed". A successful
+   * monitor does not end such a failure.
+   */
   failedByCheck: boolean;
   /** The time of each monitor's next run, keyed by `monitorKeyOf`. */
   readonly monitorDueAt: Map<string, Instant>;
   /** The last result of each monitor, keyed by `monitorKeyOf`. */
   readonly lastMonitorResults: Map<string, string>;
-  /** The executor's version when this record last changed. */
+  /**
+   * The value of the change counter (`ResourceChanges.version`) when this resource last changed.
+   */
   changedIn: number;
 }
 
@@ -97,12 +111,16 @@ interface RunningOperation {
    * follow.
    */
   needsRecheck: boolean;
-  /** True for the retry of a failed probe. It is reported to the peers only if it succeeds. */
+  /**
+   * True if the operation retries a failed probe. The other nodes do not see it as a pending
+   * action.
+   */
   readonly isRetry: boolean;
 }
 
 /**
- * The maximum length of the history, which keeps the last operation of each action and interval.
+ * The maximum length of a resource's operation history, which keeps the last operation of each
+ * action and interval.
  */
 const HISTORY_LIMIT = 8;
 
@@ -203,7 +221,7 @@ export function isUnpromoted(record: ResourceRecord): boolean {
 export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
   record.state === "stopFailed" && pendingActionOf(record) === null;
 
-/** Whether this order or a later one has already been accepted. */
+/** Whether this order from the DC, or a later one, has already been accepted for the resource. */
 export function isStaleOrder(record: ResourceRecord, order: OrderId): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);

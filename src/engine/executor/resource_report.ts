@@ -27,7 +27,7 @@ import { nextBackoff } from "./failure/backoff.ts";
 import { failcountOf, failingDefinition } from "./failure/failures.ts";
 import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
-/** The `manualControl` tag of a started resource whose monitors are paused. */
+/** The value of `ResourceReport.manualControl` for a started resource whose monitors are paused. */
 export const UNMONITORED = "unmonitored";
 
 export function resourceReportOf(
@@ -87,7 +87,7 @@ const SAVED_RESOURCE = v.object({
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
   migration: SAVED_STRICTNESS.addedLater(migrationSchema(SAVED_STRICTNESS)),
-  /** The additional variables that the agent received at the start. */
+  /** The additional `CRM_meta` variables that the agent received at the start. */
   meta: v.optional(recordByName(v.string()), {}),
 });
 export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}
@@ -118,7 +118,8 @@ const savedRecord = (record: ResourceRecord): SavedResource => {
 
 export function restoreRecord(record: ResourceRecord, { running, ...rest }: SavedResource): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
-  // Earlier versions saved failures without their definition and back-off.
+  // Earlier hb versions did not save `failedAs` and `backoff`, so derive them for a resource that
+  // has failed.
   if (record.failedAt === null) return;
   record.failedAs ??= failingDefinition(record);
   record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);

@@ -14,7 +14,10 @@ import {
 } from "../../model/mod.ts";
 
 export interface StopStep {
-  /** The configured name. For a cloned resource, the step covers every local instance. */
+  /**
+   * The resource's id without an instance number. For a cloned resource, the step covers every
+   * local instance.
+   */
   readonly resource: ResourceId;
   readonly action: "demote" | "stop";
   /** The steps that must finish first. Their own predecessors must have finished too. */
@@ -41,7 +44,8 @@ export function stopOrder(config: Configured): readonly StopStep[] {
   const stepsOf = (name: string, action: OrderedAction): readonly Step[] =>
     action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];
   const orders = [...config.orders, ...config.orderSets.flatMap(ordersInSets)];
-  // Optional orders apply because both resources stop. They may form cycles, so mandatory ones go first.
+  // Optional order constraints apply too, because both resources are stopping. They may form
+  // cycles, so the mandatory constraints are added first.
   for (const kind of ["mandatory", "optional", "serialize"]) {
     for (const order of orders.filter((each) => each.kind === kind)) {
       const { first, firstAction, then, thenAction } = order;
@@ -79,7 +83,10 @@ function stepsByName(config: Configured): ReadonlyMap<string, Steps> {
   return named;
 }
 
-/** `require_all = false` relaxes only the start: every member of a set waits for the next set's stop. */
+/**
+ * Expands a constraint on resource sets into pairwise order constraints. `require_all = false` is
+ * ignored, because it relaxes only the start order.
+ */
 function ordersInSets({ sets, kind, symmetrical }: OrderSets): readonly Order[] {
   return sets.flatMap((set, index) =>
     set.resources.flatMap((first, at) => {
@@ -101,7 +108,10 @@ function ordersInSets({ sets, kind, symmetrical }: OrderSets): readonly Order[] 
   );
 }
 
-/** Makes `later` wait for `earlier`, unless that closes a cycle in which no resource would ever stop. */
+/**
+ * Makes the steps `later` wait for the steps `earlier`, unless that would create a cycle in which
+ * no resource ever stops.
+ */
 function link(earlier: readonly Step[], later: readonly Step[]): void {
   const [last, first] = [earlier.at(-1), later[0]];
   if (last === undefined || first === undefined) return;

@@ -19,7 +19,10 @@ import {
 import { isSameStamp } from "./register.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-/** The last completed write of the saved state. */
+/**
+ * The runtime settings that this node last tried to save to disk, and the error if the write
+ * failed.
+ */
 export interface SettingsWriteResult {
   readonly settings: Settings;
   readonly problem: string | null;
@@ -29,7 +32,7 @@ const OTHER_FILE = "it has loaded a different cluster.toml. Make the files ident
   "reload, or overwrite them with: hb apply FILE --force";
 
 interface Checked {
-  /** The id of the entry that was checked. */
+  /** The id of the proposed revision (`RevisionEntry`) that this node has validated. */
   readonly id: string;
   readonly problem: string | null;
   readonly trials?: TrialReport;
@@ -37,7 +40,7 @@ interface Checked {
 
 export class Acceptor {
   #checked: Checked | null = null;
-  /** The id of the entry whose staged file may exist. */
+  /** The id of the proposed revision whose temporary copy of cluster.toml may exist on disk. */
   #staged: string | null;
 
   constructor(

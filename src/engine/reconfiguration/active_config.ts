@@ -16,7 +16,8 @@ import {
 
 export interface ActiveConfig {
   /**
-   * During a change, this has the links of both configurations and the shorter keepalive interval.
+   * The active configuration. During a configuration change, it has the links of both the old and
+   * the new configuration, and the shorter keepalive interval.
    */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
@@ -26,9 +27,12 @@ export interface ActiveConfig {
   readonly definitions: Readonly<Record<ResourceId, string>>;
   /** All nodes, in the order of the configuration. */
   readonly order: readonly NodeName[];
-  /** The nodes that the next configuration adds. */
+  /** The nodes that a pending configuration change adds. */
   readonly added: readonly NodeName[];
-  /** True while this node needs a majority under both configurations. */
+  /**
+   * True while this node needs a majority under both the old and the new configuration (joint
+   * consensus).
+   */
   readonly isJoint: boolean;
   /** The nodes whose messages are accepted, including those that the next configuration adds. */
   readonly peers: ReadonlySet<NodeName>;
@@ -49,8 +53,8 @@ interface ActiveConfigInit {
   /** True if quorum requires a majority under both configurations (joint consensus). */
   readonly joint: boolean;
   /**
-   * True if other nodes have activated a later quorum configuration, so that this one no longer
-   * grants a majority.
+   * True if other nodes have activated a later quorum configuration, so that this node's
+   * configuration can no longer give it quorum.
    */
   readonly outdated: boolean;
   readonly self: NodeName;
@@ -82,7 +86,8 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
     members: {
       ...working,
       nodes,
-      // Some nodes may still send heartbeats at the longer interval.
+      // Expect the longer keepalive interval of the old and new configuration, because some nodes
+      // may still use it.
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
       terms: [
         ...[config, ...joint && next !== null ? [next] : []].map(quorumConfigOf),

@@ -1,4 +1,7 @@
-/** Turns administrators' requests on this node into rounds, and keeps their outcomes for the status. */
+/**
+ * Starts a Paxos round for each configuration change that an administrator requests on this node,
+ * and keeps the outcomes for the status.
+ */
 import {
   hashOfText,
   liveChangeProblem,
@@ -22,22 +25,28 @@ export interface ConfigChangeRequest {
   /** The request id. The client chooses it, and uses it to look up the outcome. */
   readonly id: string;
   readonly text: string;
-  /** The hash of the text that the client edited. */
+  /** The hash of the cluster.toml that the client edited, used to detect a concurrent change. */
   readonly base: string;
   readonly what: string;
-  /** The user behind sudo, as the client reports it. */
+  /** The user who ran sudo, as the client reports it. */
   readonly login: string | null;
   readonly force: boolean;
   readonly withoutQuorum: boolean;
-  /** Accepts health checks that fail their trial. `force` implies it. */
+  /**
+   * If true, the change is accepted even if its health checks fail their trial run on the nodes.
+   * `force` implies it.
+   */
   readonly forceChecks?: boolean;
-  /** If true, the nodes only validate the text and try its health checks. */
+  /** If true, the nodes only validate the new cluster.toml and run its health checks once. */
   readonly dryRun?: boolean;
 }
 
 export interface ChangeOutcome extends Omit<RoundResult, "state"> {
   readonly state: RoundResult["state"] | "pending";
-  /** The proposed entry. Null if no round began. */
+  /**
+   * The proposed revision of cluster.toml, without its encrypted content. Null if it was never
+   * proposed.
+   */
   readonly entry: Omit<RevisionEntry, "sealed"> | null;
 }
 
@@ -55,7 +64,8 @@ export class ConfigChangeRequests {
   ) {}
 
   /**
-   * Returns the reason for an immediate refusal, or null if the request is recorded in `outcomes`.
+   * Submits a configuration change. Returns the reason for an immediate refusal, or null if the
+   * request's outcome will appear in `outcomes`.
    */
   submit(
     request: ConfigChangeRequest,
@@ -87,7 +97,10 @@ export class ConfigChangeRequests {
     return null;
   }
 
-  /** Marks an "unknown" outcome as committed once a later round has committed its entry. */
+  /**
+   * Changes a request's outcome from "unknown" to "committed" once a later Paxos round has
+   * committed its revision.
+   */
   settle(): void {
     for (const [id, outcome] of this.outcomes) {
       if (outcome.state !== "unknown") continue;
@@ -169,7 +182,8 @@ export class ConfigChangeRequests {
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
   ): NewEntryContent {
     const hash = hashOfText(text);
-    // Applying the file that this node has already reloaded brings the other nodes up to date.
+    // `expects` lists the hashes of the files that a node may replace. If this node has already
+    // loaded the new text, its earlier files are allowed too, so that the other nodes catch up.
     const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];
     return { text, expects: force ? null : expects, withoutQuorum, forceChecks };
   }

@@ -48,16 +48,16 @@ export class AgentLog {
   messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
-    // A systemd unit logs to the journal itself. The output here is only the list of its
-    // properties.
+    // Do not log the output for a systemd unit: it only lists the unit's properties, and the
+    // service logs to the journal itself.
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";
       return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = interpretOutcome(agent, action, outcome).severity !== "none";
-    // The built-in agent prints only problems. If the operation failed, the engine already logs
-    // them.
+    // A built-in agent prints only problems. Skip its output if the operation failed, because the
+    // engine already logs the failure.
     if (runsInProcess(agent) && (failed || action === "probe")) return [];
     const isHealthyMonitor = action === "monitor" && !failed;
     const limit = isHealthyMonitor ? this.#monitors : this.#others;
@@ -74,7 +74,10 @@ export class AgentLog {
 
 const asDebug = ({ text }: AgentLogMessage): AgentLogMessage => ({ level: "debug", text });
 
-/** `ocf_log` prints the time and then the priority. Source: ocf-shellfuncs. */
+/**
+ * Matches the time and the priority that `ocf_log` prints before each message. Source:
+ * ocf-shellfuncs.
+ */
 const PREFIX = /^(?:.{0,20}?\d\d:\d\d:\d\d\s*)?([A-Z]+):\s*/;
 
 const LEVELS: Readonly<Record<string, Level>> = {
@@ -99,7 +102,10 @@ function parseLine(line: string, defaultLevel: Level): AgentLogMessage {
 interface Quota {
   readonly lines: number;
   readonly minutes: number;
-  /** Lines that differ only in their numbers count as repeats. */
+  /**
+   * If true, a repeated line is logged only at the debug level. Lines that differ only in their
+   * numbers count as repeats.
+   */
   readonly dropsRepeats: boolean;
 }
 

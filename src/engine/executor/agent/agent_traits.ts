@@ -80,15 +80,21 @@ export const agentTraitsOf = (metadata: AgentMetadata): AgentTraits =>
   };
 
 /**
- * Added to a unit's own timeout, so that systemd times out first and can clean up and report the
- * cause.
+ * Added to a systemd unit's own timeout, so that systemd times out before hb and can clean up and
+ * report the cause.
  */
 const UNIT_MARGIN: Millis = 20_000;
 
-/** The timeout that hb uses if a unit's own timeout is `infinity`, or if its unit type has none. */
+/**
+ * The timeout that hb uses if a systemd unit's own timeout is `infinity`, or if its unit type has
+ * none.
+ */
 const UNLIMITED_UNIT_TIMEOUT: Millis = 900_000;
 
-/** TimeoutStopSec applies to ExecStop, and again to SIGTERM. Source: systemd.service(5). */
+/**
+ * Derives hb's timeouts from those of a systemd unit. The stop timeout is doubled, because
+ * TimeoutStopSec applies to ExecStop and again to SIGTERM. Source: systemd.service(5).
+ */
 const unitTimeouts = ({ start, stop }: AgentTraits["timeouts"]): AgentTraits["timeouts"] => ({
   start: start === undefined ? UNLIMITED_UNIT_TIMEOUT : start + UNIT_MARGIN,
   stop: stop === undefined ? UNLIMITED_UNIT_TIMEOUT : 2 * stop + UNIT_MARGIN,
@@ -171,8 +177,9 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
 }
 
 /**
- * An OCF 1.1 agent declares its reloadable parameters. If an older agent has the action `reload`,
- * every parameter that is not `unique` is reloadable, as in Pacemaker.
+ * Returns the agent's reload action and reloadable parameters, or null if it cannot reload. An OCF
+ * 1.1 agent declares these parameters. If an older agent has the action `reload`, every parameter
+ * that is not `unique` is reloadable, as in Pacemaker.
  */
 function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): ReloadSupport | null {
   const supports = (name: string) => actions.some((action) => action.name === name);
@@ -190,8 +197,9 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
 }
 
 /**
- * Whether a reload can change the definition `old` into `wanted`. The built-in agent can reload
- * every parameter, and does not touch the parts that are unchanged.
+ * Whether a reload, without a restart, can change a resource's definition from `old` to `wanted`.
+ * The built-in virtual IP agent can reload every parameter, and does not touch the parts that are
+ * unchanged.
  */
 export function isReloadable(
   old: ResourceConfig,

@@ -14,8 +14,8 @@ export const checkAttributeName = ({ id, params }: ResourceConfig): string =>
   params["name"] || baseResourceId(id);
 
 /**
- * Returns the weight of a tracked file. If it is not 0, the attribute holds a score instead of 1 or
- * 0.
+ * Returns the `weight` parameter of a check that reads a number from a file, or 0 for other checks.
+ * With a non-zero weight, the node attribute holds a score instead of 1 (passed) or 0 (failed).
  */
 export const trackedFileWeight = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
@@ -42,8 +42,8 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
 ];
 
 /**
- * Returns the check's timeout. It expires before the operation's timeout, which would fail the
- * resource.
+ * Returns the timeout of the check's command. It is shorter than the operation's timeout, because
+ * an operation that times out would fail the resource.
  */
 export function checkTimeout({ resource: { params }, interval, timeout }: Operation): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;

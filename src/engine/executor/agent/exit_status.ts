@@ -143,7 +143,10 @@ function judgeCheck(
   }
 }
 
-/** The actual and the expected OCF exit status of a failed operation, for any class of agent. */
+/**
+ * Returns the actual and the expected OCF exit status of a failed operation, for any class of
+ * agent.
+ */
 export function ocfStatusesOf(
   { resource: { agent }, action }: Operation,
   { verdict, status }: InterpretedResult,
@@ -157,8 +160,8 @@ export function ocfStatusesOf(
 }
 
 /**
- * Whether a failed stop must be verified with `status`. Many scripts report an error if the service
- * is already stopped.
+ * Whether the failed stop of an LSB or Heartbeat script must be verified with the script's `status`
+ * action. Many scripts report an error if the service is already stopped.
  */
 export const needsStatusAfterStop = (
   { resource: { agent }, action }: Operation,
@@ -175,7 +178,8 @@ export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcom
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }
-  // A script that aborts before it reads its argument prints the same error for every action.
+  // A script that aborts before it reads its argument prints the same error for `stop` and
+  // `status`. Its exit status then does not prove that the service is stopped.
   const aborts = status.status === stop.status && status.output === stop.output &&
     stop.output !== "";
   const printsStopped = /not\s+running|stopped/i.test(status.output);
@@ -185,7 +189,7 @@ export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcom
   return isStopped ? { ...stop, status: NOT_RUNNING } : stop;
 }
 
-/** @param like the OCF exit status that is equivalent to the agent's result. */
+/** Interprets a probe or monitor whose result has been mapped to the OCF exit status `like`. */
 function judgeStatus(
   action: "probe" | "monitor",
   like: number,
@@ -225,7 +229,7 @@ function failureReason(status: number, output: string): string {
   const agentReason = exitReasonOf(output);
   if (agentReason !== "") return agentReason;
   if (status in OCF_STATUS) return "";
-  // Shells and `host/process` return 128 + N if signal N killed the process.
+  // Shells and hb's process runner (`host/process`) return 128 + N if signal N killed the process.
   return status > 128 && status <= 192
     ? `killed by signal ${status - 128}`
     : `exit status ${status}`;

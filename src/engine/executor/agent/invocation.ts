@@ -40,7 +40,10 @@ export interface AgentHost {
    * serve them.
    */
   readonly tools: string | null;
-  /** The daemon's control socket, which those tools connect to. */
+  /**
+   * The daemon's control socket, to which the Pacemaker-compatible tools connect when an agent
+   * calls them.
+   */
   readonly socket: string | null;
 }
 
@@ -143,7 +146,10 @@ const CHECK_LEVEL = "OCF_CHECK_LEVEL";
  */
 const FEATURE_SET = "3.16.1";
 
-/** Sources: OCF resource agent API 1.1, "Environment variables"; Pacemaker for CRM_meta. */
+/**
+ * Builds the command and environment of an OCF agent. Sources: OCF resource agent API 1.1,
+ * "Environment variables"; Pacemaker for CRM_meta.
+ */
 function ocf(
   resource: ResourceConfig,
   agent: AgentRef & { class: "ocf" },

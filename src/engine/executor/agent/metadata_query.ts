@@ -5,7 +5,7 @@ import { type AgentActionMetadata, type AgentMetadata, parseMetadata } from "./m
 import type { Outcome } from "../operation.ts";
 import { parseUnitProperties } from "./output.ts";
 
-/** The time limit of one query. */
+/** The timeout of one query for an agent's meta-data. */
 export const METADATA_TIMEOUT: Millis = 30_000;
 
 export const hasMetadata = (agent: AgentRef): boolean =>
@@ -52,7 +52,7 @@ function unitMetadata(name: string, output: string): AgentMetadata {
 
 const DAY: Millis = 86_400_000;
 
-/** Source: systemd.time(7). */
+/** The units of a systemd time span, in milliseconds. Source: systemd.time(7). */
 const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
   { ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: DAY, w: 7 * DAY, month: 30 * DAY, y: 365 * DAY },
 ));

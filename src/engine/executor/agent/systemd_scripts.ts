@@ -31,8 +31,8 @@ export function systemdScript({ action, signalsReadiness, staleBefore }: Operati
 }
 
 /**
- * Marker lines that hb parses. The scripts print a human-readable line after each, because the last
- * line becomes the failure's reason.
+ * Marker lines that the systemd scripts print for hb to parse. A human-readable line follows each
+ * marker, because the last line of output is shown as the failure's reason.
  */
 const NO_RESPONSE = "Responding=no";
 const RESTARTED_STRAY = "RestartedStray=yes";
@@ -46,8 +46,8 @@ export const hasRestartedStray = (output: string): boolean =>
   output.split("\n").includes(RESTARTED_STRAY);
 
 /**
- * If the host does not run systemd (sd_booted(3)), the script exits with OCF's status 5, "not
- * installed".
+ * A shell snippet that exits with OCF's status 5, "not installed", if the host does not run systemd
+ * (sd_booted(3)).
  */
 const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
   echo "this host does not run systemd"; exit 5
@@ -167,12 +167,13 @@ has_survivors() {
 const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
 
 /**
- * Restarts a service that was already running before `time`. Other unit types have no configuration
- * in memory, and a restart would unmount a file system.
+ * Returns a shell snippet that turns the start into a restart if the service was already running
+ * before `time`. Only `.service` units are restarted: other unit types have no configuration in
+ * memory, and a restart would unmount a file system.
  *
- * `may_be_active` needs no process, so an ordinary start does not query systemd. systemd keeps an
- * invocation link while a unit is active, even without processes. The link and the control group
- * have the unit's real name, so only an alias always needs the query.
+ * `may_be_active` spawns no process, so an ordinary start does not query systemd. It checks the
+ * unit's control group, and the symlink in /run/systemd/units that exists while a unit is active,
+ * even without processes. Both have the unit's real name, so only an alias always needs the query.
  */
 const restartIfStale = (time: Millis): string =>
   `may_be_active() {
@@ -193,9 +194,13 @@ esac
 `;
 
 /**
- * hb's drop-in disables the start limit (`daemon/agent/unit_overrides.ts`), but another can override it.
- * `Result` keeps the unit's earlier failure if the limit refuses a start. The refusal is then a
- * change from "failed" to "failed", which otherwise happens only with the result "resources".
+ * A shell snippet that starts the unit, and prints a hint if systemd's start limit refused the
+ * start. hb's drop-in disables that limit (`daemon/agent/unit_overrides.ts`), but another drop-in
+ * can override it.
+ *
+ * After such a refusal, `Result` may still show the unit's earlier failure. The refusal is then
+ * recognized as a state change from "failed" to "failed", which otherwise happens only with the
+ * result "resources".
  */
 const START = `run_job || {
   read_state
@@ -212,15 +217,17 @@ const START = `run_job || {
 `;
 
 /**
- * For a unit that signals readiness, the start job has already waited for the service. The check
- * for processes detects a start that an unmet condition skipped.
+ * A shell snippet that verifies the start of a unit that signals readiness. The start job has
+ * already waited for the service, so it only checks for processes, which detects a start that an
+ * unmet condition skipped.
  */
 const READY = `find_group && has_processes && exit 0
 `;
 
 /**
- * A service that does not signal readiness must execute its program and survive for 0.1 s. Until
- * the exec, the main process runs one of systemd's executables.
+ * A shell snippet that verifies a start. A service that does not signal readiness must execute its
+ * program and survive for 0.1 s. Until the exec, the main process runs one of systemd's
+ * executables.
  */
 const STARTED = `settle
 case $ActiveState,$Type in active,simple | active,exec | active,idle)

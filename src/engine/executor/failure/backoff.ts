@@ -13,7 +13,10 @@ export interface Backoff {
   /** The time of the last failure. */
   readonly at: Instant;
   readonly wall: WallTime;
-  /** The health check has since passed on another node, which ends the incident. */
+  /**
+   * True if the resource's health check has passed on another node since this failure. A retry on
+   * this node then uses the short delay.
+   */
   readonly passedElsewhere: boolean;
 }
 

@@ -16,10 +16,13 @@ import { definitionForAction, pendingActionOf, type ResourceRecord } from "../re
 import { mayRecoverAutomatically, retryStageEndsAt, retryStatusOf } from "./retry_schedule.ts";
 import { cleanupConfirmsStop } from "../stop_evidence.ts";
 
-/** The parts of the executor that this class uses. */
+/** The executor callbacks that `FailureClearing` uses. */
 export interface FailureClearingHooks {
   isRetryEnabled(): boolean;
-  /** Reports a change of the record. A change with an event is also saved to disk. */
+  /**
+   * Marks the resource as changed for the next report, and emits the events. If there are events,
+   * the resource's state is also saved to disk.
+   */
   changed(record: ResourceRecord, events: readonly Event[]): void;
   save(): void;
 }
@@ -37,14 +40,18 @@ export class FailureClearing {
     this.owner.changed(record, []);
   }
 
-  /** The DC starts a banned resource only to retry it. The back-off continues if that fails. */
+  /**
+   * Clears the failures that ban a resource from this node when the DC starts it here, because such
+   * a start is a retry. The back-off is kept, so it grows if the retry fails.
+   */
   noteStart(record: ResourceRecord): void {
     const { cause, stage } = record.retry ?? {};
     if (cause === "failures" && stage !== "waiting") this.#clear(record, "retry");
   }
 
   /**
-   * Clears a failed probe or start, because a readiness verification that had failed now passes.
+   * Clears a failed probe or start, because the periodic check that this node could run the
+   * resource has passed after failing earlier.
    */
   noteReady(record: ResourceRecord): void {
     const action = record.lastFailure?.action;
@@ -77,8 +84,8 @@ export class FailureClearing {
 
   tick(record: ResourceRecord, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
-    // A new definition clears failures only after their recovery, so that `on_fail` still applies
-    // and a failed stop still blocks.
+    // A changed definition clears the failures only once the resource is started or stopped again,
+    // so that `on_fail` still applies and a failed stop still blocks the resource.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && pendingActionOf(record) === null && hasNewDefinition(record)) {
       record.hasFailedCheck = false;

@@ -59,8 +59,9 @@ export function noteFailure(
 }
 
 /**
- * Returns the digest of the definition that has failed. The agent keeps the parameters of its
- * start, but a changed health check applies immediately.
+ * Returns the digest of the resource definition to which a failure is attributed. That is the
+ * definition with which the resource was started, unless the configured one has the same agent and
+ * parameters: a changed health check applies without a restart.
  */
 export function failingDefinition({ running, runningAs, config }: ResourceRecord): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
@@ -72,7 +73,10 @@ export function failingDefinition({ running, runningAs, config }: ResourceRecord
 export const hasNewDefinition = ({ failedAs, config }: ResourceRecord): boolean =>
   failedAs !== null && config !== null && failedAs !== digestOfDefinition(config);
 
-/** Pacemaker does not count soft failures of migrations and reloads: a restart follows them. */
+/**
+ * The actions whose soft failures increase the fail count. As in Pacemaker, migrations and reloads
+ * are excluded, because a restart follows their failure.
+ */
 const COUNTED: ReadonlySet<string> = new Set([
   "probe",
   "monitor",
@@ -100,7 +104,8 @@ export function clearFailures(record: ResourceRecord): void {
 export function failuresExpireAt(record: ResourceRecord): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
-  // An expiry on a node that has just failed its check would bounce the service between nodes.
+  // Failures do not expire during the back-off after a failed health check, because the service
+  // would then bounce between nodes.
   if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
   const failed = record.lastFailure === null
     ? record.failures

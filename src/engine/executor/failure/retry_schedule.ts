@@ -11,7 +11,10 @@ import { type Backoff, longRetryDelay, shortRetryDelay } from "./backoff.ts";
 import { configuredOnFail, hasReachedMigrationThreshold } from "./failures.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
-/** False if the administrator has chosen a recovery with `on_fail`, or must confirm a failed stop. */
+/**
+ * Whether hb may retry a stopped resource by itself. False if a stop has failed, or if a failed
+ * operation has an `on_fail` other than "restart".
+ */
 export function mayRecoverAutomatically(record: ResourceRecord): boolean {
   return record.state === "stopped" &&
     record.failures.every((failed) =>
@@ -31,11 +34,13 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
   const short = shortRetryDelay(backoff.failures);
-  // Each incident allows one prompt attempt on this node, even if a running service must move.
+  // If the health check has since passed on another node, use the short delay even for a retry that
+  // must move the running service.
   const long = backoff.passedElsewhere ? short : longRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
-    // A start cannot replace the probe: an agent that cannot work here would also fail to stop.
+    // A failed probe is retried with a probe, not a start, because an agent that cannot work on
+    // this node would also fail the stop after the failed start.
     return failures.some(({ action }) => action === "probe")
       ? { cause: "probe", backoff, due: short, overdue: Infinity }
       : { cause: "failures", backoff, due: short, overdue: long };
@@ -60,7 +65,10 @@ export function retryStatusOf(
   return { cause, stage, dueAt: wallAfter(due), overdueAt: wallAfter(overdue) };
 }
 
-/** Returns the time at which the stage in `record.retry` ends. */
+/**
+ * Returns the time at which the resource's retry advances from "waiting" to "due", or from "due" to
+ * "overdue".
+ */
 export function retryStageEndsAt(record: ResourceRecord, isEnabled: boolean): Instant {
   const schedule = scheduleOf(record, isEnabled);
   const stage = record.retry?.stage ?? "overdue";

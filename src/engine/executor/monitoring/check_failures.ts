@@ -36,9 +36,10 @@ export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" |
 const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
- * Whether a failed attempt ends the wait for a starting service before the operation's timeout.
- * Some services respond with errors while they start, so a response counts only after several times
- * the usual start time. A service that does not respond may be in a long crash recovery.
+ * Whether a failed health check ends the wait for a starting service before the operation's
+ * timeout. Some services respond with errors while they start, so an error response ends the wait
+ * only after several times the usual start time. No response never ends it early, because the
+ * service may be in a long crash recovery.
  */
 export function endsStartupWait(
   record: ResourceRecord,
@@ -71,7 +72,10 @@ export function hasRecoveredWithoutRestart(
     start.took >= unusualStartTime(record, record.config?.check?.interval ?? 0);
 }
 
-/** Learns the usual start duration from the history of a node on which the check passes. */
+/**
+ * Sets `usualStartTime` from the operation history of a node on which the resource's health check
+ * passes.
+ */
 export function learnStartDuration(record: ResourceRecord, history: readonly HistoryEntry[]): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
@@ -87,8 +91,9 @@ export const checkFailureFailsOperation = (record: ResourceRecord, action: Timed
   !["restart", "ignore", "block"].includes(onFailOf(record));
 
 /**
- * Whether this start only repeats an attempt that is likely to fail its check again. Dependent
- * resources do not wait for such a start, because each repetition would cost them a start timeout.
+ * Whether this start is a retry on a node where the health check has failed and will probably fail
+ * again. Such a start finishes without waiting for the check, because each retry would otherwise
+ * delay dependent resources by a start timeout.
  */
 export const isRetryOfFailedCheck = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
@@ -144,8 +149,8 @@ function countFailure(
 }
 
 /**
- * Clears `hasFailedCheck` after the check passes. As with a monitor, this ends a failure only if it
- * needs no recovery.
+ * Clears `hasFailedCheck` after the health check passes. A resource that the check had failed
+ * becomes "started" again only if its `on_fail` is "ignore" or "block" and its monitors pass.
  */
 export function applyCheckRecovery(record: ResourceRecord): void {
   if (!isMonitored(record)) return;

@@ -2,7 +2,7 @@
 import { type CheckStatus, type Event, MAX_REASON_LENGTH, truncate } from "../../../model/mod.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
-/** Stores the status. Returns an event if a problem begins or ends. */
+/** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
 export function noteCheckStatus(record: ResourceRecord, status: CheckStatus): readonly Event[] {
   const before = record.check?.state ?? "pending";
   const { state } = status;

@@ -36,9 +36,9 @@ import { isMonitored, shallowestMonitor } from "./monitors.ts";
 import type { Operation, OperationEnd, Outcome } from "../operation.ts";
 import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 
-/** The parts of the executor that health checks use. */
+/** The executor callbacks that `HealthChecks` uses. */
 export interface HealthCheckHooks {
-  /** Begins a check attempt, and returns its operation id. */
+  /** Begins one run of a health check, and returns its operation id. */
   run(record: ResourceRecord, check: HealthCheck): number;
   /**
    * Runs the agent's monitor while an operation waits for the check, and returns the monitor's
@@ -48,7 +48,7 @@ export interface HealthCheckHooks {
   cancel(operation: number): void;
   isPaused(record: ResourceRecord): boolean;
   changed(record: ResourceRecord, events: readonly Event[]): void;
-  /** Finishes the operation that waited for the check. */
+  /** Finishes the start, migration or promotion that waited for the health check to pass. */
   finish(record: ResourceRecord, end: OperationEnd, now: Instant): void;
 }
 
@@ -60,8 +60,8 @@ interface Watch {
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
   /**
-   * A key of the last reported result. It keeps a failing command with varying output from being
-   * reported repeatedly.
+   * Identifies the last reported check result by its state and cause, so that a failing command
+   * with varying output is reported only once.
    */
   reported: string;
 }
@@ -70,14 +70,19 @@ interface Watch {
 interface Startup {
   readonly from: Instant;
   readonly until: Instant;
-  /** The operation that waits for the check, and the agent's result. */
+  /**
+   * The start, migration or promotion that waits for the check to pass, with its agent's result.
+   * Null if none waits.
+   */
   readonly waiting: { readonly action: CheckedAction; readonly end: OperationEnd } | null;
   monitorDueAt: Instant;
 }
 
 type CheckedAction = "start" | "migrate_from" | "promote";
 
-/** Attempts begin in batches, so that many checks cannot delay a heartbeat. */
+/**
+ * At most this many health checks begin at a time, so that many checks cannot delay a heartbeat.
+ */
 const BATCH_SIZE = 16;
 const BATCH_PAUSE: Millis = 10;
 
@@ -126,14 +131,20 @@ export class HealthChecks {
     return true;
   }
 
-  /** Ends the wait for the check, and returns the agent's result. Null if no operation waits. */
+  /**
+   * Stops waiting for a starting service to pass its health check, and returns the agent's withheld
+   * result. Null if no operation was waiting.
+   */
   interrupt(record: ResourceRecord): OperationEnd | null {
     const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
     if (end !== null) this.reset(record);
     return end;
   }
 
-  /** A process of the service has exited. If an operation waits, the agent's monitor runs now. */
+  /**
+   * Handles the exit of one of the service's processes. If a start or promotion is waiting for the
+   * health check, the agent's monitor runs immediately.
+   */
   noteProcessExit(record: ResourceRecord, now: Instant): void {
     const watch = this.#watches.get(record);
     if (!watch?.startup?.waiting) return;
@@ -141,7 +152,7 @@ export class HealthChecks {
     watch.startup.monitorDueAt = watch.dueAt = now;
   }
 
-  /** Discards the check's state, and the result of a running attempt. */
+  /** Discards the state of a resource's health check, and cancels the check if it is running. */
   reset(record: ResourceRecord): void {
     const watch = this.#watches.get(record);
     if (watch === undefined) return;
@@ -172,7 +183,7 @@ export class HealthChecks {
   }
 
   /**
-   * Handles the result of a check attempt. Returns false if the operation is not a current attempt.
+   * Handles a finished operation that `HealthChecks` began. Returns false for any other operation.
    */
   finished(end: OperationEnd, now: Instant): boolean {
     const watch = this.#attempts.get(end.operation);
@@ -193,8 +204,8 @@ export class HealthChecks {
   }
 
   /**
-   * Creates, updates or removes a resource's watch after a change of its state, role or
-   * configuration.
+   * Creates, updates or removes a resource's health check state (`Watch`) after a change of the
+   * resource's state, role or configuration.
    */
   #update(record: ResourceRecord, now: Instant): Watch | null {
     const check = applicableCheck(record);
@@ -212,8 +223,8 @@ export class HealthChecks {
     if (isChanged) {
       this.#cancelAttempt(watch);
       watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
-      // The first attempt waits, because the same change may also restart the service, for example
-      // on another port.
+      // Wait one interval before running a changed health check, because the same configuration
+      // change may also restart the service, for example on another port.
       if (watch.startup === null) watch.dueAt = later(now, check.interval);
       watch.reported = "";
       this.#report(watch, "pending", NO_RESULT);
@@ -259,8 +270,8 @@ export class HealthChecks {
   }
 
   /**
-   * Fails the waiting operation if the service has exited. Other monitor failures are tolerated
-   * during a start.
+   * Handles a monitor that ran while a start or promotion waits for the health check. That
+   * operation fails if the service has exited; other monitor failures are tolerated.
    */
   #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
     if (startup === null) return;
@@ -290,7 +301,8 @@ export class HealthChecks {
       watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);
     }
-    // A check that cannot run must not keep the service down on every node.
+    // A health check that cannot be run does not count as failed, because it would keep the service
+    // down on every node.
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;
@@ -299,11 +311,15 @@ export class HealthChecks {
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
     this.#finishWaiting(record, startup, null, end, now);
-    // Finishing the operation may have begun a queued one, which resets the watch.
+    // Apply the result only if the health check was not reset: finishing the waiting operation may
+    // have begun a queued operation, which resets it.
     if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 
-  /** @param failure the reason why the operation has failed, or null to keep the agent's result. */
+  /**
+   * Finishes the start, migration or promotion that waited for the health check.
+   * @param failure the reason why the operation has failed, or null to keep the agent's result.
+   */
   #finishWaiting(
     record: ResourceRecord,
     { from, waiting }: Startup,
@@ -346,8 +362,9 @@ export class HealthChecks {
   }
 
   /**
-   * @param failure the events of a counted failure. They already name the check, so they replace
-   * the status event.
+   * Records the health check's status if it has changed.
+   * @param failure the events of a resource failure that the check caused. They already name the
+   * check, so they are emitted instead of the status event.
    */
   #report(
     watch: Watch,

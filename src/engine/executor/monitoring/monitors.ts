@@ -65,7 +65,8 @@ export const shallowestMonitor = (record: ResourceRecord): MonitorConfig | undef
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
 export function monitorImmediately(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
-  // A running start needs no recheck, because it replaces the process that has exited.
+  // Monitor the resource again after the operation in progress, unless that is a start, which
+  // launches a new process anyway.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
   const first = shallowestMonitor(record);

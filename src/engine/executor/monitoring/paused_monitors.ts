@@ -11,7 +11,11 @@ export class PausedMonitors {
   #isPausedNow: ResourceFilter = () => false;
   readonly #toProbe = new Set<ResourceRecord>();
 
-  /** @returns the records that are no longer paused. Their state is unknown now. */
+  /**
+   * Pauses the monitors of exactly the resources that match `paused`.
+   * @returns the resources that are no longer paused. They need a probe, because their state is
+   * unknown.
+   */
   pause(paused: ResourceFilter, records: Iterable<ResourceRecord>): readonly ResourceRecord[] {
     const resumed = [...records].filter(({ id }) => this.#isPausedNow(id) && !paused(id));
     this.#isPausedNow = paused;
@@ -27,16 +31,16 @@ export class PausedMonitors {
   }
 
   /**
-   * Whether the probe after a pause is due. After a failed stop, an administrator must clean up
-   * first.
+   * Whether the resource must be probed because its monitors have just resumed. After a failed
+   * stop, an administrator must clean up first.
    */
   needsProbe(record: ResourceRecord): boolean {
     return this.#toProbe.has(record) && record.state !== "stopFailed";
   }
 
   /**
-   * Records that no probe is needed any more: one has begun, or a start or stop has established the
-   * state.
+   * Records that a resource whose monitors have resumed no longer needs a probe, because one has
+   * begun, or a start or stop has established its state.
    */
   noteProbe(record: ResourceRecord): void {
     this.#toProbe.delete(record);
