@@ -69,7 +69,8 @@ export async function runAttributeCheck(
   const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
   const count = countCheckResult(
     before ?? { healthy: false, streak: 0 },
-    // A check that cannot run must not keep the node eligible.
+    // A check that cannot run counts as failed, so that the node does not stay eligible for
+    // resources.
     { verdict: result.verdict === "passed" ? "passed" : "failed" },
     { rise: needed("rise"), fall: needed("fall") },
   );
@@ -109,7 +110,10 @@ const lookUpUser = (user: string): Promise<CheckResult> =>
 
 const userExists = new Map<string, boolean>();
 
-/** Looks up `default_user` once for each start. An inconclusive lookup does not grant root. */
+/**
+ * Returns the user that runs the check: `user`, else `default_user` unless that account is known
+ * not to exist. The account is looked up at each start. Undefined means root.
+ */
 async function userOf({ action, resource: { params } }: Operation): Promise<string | undefined> {
   const { user, default_user: fallback } = params;
   if (user || !fallback) return user || undefined;
@@ -131,7 +135,8 @@ async function attempt(
     return await within(timeout, checkFile(params["file"], trackedFileWeight(params)), signal) ??
       fileFault("reading the file timed out");
   }
-  // The text is in the environment, because `pgrep -f` would find it in the shell's arguments.
+  // The command is passed in the environment, because a `pgrep -f` check would otherwise match the
+  // shell's own arguments.
   const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
   const env = { ...invocationOf(operation, host)?.env, LC_ALL: "" };
   return {
@@ -142,7 +147,10 @@ async function attempt(
   };
 }
 
-/** Earlier versions use the same format. The file is in /run, so access does not block. */
+/**
+ * Reads the check's state file, whose format earlier hb versions share. The file is in /run, so a
+ * synchronous read does not block.
+ */
 function readState(path: string): CheckCount | null {
   try {
     const [result, streak] = Deno.readTextFileSync(path).split(" ");

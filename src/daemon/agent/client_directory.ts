@@ -1,7 +1,11 @@
 /**
- * The fallback directory of the agents' tool client. It is separate from `tools.ts`, so that
- * commands can import the path without loading the tools.
+ * The fallback directory for the script that provides Pacemaker's commands to resource agents. It
+ * is separate from `tools.ts`, so that CLI commands can import the path without loading that
+ * module.
  */
 
-/** Holds the agents' tool client if /run is `noexec`. Hardened hosts mount /var `noexec` too. */
+/**
+ * Holds the script behind `crm_attribute` and the agents' other commands if /run is mounted
+ * `noexec`. It is not in /var, because hardened hosts mount /var `noexec` too.
+ */
 export const TOOL_CLIENT_DIRECTORY = "/usr/local/libexec/hb";

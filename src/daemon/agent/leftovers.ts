@@ -32,16 +32,16 @@ export class LeftoverAgents {
     try {
       Deno.writeTextFileSync(this.#pathOf(resource), `${pid} ${startedAt} ${until}`);
     } catch {
-      // Without the record, the next daemon does not wait for this agent.
+      // If the agent's PID cannot be saved, the next daemon merely does not wait for this agent.
     }
   }
 
-  /** Removes the record after the agent has exited. */
+  /** Deletes the file with the agent's PID, after the agent has exited. */
   forget(resource: ResourceId): void {
     try {
       Deno.removeSync(this.#pathOf(resource));
     } catch {
-      // The agent was never recorded.
+      // No PID file was written for this agent.
     }
   }
 

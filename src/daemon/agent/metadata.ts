@@ -38,7 +38,7 @@ import { areSameTraits, readSavedTraits, saveTraits } from "./saved_traits.ts";
 const MAX_CONCURRENT_QUERIES = 4;
 
 interface Timing {
-  /** How long `load` waits for the queries. */
+  /** How long `load` waits for the agents' meta-data before it uses fallback timeouts. */
   readonly wait: Millis;
   /**
    * The interval for repeating failed queries. systemd units are also queried again, because they
@@ -50,19 +50,28 @@ interface Timing {
 const NONE: AgentTraits = { timeouts: {}, reload: null };
 
 export class AgentCatalog {
-  /** Includes agents that are no longer configured: their resources may still have to stop. */
+  /**
+   * The default timeouts and capabilities of each agent, by name. Agents that are no longer
+   * configured stay, because their resources may still have to stop.
+   */
   readonly #traits = new Map<string, AgentTraits>();
-  /** Each agent's last valid traits, which are also saved on disk. */
+  /** Each agent's last valid meta-data, which is also saved on disk. */
   readonly #saved = new Map<string, AgentTraits>();
   /** The agents whose last query is overdue or has failed, with the warning that was logged. */
   readonly #failed = new Map<string, string>();
-  /** The latest access to the saved traits. Accesses are chained, so that they never overlap. */
+  /**
+   * The latest read or write of the saved meta-data file. Accesses are chained, so that they never
+   * overlap.
+   */
   #disk: Promise<void> | null = null;
   #timer: ReturnType<typeof setInterval> | undefined;
   #isLoading = false;
   #isClosed = false;
 
-  /** @param changed receives all traits if one changes after `load` has returned. */
+  /**
+   * @param changed receives the meta-data of all agents if one agent's meta-data changes after
+   * `load` has returned.
+   */
   constructor(
     private readonly stateDirectory: string,
     private readonly changed: (agents: AgentTraitsMap) => void,
@@ -70,7 +79,10 @@ export class AgentCatalog {
     private readonly timing: Timing = { wait: 5000, repeat: 60_000 },
   ) {}
 
-  /** Queries each agent of these resources once. */
+  /**
+   * Returns the default timeouts and capabilities of the resources' agents. Each agent is queried
+   * once.
+   */
   async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<AgentTraitsMap> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
@@ -115,7 +127,10 @@ export class AgentCatalog {
     }, this.timing.repeat);
   }
 
-  /** Removes each resource from `pending` when its query has ended. */
+  /**
+   * Queries the meta-data of each resource's agent, and removes the resource from `pending` when
+   * its query has ended.
+   */
   async #queryAll(pending: Set<ResourceConfig>, host: AgentHost): Promise<void> {
     const queue = [...pending].values();
     const work = async (): Promise<void> => {
@@ -134,7 +149,8 @@ export class AgentCatalog {
     if (outcome === null) return this.#use(name, await readScript(resource, host));
     const metadata = metadataFromOutcome(resource.agent, outcome);
     if (!metadata.ok) {
-      // An OCF agent that exits without meta-data advises no timeouts.
+      // If an OCF agent exits without printing meta-data, it gets the default timeouts rather than
+      // the long provisional ones.
       const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
       return this.#fallBack(name, metadata.problem, !hasNone);
     }

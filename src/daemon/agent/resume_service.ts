@@ -5,8 +5,9 @@ import { RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
 /**
- * Without systemd, the service consists of the processes in its pid files, the processes that
- * inherited the mark of its start, and their descendants.
+ * Sends SIGCONT to the stopped processes of a service. Without systemd, these are the processes in
+ * its PID files, those whose environment contains `mark` from its start operation, and their
+ * descendants.
  */
 export async function resumeService(
   { resource: { agent }, pidFiles = [] }: Operation,

@@ -48,8 +48,8 @@ export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
   readonly #leftovers: LeftoverAgents;
   /**
-   * The environment marks of operations that timed out, by resource. Their child processes were not
-   * killed, because they may be the service.
+   * For each resource, the environment values that identify the child processes of timed-out
+   * operations. Those processes were not killed, because they may be the service.
    */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
@@ -73,7 +73,10 @@ export class AgentRunner {
     this.#services = new ServiceExitWatcher(died);
   }
 
-  /** Ignores a call for a resource whose agent this daemon has never run. */
+  /**
+   * Logs that hb refused an agent's call of a Pacemaker command. Does nothing if this daemon has
+   * never run the resource's agent.
+   */
   logRefusal(call: RefusedToolCall): void {
     const operation = this.#lastOperations.get(call.resource);
     if (operation === undefined) return;
@@ -118,7 +121,10 @@ export class AgentRunner {
     return outcome;
   }
 
-  /** The operation's timeout begins when it leaves the queue. */
+  /**
+   * Runs the operation through the daemon's work queue. Its timeout begins only when it leaves the
+   * queue.
+   */
   async #runQueued(
     operation: Operation,
     options: RunOptions & { signal: AbortSignal },
@@ -274,7 +280,8 @@ async function runBuiltIn(
 ): Promise<Outcome> {
   const controller = new AbortController();
   const start = bootNow();
-  // The abort must be synchronous, because the next queued task may belong to this operation.
+  // Abort synchronously, because the next task in the work queue may belong to the cancelled
+  // operation.
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
     .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));

@@ -23,8 +23,8 @@ const TRAITS = v.object({
 const CONTENT = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS));
 
 /**
- * Returns no traits if the file is missing or damaged. This is harmless, because the agents are
- * queried anyway.
+ * Reads the saved agent meta-data. Returns an empty map if the file is missing or damaged, which is
+ * harmless because the agents are queried anyway.
  */
 export async function readSavedTraits(directory: string): Promise<AgentTraitsMap> {
   const text = await readText(`${directory}/${FILE}`);
@@ -32,7 +32,7 @@ export async function readSavedTraits(directory: string): Promise<AgentTraitsMap
   return new Map(parsed.success ? Object.entries(parsed.output) as [string, AgentTraits][] : []);
 }
 
-/** @throws the file system's error. */
+/** Saves the agents' meta-data in the state directory. @throws the file system's error. */
 export const saveTraits = (directory: string, agents: AgentTraitsMap): Promise<void> =>
   writeDurably(directory, FILE, serialize(Object.fromEntries(agents)));
 

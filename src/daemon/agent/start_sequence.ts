@@ -9,7 +9,10 @@
 import type { InterpretedResult, Operation } from "../../engine/executor/mod.ts";
 import type { Millis, ResourceId } from "../../model/mod.ts";
 
-/** A longer pause between two starts ends the sequence, and so does a stop. */
+/**
+ * Consecutive resource starts count as one sequence, such as a takeover, until they pause for
+ * longer than this or a resource stops.
+ */
 const MAX_PAUSE: Millis = 30_000;
 
 export class StartSequence {
@@ -25,7 +28,11 @@ export class StartSequence {
   /** @param now reads CLOCK_MONOTONIC, like systemd's timestamps. */
   constructor(private readonly now: () => Millis) {}
 
-  /** Returns the operation, with `staleBefore` if it starts a stopped resource. */
+  /**
+   * Records that an operation begins. If it starts a stopped resource, the returned copy has
+   * `staleBefore`: a systemd service that has been active since before that time is restarted
+   * instead of adopted.
+   */
   begin(operation: Operation): Operation {
     const { id, action, resource } = operation;
     if (action === "stop") this.#expiresAt = -Infinity;

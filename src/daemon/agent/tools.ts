@@ -43,7 +43,8 @@ export interface AgentPaths {
 }
 
 /**
- * Installs the tools in `directory`, for the running executable.
+ * Creates symlinks for Pacemaker's commands (`crm_attribute` and others) in `directory`, so that
+ * agents can call them.
  * @returns warnings.
  * @throws the file system's error.
  */
@@ -68,7 +69,8 @@ export function makeAgentTools(
 
 /** Writes the script to the first directory in which it can be executed, and returns its path. */
 function installClient(script: string, directories: readonly string[]): Result<string, string> {
-  // The clusters of one host share the fallback directory, and their scripts differ.
+  // The file name contains a hash of the script, because several clusters on one host share the
+  // fallback directory and their scripts differ.
   const name = `client-${createHash("sha256").update(script).digest("hex").slice(0, 16)}`;
   const problems: string[] = [];
   for (const directory of directories) {
@@ -106,7 +108,10 @@ function link(target: string, path: string): void {
   replaceAtomically(path, (temporary) => Deno.symlinkSync(target, temporary));
 }
 
-/** Uses a rename, because an agent may be about to run the old file. */
+/**
+ * Creates a temporary file and renames it to `path`, because an agent may be about to run the old
+ * file.
+ */
 function replaceAtomically(path: string, create: (temporary: string) => void): void {
   const temporary = `${path}.${crypto.randomUUID()}`;
   try {
@@ -131,7 +136,10 @@ export function makeAgentDirectories(
   }
 }
 
-/** Runs one tool, to detect a broken Perl or a security policy. @returns a warning, or null. */
+/**
+ * Runs `crm_attribute --version` as an agent would, to detect a broken Perl or a security policy.
+ * @returns a warning, or null.
+ */
 export async function testAgentTools(directory: string): Promise<string | null> {
   const command = [`${directory}/crm_attribute`, "--version"] as const;
   const { status, output } = await runTool(command);

@@ -75,7 +75,7 @@ export class UnitOverrides {
 
 const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
 
-/** Source: lib/services/systemd.c of Pacemaker 2.1. */
+/** Returns the text of a unit's drop-in. Source: lib/services/systemd.c of Pacemaker 2.1. */
 const textFor = (unit: string): string =>
   `# Written by hb, which starts, stops and watches this unit.
 [Unit]

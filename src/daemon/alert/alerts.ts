@@ -10,7 +10,10 @@ import { describeFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
-/** The limit applies to each kind, so that a mass failover cannot displace a fencing alert. */
+/**
+ * The maximum number of queued alerts per target and event kind. Kinds are counted separately, so
+ * that a mass failover cannot displace a fencing alert.
+ */
 const MAX_WAITING = 100;
 
 /** The Pacemaker version whose alert interface hb implements. */
@@ -121,8 +124,8 @@ export class Alerts {
 }
 
 /**
- * Identifies a target. A changed address gives a new key, so its errors are logged afresh. The key
- * contains no newline, because it is JSON.
+ * Returns the key of an alert target's queue. A changed command or address gives a new key, so its
+ * errors are logged again. The key contains no newline, because it is JSON.
  */
 const targetOf = ({ name, command, webhook, headers, mail }: AlertConfig): string =>
   JSON.stringify([name, command, webhook, headers, mail]);

@@ -23,7 +23,10 @@ export interface WebhookOptions {
 
 export class Webhooks {
   readonly #end = new AbortController();
-  /** HTTP clients, by the label of their proxy. */
+  /**
+   * One HTTP client for each proxy, keyed by the proxy's label. The key is undefined for direct
+   * connections.
+   */
   readonly #clients = new Map<string | undefined, Promise<Deno.HttpClient>>();
 
   constructor(private readonly options: WebhookOptions = {}) {}

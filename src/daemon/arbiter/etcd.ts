@@ -95,7 +95,8 @@ export class EtcdStore implements ArbiterStore {
       { request_put: { key: this.#key, value: encode(by), lease } },
       this.#putTurn({ by, ttl }),
     ], call).catch(async (error: unknown) => {
-      // This is safe even if the write took effect: other nodes wait `ttl` after a lease ends.
+      // Revoking the etcd lease is safe even if the failed write took effect, because other nodes
+      // wait for `ttl` after a lease ends.
       await revokeLease(lease, call);
       throw error;
     });
@@ -140,7 +141,7 @@ export class EtcdStore implements ArbiterStore {
 const grantLease = async (duration: Millis, call: EtcdCall): Promise<string> =>
   text((await call("lease/grant", { TTL: String(Math.ceil(duration / 1000)) })).ID);
 
-/** Ignores a failure, because the lease then expires. */
+/** Revokes an etcd lease. A failure is ignored, because the lease then expires by itself. */
 const revokeLease = (lease: string, call: EtcdCall): Promise<unknown> =>
   call("lease/revoke", { ID: lease }).catch(() => null);
 
@@ -159,7 +160,10 @@ export class ArbiterClient {
     this.#store?.ask(request).then((answer) => this.answered(request.id, answer));
   }
 
-  /** Replaces the store, which also rereads certificates and passwords. */
+  /**
+   * Replaces the etcd client with one for the new configuration, which also rereads certificates
+   * and passwords.
+   */
   configure(config: ArbiterConfig | null): void {
     const before = this.#store;
     this.#store = openStore(config);
@@ -183,7 +187,10 @@ interface Turn {
   readonly ttl: Millis;
 }
 
-/** Builds the record from a transaction that read both keys. */
+/**
+ * Builds the state of the arbiter's vote from an etcd transaction that read KEY (the node that has
+ * the vote) and KEY/turn (the last node that had it).
+ */
 function readRecord(answer: JsonFields): ArbiterRecord {
   const [held, turn] = readKeys(answer.responses);
   const revision = turn === undefined ? "0" : text(turn.mod_revision);

@@ -206,7 +206,10 @@ function readFields(text: string, status: number): JsonFields {
   );
 }
 
-/** etcd sends these two refusals as plain text. */
+/**
+ * Returns advice for two errors that etcd sends as plain text: a disabled gateway, and a client
+ * certificate with a CN. Returns "" for other errors.
+ */
 function adviceOn(status: number, body: string): string {
   if (status === 404) return "; check the URL, and set enable-grpc-gateway: true in etcd";
   return body.includes("CommonName") ? "; use username and a client certificate without a CN" : "";

@@ -5,7 +5,10 @@ import { EtcdStore } from "./etcd.ts";
 
 const CHECK_EVERY: Millis = 60_000;
 
-/** Longer than a leader election in etcd, so that an election fails only one check. */
+/**
+ * The delay before a failed check is repeated. It is longer than a leader election in etcd, so that
+ * an election fails only one check.
+ */
 const RETRY_AFTER: Millis = 5000;
 
 const FAILURES_REPORTED = 2;
@@ -20,12 +23,18 @@ export class WriteChecker {
     private readonly every: Millis = CHECK_EVERY,
   ) {}
 
-  /** Null if there is no arbiter, it is unreachable, or the first check has not finished. */
+  /**
+   * The result of the last test write to etcd. Null if there is no arbiter, it is unreachable, or
+   * the first test has not finished.
+   */
   get result(): ArbiterWriteCheck | null {
     return this.#result;
   }
 
-  /** Checks immediately. The last result stays until there is a new one. */
+  /**
+   * Applies a new arbiter configuration and tests a write immediately. The previous result stays
+   * until that test ends.
+   */
   configure(config: ArbiterConfig | null): void {
     void this.close();
     if (config === null) {
@@ -55,7 +64,8 @@ export class WriteChecker {
   #record(result: ArbiterWriteCheck | null): void {
     const hadProblem = (this.#result?.problem ?? null) !== null;
     this.#result = result;
-    // The engine reports an unreachable arbiter.
+    // Log only if etcd became writable or unwritable. The engine already reports an unreachable
+    // arbiter.
     if (result === null || hadProblem === (result.problem !== null)) return;
     if (result.problem === null) this.log("info", "Arbiter writable again");
     else this.log("warning", describeUnwritableArbiter(result.problem));

@@ -55,8 +55,9 @@ export async function readClusterFiles(
 }
 
 /**
- * Reads the files for a start. If resources may still be running, they need a daemon, so the saved
- * configuration replaces a cluster.toml that is invalid, or that a running cluster cannot change to.
+ * Reads cluster.toml and the keys file at startup. If resources may still be running, the daemon
+ * must start. So it uses the saved configuration if cluster.toml is invalid, or has a change that a
+ * running cluster cannot apply.
  */
 export async function readFilesForStart(
   options: DaemonOptions,

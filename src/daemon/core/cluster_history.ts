@@ -49,8 +49,8 @@ export class ClusterHistory implements EventHistorySource {
 }
 
 /**
- * Returns why the peer cannot send its events, or null if it can. Relays are not used, because they
- * may forward over a serial link.
+ * Returns why the peer cannot send its event history, or null if it can. The history is never
+ * relayed through a third node, because that node might forward it over a serial link.
  */
 export function eventTransferProblem(
   peer: NodeView | undefined,

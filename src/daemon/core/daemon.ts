@@ -110,15 +110,15 @@ export class Daemon {
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
   /**
-   * The guarantees of `#config`. They are cached, because agents request the status a dozen times
-   * in a row.
+   * The split-brain guarantees of the active configuration, as shown in the status. They are
+   * cached, because agents request the status a dozen times in a row.
    */
   #guarantees: readonly Guarantee[];
   #logger: Logger;
   #control: ControlServer | null = null;
   /** The reason why the engine rejected the file that is being loaded, or null if it did not. */
   #refusal: string | null = null;
-  /** Resolves when the status port has applied the active configuration. */
+  /** Resolves when the HTTP status server has applied the active configuration. */
   #configured: Promise<void> = Promise.resolve();
 
   constructor(
@@ -512,7 +512,8 @@ export class Daemon {
     this.#links.close();
     this.#lease.close();
     this.#services.close(code !== 1);
-    // The watchdog is disarmed by now, so a slow script cannot reset the host.
+    // The notify scripts finish only after the watchdog is disarmed, so that a slow script cannot
+    // reset the host.
     await this.#notifier.close();
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);

@@ -83,7 +83,7 @@ export interface DriverHost {
   panic(why: string): void;
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
-  /** True if the next daemon would trust the node entries on the disk. */
+  /** True if the next daemon would trust the per-node runtime settings that are now on disk. */
   keepsEntries(): boolean;
   /**
    * Applies and saves the active configuration. Resolves to null once it is on disk, or to the
@@ -91,7 +91,9 @@ export interface DriverHost {
    */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
   file(task: ConfigFileTask): Promise<ConfigFileResult>;
-  /** Receives the loaded revision at the start and after each change. */
+  /**
+   * Receives the revision and text of the loaded cluster.toml, at startup and after each change.
+   */
   revision(revision: Revision, text: string): void;
   /** Saves the lease, so that a daemon that restarts during this boot can inherit it. */
   lease(left: InheritedLease | null): void;
@@ -109,20 +111,23 @@ export interface DriverHost {
 const MAX_TIMER: Millis = 1000;
 
 /**
- * After a longer delay, the engine reads queued datagrams before it evaluates timeouts. Normal
- * timer and input delays are a few milliseconds.
+ * If the engine is woken later than this after its deadline, it reads the queued datagrams before
+ * it evaluates timeouts. Normal delays are a few milliseconds.
  */
 const MAX_TIMER_DELAY: Millis = 10;
 
 const STALLED = "this node stalled just before the call";
 
 /**
- * No list of effects takes this long, so a longer time since the last step means that the process
- * was paused.
+ * If more time than this has passed since the engine's last step, the process was paused. Executing
+ * a step's effects never takes this long.
  */
 const STALE_AFTER: Millis = 500;
 
-/** The maximum number of inputs in one step. It bounds the step's events and report. */
+/**
+ * The maximum number of inputs in one engine step. It limits the number of events and the size of
+ * the report that a step produces.
+ */
 const MAX_BATCH = 250;
 
 const batchOf = (inputs: readonly Input[]): Input =>
@@ -130,7 +135,7 @@ const batchOf = (inputs: readonly Input[]): Input =>
 
 export class Driver {
   readonly #posted: Input[] = [];
-  /** The effects of one step share a snapshot. */
+  /** The engine's snapshot, cached until its next step. */
   #snapshot: Snapshot | null = null;
   readonly #queue: Input[] = [];
   readonly #waiting = new Map<number, (reply: ControlReply) => void>();
@@ -183,7 +188,7 @@ export class Driver {
   }
 
   /**
-   * Passes on an operator's request.
+   * Passes an operator's request to the engine, and resolves to the reply.
    * @param by the operator, if known.
    */
   request(request: Request, by: string | null): Promise<ControlReply> {

@@ -26,7 +26,10 @@ import { Links } from "../link/links.ts";
 import { type RestartHint, takeRestartHint } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
-/** The state that the daemon takes over after the early heartbeat was sent. */
+/**
+ * The generation, links and lock that a restarted daemon keeps after it has sent its first
+ * heartbeat ahead of the rest of its startup.
+ */
 export interface EarlyHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */
   readonly generation: number;
@@ -38,7 +41,10 @@ export interface EarlyHeartbeat {
   readonly unlock: () => void;
 }
 
-/** Returns null if there is no valid restart hint, in which case nothing was sent. */
+/**
+ * Sends one heartbeat from the data that the previous daemon left in /run (the restart hint).
+ * Returns null and sends nothing if that data is missing or out of date.
+ */
 export function sendEarlyHeartbeat(
   options: DaemonOptions,
   paths: DaemonPaths,
@@ -67,8 +73,8 @@ export function sendEarlyHeartbeat(
 }
 
 /**
- * A valid restart hint, with the signing key and the lock on the state directory. No other daemon
- * can use the hint any more.
+ * The data that the previous daemon left for this daemon's first heartbeat, with the signing key
+ * and the lock on the state directory. No other daemon can use that data any more.
  */
 export interface ClaimedRestartHint {
   readonly hint: RestartHint;
@@ -77,8 +83,8 @@ export interface ClaimedRestartHint {
 }
 
 /**
- * Locks the state directory and consumes the restart hint. Returns null if there is no hint or it
- * is out of date.
+ * Locks the state directory, then reads and deletes the data that the previous daemon left for the
+ * first heartbeat. Returns null if that data is missing or out of date.
  */
 export function claimRestartHint(
   options: DaemonOptions,
@@ -127,8 +133,8 @@ const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbea
   listening: 0,
   succeeds,
   lent: null,
-  // Omitted, so that peers keep the previous generation's quorum configuration until the next
-  // heartbeat.
+  // The quorum configuration is omitted, so that peers keep the one from this node's previous
+  // daemon until the next heartbeat.
   terms: null,
   keys: null,
   isolated: false,

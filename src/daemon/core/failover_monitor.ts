@@ -6,7 +6,10 @@ import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
 const POLL_INTERVAL: Millis = 1000;
-/** The pause after a stage, as a multiple of its duration. An assessment uses a fifth of a processor. */
+/**
+ * The pause after each stage of a failover assessment, as a multiple of the stage's duration. It
+ * limits the assessment to a fifth of one CPU.
+ */
 const PAUSE_FACTOR = 4;
 /**
  * The largest cluster that is assessed synchronously, as resources times nodes. Such an assessment
@@ -37,7 +40,10 @@ export class FailoverMonitor {
     this.#schedule(POLL_INTERVAL);
   }
 
-  /** Updates the result of a small cluster immediately, so that `hb status` reflects the last command. */
+  /**
+   * Reassesses failover readiness immediately if the cluster is small, so that `hb status` reflects
+   * the last command.
+   */
   refresh(): void {
     const input = this.host.input();
     const { resources, nodes } = input.cluster.config;
@@ -64,7 +70,10 @@ export class FailoverMonitor {
     if (event !== null && input.cluster.coordinator === this.self) this.host.report(event);
   }
 
-  /** All nodes assess the same state, so a bug in a hypothetical plan must not end the daemon. */
+  /**
+   * Runs one stage of the failover assessment, and returns true if more remain. Exceptions are
+   * caught, because all nodes assess the same state and a bug would crash them all.
+   */
   #advance(input: FailoverInput): boolean {
     try {
       return this.#tracker.advance(input, bootNow());

@@ -5,9 +5,9 @@ import { tryChecks } from "../checks/probe/try_checks.ts";
 import { StagedFile } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
-/** Both functions return null on success, else the problem. */
+/** Validates and reloads cluster.toml. Both methods return null on success, or else the problem. */
 export interface ConfigLoader {
-  /** Checks whether this host can use the text. */
+  /** Checks whether this host could use the text as its cluster.toml. */
   validate(text: string): Promise<string | null>;
   reload(): Promise<string | null>;
 }
@@ -28,7 +28,8 @@ export async function runFileTask(
   try {
     const problem = await loader.validate(task.text) ??
       await write(task, path, before.value, loader);
-    // Validation comes first, because it rejects commands that other users can modify.
+    // The new health checks are tried only if the file is valid, because validation rejects
+    // commands that other users can modify.
     const trials = problem === null && task.action === "stage" ? task.trials ?? [] : [];
     return { problem, found, ...trials.length > 0 && { checks: await tryChecks(trials) } };
   } catch (error) {
@@ -55,7 +56,8 @@ async function write(
   await file.stage(task.text);
   if (task.action === "stage") return null;
   await file.backUp(task.backup, before);
-  // An editor may have saved the file during those writes.
+  // Check again for a manual edit, because an editor may have saved cluster.toml while the new text
+  // and the backup were written.
   if (!await contains(before)) return manualEdit(path);
   await file.commit();
   const problem = await loader.reload();

@@ -14,7 +14,11 @@ const OWNER = "instance";
 
 const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION_FILE}`) !== null;
 
-/** @param paths the instance's own directories. */
+/**
+ * Returns the options with /var/lib/hb and /run/hb if this hb@NAME instance used those directories
+ * under an older release, or else unchanged.
+ * @param paths the instance's regular directories.
+ */
 export async function withLegacyDirectories(
   options: DaemonOptions,
   paths: DaemonPaths,
@@ -33,7 +37,8 @@ export async function withLegacyDirectories(
   const known = recorded();
   if (known !== null || !isOldSystemd) return known ?? options;
 
-  // The configuration parser loads too slowly to precede the first heartbeat of every restart.
+  // Imported lazily, because loading the configuration parser would delay the first heartbeat of
+  // every restart.
   const { likelyOwners } = await import("../state/state_owner.ts");
   const owners = likelyOwners(state, [options.config, ...otherConfigs(options.config, state)]);
   if (!owners.includes(options.config)) return options;
@@ -53,7 +58,10 @@ export async function withLegacyDirectories(
   return recorded() ?? legacy;
 }
 
-/** The files of hb.service, and of the instances that systemd has started but that have no state. */
+/**
+ * Returns the other configuration files that the old state directory may belong to: that of
+ * hb.service, and those of hb@NAME instances whose own state directory is unused.
+ */
 function otherConfigs(config: string, state: string): readonly string[] {
   const instances = [...Deno.readDirSync(state.replace(/hb$/, ""))]
     .flatMap(({ name }) => /^hb-(.+)$/.exec(name)?.[1] ?? [])

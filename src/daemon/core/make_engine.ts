@@ -17,7 +17,10 @@ export interface EngineOptions {
   readonly version: string;
   readonly saved: SavedState | null;
   readonly lease: InheritedLease | null;
-  /** When the early heartbeat was sent, or null if none was. */
+  /**
+   * When this daemon sent its first heartbeat during startup (`sendEarlyHeartbeat`), or null if it
+   * did not.
+   */
   readonly earlyHeartbeatAt: Instant | null;
   /** Null unless this node is a member of a Heartbeat 3 cluster. */
   readonly heartbeat: Heartbeat3Identity | null;

@@ -34,6 +34,9 @@ export function keepNodeName(
   }
 }
 
-/** The host's current name, or null if it is still the node's name or --node has set that. */
+/**
+ * Returns the new host name if the host was renamed after this node took its name from it.
+ * Otherwise returns null.
+ */
 export const changedHostName = ({ node, isNamedByHost }: DaemonOptions): string | null =>
   isNamedByHost && hostname() !== node ? hostname() : null;

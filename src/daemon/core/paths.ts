@@ -36,7 +36,10 @@ export interface DaemonPaths {
   readonly copies: string;
   /** HA_RSCTMP: the agents' files there must not survive a reboot. */
   readonly agents: string;
-  /** Pacemaker's tools for agents, as hb implements them. First on the agents' PATH. */
+  /**
+   * The directory with hb's implementations of Pacemaker's commands. It comes first on the agents'
+   * PATH.
+   */
   readonly tools: string;
 }
 
@@ -56,7 +59,10 @@ export function daemonPathsOf(options: DaemonOptions): DaemonPaths {
   };
 }
 
-/** True if a daemon has started in this boot and has not shut down cleanly. */
+/**
+ * True if resources may still be running: a daemon has started in this boot and has not shut down
+ * cleanly.
+ */
 export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(copies) !== null;
 
 const directoryOf = (path: string): string => absolutePath(path).replace(/\/[^/]*$/, "");

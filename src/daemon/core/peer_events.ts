@@ -23,11 +23,14 @@ export const MAX_PEER_HISTORY = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
- * The number of attempts for each chunk. Together they last longer than the peer waits for a hung
- * disk.
+ * The number of requests for each chunk of a peer's history. Together they last longer than the
+ * peer waits for its disk, so a peer with a hung disk can still respond.
  */
 const ATTEMPTS = 8;
-/** Shorter than the 10 s that a command waits for the daemon's response. */
+/**
+ * The time limit for fetching a peer's history. It is shorter than the 10 s that a CLI command
+ * waits for the daemon's response.
+ */
 const TRANSFER_TIMEOUT: Millis = 7000;
 
 export interface PeerEventsHost {
@@ -48,10 +51,13 @@ interface Reply {
 }
 
 export class PeerEvents {
-  /** The last transfer to each peer. */
+  /**
+   * The compressed history that was last sent to each peer, kept for the requests of its remaining
+   * chunks.
+   */
   readonly #served = new Map<NodeName, { readonly id: number; readonly packed: Promise<Packed> }>();
   readonly #awaited = new Map<NodeName, (chunk: EventChunk) => void>();
-  /** The end of the queue of transfers from each peer. */
+  /** For each peer, the promise of the last queued history fetch. A new fetch waits for it. */
   readonly #queues = new Map<NodeName, Promise<unknown>>();
 
   constructor(private readonly host: PeerEventsHost) {}
@@ -72,7 +78,8 @@ export class PeerEvents {
   async #serve(to: NodeName, { id, bytes, offset }: GetEvents): Promise<void> {
     let served = this.#served.get(to);
     if (served?.id !== id) {
-      // A later chunk of an unknown transfer would not fit the earlier chunks.
+      // Ignore a request from the middle of an unknown transfer, because newly compressed data
+      // would not match the chunks that the peer already has.
       if (offset > 0) return;
       served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY)).then(pack) };
       this.#served.set(to, served);
@@ -113,7 +120,8 @@ export class PeerEvents {
     const lines = unpack(data);
     if (lines === null) return refuse("its response is damaged");
     const { chunk: { truncated }, clockOffset, roundTrip } = fastest;
-    // Both clocks have a resolution of 1 ms.
+    // A clock offset is significant only above half the round trip plus 1 ms, the resolution of
+    // both clocks.
     const isMeasurable = Math.abs(clockOffset) > roundTrip / 2 + 1;
     return ok({ lines, truncated, clockOffset: isMeasurable ? Math.round(clockOffset) : 0 });
   }
@@ -143,7 +151,8 @@ const pack = ({ lines, truncated }: HistoryTail): Packed => ({
 
 function unpack(data: string): readonly string[] | null {
   try {
-    // The limit counts characters, and a character has at most three bytes.
+    // The sender applies `MAX_PEER_HISTORY` to UTF-16 code units, and each takes up to three bytes
+    // in UTF-8.
     const options = { maxOutputLength: 3 * MAX_PEER_HISTORY };
     return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
   } catch {

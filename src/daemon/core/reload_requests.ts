@@ -24,7 +24,10 @@ export class ReloadRequests {
     this.#attempt(() => Deno.mkdirSync(this.#directory, { recursive: true, mode: 0o700 }));
   }
 
-  /** Reports success to all waiting clients. Needed before an exec: an older hb would never answer. */
+  /**
+   * Reports success to every waiting `systemctl reload` by removing the request directories. Call
+   * it before an exec, because an older hb would never respond.
+   */
   close(): void {
     this.#attempt(() => Deno.removeSync(this.#root, { recursive: true }));
   }

@@ -11,7 +11,10 @@ import { ReloadRequests } from "./reload_requests.ts";
 
 export interface ReloadTarget {
   logger(): Logger;
-  /** Switches to a new executable. Returns null if there is none, else the reason for the failure. */
+  /**
+   * Executes the installed hb executable if it was updated. Returns null if it was not, or else the
+   * reason why the upgrade failed.
+   */
   upgrade(beforeExec: () => void): Promise<string | null>;
   /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */
   load(files: ClusterFiles): Promise<string | null>;
@@ -35,7 +38,10 @@ export class Reloader {
     return [...this.#rejected];
   }
 
-  /** @param startUp reloads wait for this part of the daemon's start-up. */
+  /**
+   * Starts accepting reload requests.
+   * @param startUp reloads wait until this promise has resolved.
+   */
   start({ config, isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
     if (isFallback) this.#rejected.add("configuration");
     this.#loaded = config;
@@ -55,16 +61,17 @@ export class Reloader {
   }
 
   /**
-   * Loads the file of a transaction. It keeps the executable, because all nodes would otherwise
-   * upgrade at once. A problem is not recorded: the caller restores the previous file.
+   * Reloads cluster.toml for a cluster-wide configuration change. Unlike SIGHUP, it never switches
+   * to a new executable, because all nodes would upgrade at once. A failure is not shown in the
+   * status, because the caller restores the previous file.
    */
   apply(): Promise<string | null> {
     return this.#enqueue(() => this.#run({ mayUpgrade: false }));
   }
 
   /**
-   * Warns that changed health checks were not tried. A reload runs no trial, because one node
-   * cannot reject a file that the others load separately.
+   * Warns that a reload changed health checks without trying them first. A reload cannot try them,
+   * because one node cannot reject a file that the others load separately.
    */
   #warnOfUntriedChecks(before: ClusterConfig | null): void {
     const changed = before && this.#loaded ? changedChecks(before, this.#loaded) : [];
@@ -108,7 +115,8 @@ export class Reloader {
   async #load(): Promise<string | null> {
     const { config: path, node } = this.options;
     const files = await readClusterFiles(path, node, "reload");
-    // A heartbeat may be due between parsing a large file and applying it.
+    // Loading is a separate task in the work queue, so that a heartbeat can be sent between parsing
+    // a large file and applying it.
     if (files.ok) {
       const problem = await workQueue.run("change", () => this.target.load(files.value));
       if (problem === null) this.#loaded = files.value.config;

@@ -22,10 +22,16 @@ import { runTool } from "../../host/process/run_tool.ts";
 import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { absolutePath, type DaemonOptions } from "./paths.ts";
 
-/** A restart suspends heartbeats for 0.3 to 0.6 s, and for longer on a busy host. */
+/**
+ * The minimum deadtime for restarting the daemon without stopping resources. A restart suspends
+ * heartbeats for 0.3 to 0.6 s, and for longer on a busy host.
+ */
 const MIN_FOR_RESTART: Millis = 2000;
 
-/** A shorter deadtime implies a watchdog timeout of 1 s, which could expire during the restart. */
+/**
+ * The minimum deadtime for restarting the daemon with a watchdog. A shorter one implies a watchdog
+ * timeout of 1 s, which could expire during the restart.
+ */
 const MIN_WITH_WATCHDOG: Millis = 3000;
 
 /** Replacing the executable suspends heartbeats for 100 to 200 ms (measured). */
@@ -112,20 +118,22 @@ async function whyNotResumed(
 ): Promise<string | null> {
   const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
-  // Without a peer, only a watchdog limits the time for a restart.
+  // If this node's lease needs no acknowledgement from a peer, only a watchdog limits how long a
+  // restart may take.
   const needsNoPeer = nodes.length === 1 || isSurvivorLease(lease) || lease?.proxyFor !== undefined;
   const isUnhurried = watchdog === null && needsNoPeer;
   if (deadtime < minDeadtime && !isUnhurried) {
     return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
   const installed = await readClusterFiles(options.config, options.node, "start");
-  // Such a change takes effect only after a clean shutdown.
+  // A change that a running cluster cannot apply takes effect only after a clean shutdown.
   const conflict = installed.ok ? liveChangeProblem(config, installed.value.config) : null;
   if (conflict !== null) return conflict;
   const files = installed.ok ? installed : await readFilesForStart(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
-  // Another version may not support every key. All released versions have this command line.
+  // Let the new executable check cluster.toml, because its version may not support every key. All
+  // released versions accept these arguments.
   const { status, output } = await runTool(
     [PROGRAM, "check", "--node", files.value.self, absolutePath(options.config)],
     CHECK_WITHIN,

@@ -26,7 +26,10 @@ export class RestartHintWriter {
     this.note(config, files);
   }
 
-  /** Rewrites the hint. Call it whenever the active configuration or the files change. */
+  /**
+   * Rewrites the data for the next daemon's first heartbeat. Call it whenever the active
+   * configuration, cluster.toml or the keys file changes.
+   */
   note(config: ClusterConfig, { keys, self, marks }: ClusterFiles): void {
     const generation = this.#generation;
     if (generation === null || marks.config === null || marks.keys === null) return;

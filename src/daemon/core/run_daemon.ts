@@ -15,7 +15,8 @@ const printLater = (text: string): void =>
 
 /** Runs the daemon. @returns its exit status. */
 export async function runDaemon(initialOptions: DaemonOptions): Promise<number> {
-  // This comes first, because a restarted daemon must send its heartbeat before `deadtime` expires.
+  // Raise the priority first, because a restarted daemon must send its heartbeat before `deadtime`
+  // expires.
   const refusal = becomeRealtime();
   const signals = new Signals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");

@@ -24,7 +24,10 @@ export interface CheckHost {
   advise(endpoint: CheckEndpoint): Promise<string>;
 }
 
-/** The first new failure may belong to an attempt that began before the local check passed. */
+/**
+ * The number of new failures that a standby node must report before the active node warns. One is
+ * not enough, because that attempt may have begun before the active node's own check passed.
+ */
 const MIN_FAILURES = 2;
 const MAX_DETAIL = 200;
 const MAX_ADVICE = 500;
@@ -44,7 +47,11 @@ export class ExternalCheck {
     private readonly host: CheckHost,
   ) {}
 
-  /** @param serving the node that serves the target now, if any. */
+  /**
+   * Runs one round: a standby node checks the service through its virtual IP, and the active node
+   * verifies the failures that standby nodes report.
+   * @param serving the node that runs both the service and the virtual IP, if any.
+   */
   async update(serving: NodeName | null, nodes: readonly NodeView[]): Promise<void> {
     const active = nodes.find(({ name, maintenance }) => name === serving && !maintenance);
     if (this.failure?.active !== active?.name) this.failure = null;
@@ -77,7 +84,8 @@ export class ExternalCheck {
     if (verdict === "unknown") return;
     if (verdict === "failed") return this.#withdraw();
     const before = this.#baseline;
-    // `nodes` is older than the first pass, so the counts are taken at the next update.
+    // When the local check first passes, `nodes` holds failure counts from before that check. So
+    // the baseline stays empty until the next update.
     this.#baseline = new Map(
       before &&
         failures.map((

@@ -1,4 +1,7 @@
-/** Connects the external checks to this host's timers, sockets and firewalld. */
+/**
+ * Connects the external checks, in which standby nodes test a service through its virtual IP, to
+ * this host's timers, sockets and firewalld.
+ */
 import type { CheckEndpoint, ClusterConfig, Millis, NodeName } from "../../../model/mod.ts";
 import { runCheck } from "../probe/run_check.ts";
 import { readFirewall } from "../../../host/facts/firewalld.ts";
@@ -9,7 +12,10 @@ import { runTool } from "../../../host/process/run_tool.ts";
 import { firewallAdvice } from "./firewall_advice.ts";
 import { type ExternalCheckEngine, ExternalCheckRounds } from "./rounds.ts";
 
-/** firewall-cmd is slow, so its output is reused for this long while a warning lasts. */
+/**
+ * firewall-cmd is slow, so its output is reused for this long while a service stays unreachable
+ * from other nodes.
+ */
 const REREAD_AFTER: Millis = 60_000;
 
 type Adviser = (endpoint: CheckEndpoint) => string;

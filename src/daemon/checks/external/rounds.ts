@@ -1,13 +1,22 @@
-/** Runs the external checks in rounds, and passes changed results to the engine. */
+/**
+ * Periodically runs the external checks, in which standby nodes test a service through its virtual
+ * IP, and passes changed results to the engine.
+ */
 import type { ClusterConfig, ExternalCheckReport, Millis, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type CheckHost, ExternalCheck } from "./external_check.ts";
 import { externalTargets, servingNode } from "./targets.ts";
 
-/** Each round takes a snapshot, whose cost grows with the number of resources. */
+/**
+ * The minimum time between two rounds of external checks. Each round takes an engine snapshot,
+ * whose cost grows with the number of resources.
+ */
 const MIN_PAUSE: Millis = 2000;
 const CONCURRENCY = 8;
-/** Every report repeats the results, so their number is limited. */
+/**
+ * The maximum number of failed checks in this node's report. It is limited because every report
+ * repeats them.
+ */
 const MAX_REPORTED = 16;
 
 export interface ExternalCheckEngine {

@@ -19,8 +19,8 @@ export interface ExternalCheckTarget {
 }
 
 /**
- * Returns the services that this node checks externally. A witness checks none, because it may be
- * outside the clients' network.
+ * Returns the services that this node checks through their virtual IPs. A witness checks none,
+ * because it may be outside the clients' network.
  */
 export function externalTargets(
   { nodes, resources }: ClusterConfig,
@@ -39,7 +39,10 @@ export function externalTargets(
   });
 }
 
-/** Returns null unless one node runs both the service and the virtual IP, outside maintenance. */
+/**
+ * Returns the node that runs both the service and its virtual IP. Returns null if there is no such
+ * node, the address runs on several nodes, or the service is in maintenance mode.
+ */
 export function servingNode(
   { resource, vip }: ExternalCheckTarget,
   views: ReadonlyMap<ResourceId, ResourceView>,

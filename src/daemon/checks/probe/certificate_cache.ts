@@ -13,29 +13,40 @@ import { runTool } from "../../../host/process/run_tool.ts";
 export interface TlsServer {
   readonly address: string;
   readonly port: number;
-  /** The name that the check requested. It selects the certificate, unless it is an address. */
+  /**
+   * The host name that the health check requested. It is sent as SNI, unless it is an IP address.
+   */
   readonly name: string;
 }
 
 type Reading = Result<CertificateValidity, string>;
 
 /**
- * How long a reading is cached. An expiry warning clears within this time after the certificate is
- * renewed.
+ * How long a certificate's validity period is cached. An expiry warning clears within this time
+ * after the certificate is renewed.
  */
 const MAX_AGE: Millis = 5 * 60_000;
 const READ_TIMEOUT: Millis = 5000;
 const MAX_OUTPUT_BYTES = 64 * 1024;
 
 export class CertificateCache {
-  /** `readAt` is null while a read is pending. */
+  /**
+   * The cached validity period of each server's certificate. `readAt` is null while the certificate
+   * is being fetched.
+   */
   readonly #entries = new Map<string, { reading: Reading | null; readAt: Instant | null }>();
-  /** One read runs at a time, so that many checks do not start many processes. */
+  /**
+   * Certificates are fetched one at a time, so that many checks do not start many openssl
+   * processes.
+   */
   #queue: Promise<void> = Promise.resolve();
 
   constructor(private readonly now: () => Instant = bootNow) {}
 
-  /** Returns the last reading, or null before the first. Begins a new one if that is due. */
+  /**
+   * Returns the cached validity period of the server's certificate, or null before the first fetch
+   * has ended. Starts a background fetch if the cached value is missing or too old.
+   */
   lookUp(server: TlsServer): Reading | null {
     const key = `${server.address} ${server.port} ${server.name}`;
     const entry = this.#entries.get(key);

@@ -1,4 +1,7 @@
-/** A health check that runs a program. Wrappers use exec, so `pgrep -f` cannot match them. */
+/**
+ * A health check that runs a program. The wrapper that switches users execs the program, so a
+ * `pgrep -f` check cannot match the wrapper's arguments.
+ */
 import { type AgentInvocation, exitReasonOf } from "../../../engine/executor/mod.ts";
 import {
   type CheckRequest,

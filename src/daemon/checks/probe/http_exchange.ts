@@ -12,7 +12,10 @@ const MAX_LISTED = 3;
 /** The maximum size of a response, including headers and chunk framing. */
 const MAX_BYTES = 64 * 1024;
 
-/** Reads only as much as the verdict needs. Throws if the response is not valid HTTP. */
+/**
+ * Sends the GET request, and reads only as much of the response as is needed to pass or fail the
+ * check. Throws if the response is not valid HTTP.
+ */
 export async function exchangeHttp(
   connection: Deno.Conn,
   url: URL,
@@ -24,7 +27,8 @@ export async function exchangeHttp(
   let received = 0;
   const response = new ResponseReader(async () => {
     if (received >= MAX_BYTES) return null;
-    // A read of buffered data completes without a turn of the event loop, which heartbeats need.
+    // Yield to the event loop between reads. Reads of buffered data complete immediately, so a long
+    // response could delay heartbeats.
     if (received >= buffer.length) await new Promise((next) => setTimeout(next, 0));
     const count = await connection.read(buffer);
     received += count ?? 0;

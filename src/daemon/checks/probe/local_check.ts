@@ -63,12 +63,16 @@ function isLocal(address: Bytes): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = netlinkQuery(RTM_GETROUTE, withAttributes(rtmsg, [[RTA_DST, address]]));
-  // If descriptors are exhausted, the connection attempt reports it.
+  // If the route query fails for lack of file descriptors, treat the address as local. The
+  // connection attempt then reports the shortage.
   if (!route.ok) return isResourceExhaustion(route.problem.name);
   return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
 }
 
-/** Finds a socket that is bound to an absent address (ip_nonlocal_bind), which nothing can reach. */
+/**
+ * True if a TCP socket listens on this address and port. It reads /proc, because a socket that is
+ * bound to an address that the host lacks (ip_nonlocal_bind) cannot be reached.
+ */
 async function isListening(address: Bytes, port: number): Promise<boolean> {
   const hex = Buffer.from(address).swap32().toString("hex");
   const wanted = `${hex}:${port.toString(16).padStart(4, "0")}`.toUpperCase();

@@ -16,7 +16,10 @@ export const fileFault = (detail: string): TrackedFileResult => ({
   score: 10 * FAULT,
 });
 
-/** With weight 0, every number except 0 is a fault. Never rejects. */
+/**
+ * Reads the number in a tracked file, and computes the check's result and score from it. With
+ * weight 0, any number except 0 fails the check. Never rejects.
+ */
 export async function checkFile(path: string, weight: number): Promise<TrackedFileResult> {
   let number = 0;
   try {
@@ -42,7 +45,10 @@ async function readNumber(path: string): Promise<number> {
   return (sign === "-" ? -1 : 1) * Number(digits.replace(/^0(?=\d)/, "0o"));
 }
 
-/** Never writes through a symbolic link, because tracked files are often in shared directories. */
+/**
+ * Writes the initial number to a tracked file. It never writes through a symbolic link, because
+ * such files are often in shared directories.
+ */
 export async function initializeFile(
   path: string,
   number: string,

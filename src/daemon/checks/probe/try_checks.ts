@@ -1,18 +1,29 @@
-/** Runs the trials of changed health checks within the time that a configuration change allows. */
+/**
+ * Tries new or changed health checks before a configuration change is accepted, within a time
+ * limit.
+ */
 import { type CheckResult, formatMillis, type Millis } from "../../../model/mod.ts";
 import type { CheckTrial } from "../../../engine/node/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalCheck } from "./local_check.ts";
 
-/** The time limit for all trials: half of the time that the proposing node waits for a vote. */
+/**
+ * The time limit for trying all changed checks: half of the time for which the node that proposes
+ * the configuration waits for this node's vote.
+ */
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;
-/** An active check tolerates `fall - 1` failures, so a trial tolerates some too. */
+/**
+ * A configured check tolerates `fall - 1` failures, so a check that is being tried also gets `fall`
+ * attempts, up to this limit.
+ */
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY: Millis = 200;
 
-/** Returns the results in the order of the trials. */
+/**
+ * Runs each changed health check on this node, and returns the results in the order of `trials`.
+ */
 export async function tryChecks(
   trials: readonly CheckTrial[],
   limit: Millis = TIME_LIMIT,
@@ -31,7 +42,10 @@ export async function tryChecks(
   return results;
 }
 
-/** Returns the last complete attempt, or null if there was none. */
+/**
+ * Repeats a failing health check a few times. Returns the result of the last attempt that finished
+ * before the deadline, or null if none did.
+ */
 async function tryCheck(trial: CheckTrial, deadline: Millis): Promise<CheckResult | null> {
   let last: CheckResult | null = null;
   for (let attempt = 0; attempt < Math.min(trial.check.fall, MAX_ATTEMPTS); attempt++) {

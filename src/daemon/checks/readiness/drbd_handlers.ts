@@ -17,7 +17,10 @@ export interface DrbdResource {
   readonly conf: string;
 }
 
-/** Returns null if the resource does not use the DRBD agent. */
+/**
+ * Returns the DRBD resource name and configuration file of a cluster resource, or null if it does
+ * not use the DRBD agent.
+ */
 export function drbdResourceOf({ agent, params }: ResourceConfig): DrbdResource | null {
   const { drbd_resource: name, drbdconf: conf = "/etc/drbd.conf" } = params;
   return agent.class === "ocf" && agent.type === "drbd" && name !== undefined
@@ -37,7 +40,10 @@ export async function readDrbdOptions(
   return options === null ? refuse(`${conf} does not define it`) : ok(options);
 }
 
-/** drbdadm prints one option per line. A resource's options override those in `common`. */
+/**
+ * Parses one resource's options from `drbdadm dump`, which prints one option per line. They
+ * override those in `common`.
+ */
 function optionsOf(name: string, dump: string): DrbdOptions | null {
   const sections = [...dump.matchAll(/^(?:common|resource "?([^"\n]+?)"?) \{$(.*?)^\}/gms)];
   const [common = "", own] = [undefined, name].map((title) =>
@@ -49,8 +55,8 @@ function optionsOf(name: string, dump: string): DrbdOptions | null {
 }
 
 /**
- * Returns null if the handlers find hb's tools, or else the problem. Pacemaker's packages replace
- * hb's symlinks without a warning.
+ * Returns null if DRBD's fence-peer handlers would find hb's `cibadmin` and related commands, or
+ * else the problem. Pacemaker's packages replace hb's symlinks without a warning.
  */
 export async function handlerToolsProblem(
   name: string,
@@ -68,7 +74,10 @@ export async function handlerToolsProblem(
     "handlers' PATH, or a failover will fail. Remove Pacemaker's command-line tools, then run: hb install";
 }
 
-/** A handler is a shell command, so it can set its own PATH. */
+/**
+ * Returns the Pacemaker commands that a DRBD handler needs and that are not symlinks to hb. A
+ * handler is a shell command, so it can set its own PATH.
+ */
 async function missingTools(command: string, runTool: RunTool): Promise<readonly string[]> {
   const path = /(?:^|\s)PATH=([^\s;]+)/.exec(command)?.[1]?.replace("$PATH", KERNEL_PATH) ??
     KERNEL_PATH;

@@ -1,4 +1,7 @@
-/** Runs a resource's preflight command. */
+/**
+ * Runs a resource's `preflight` command, such as `nginx -t`, which tests whether the resource could
+ * start on this node.
+ */
 import type { Millis } from "../../../model/mod.ts";
 import type { ReadinessProblem } from "../../../engine/node/mod.ts";
 import { runCheck } from "../probe/run_check.ts";
@@ -42,8 +45,9 @@ export async function runPreflight(
 }
 
 /**
- * Configuration tests print the cause before a final summary line. The timestamps and process IDs of
- * nginx and HAProxy are removed, so that an unchanged failure does not cause a new report.
+ * Returns the last three lines of output, because configuration tests print the cause before a
+ * final summary. Timestamps and PIDs of nginx and HAProxy are removed, so that an unchanged failure
+ * does not cause a new report.
  */
 const summarize = (output: string): string =>
   output.split("\n")
@@ -52,7 +56,10 @@ const summarize = (output: string): string =>
     )
     .filter((line) => line !== "").slice(-3).join("; ");
 
-/** `nginx -t` binds its listen addresses after it has parsed the configuration. */
+/**
+ * Returns the addresses in a "Cannot assign requested address" error. `nginx -t` fails that way
+ * because it binds its listen addresses.
+ */
 const unassignedAddresses = (detail: string): readonly string[] =>
   /Cannot assign requested address/i.test(detail)
     ? detail.match(/\d+(\.\d+){3}|(?<=\[)[\da-f:]+(?=\])/g) ?? []

@@ -1,9 +1,10 @@
 /**
- * Gives a command a private copy of /run, in which every existing entry is the host's own.
+ * Runs a command with a private /run: the host's existing files stay visible, but new top-level
+ * files do not reach the host.
  *
- * `nginx -t` creates /run/nginx.pid. If hb runs it, the file gets an SELinux label that nginx may not
- * write, and the next start fails. An empty /run would hide the sockets and resolv.conf from other
- * commands, and so would an overlay, so each entry is bind-mounted.
+ * `nginx -t` creates /run/nginx.pid. If hb runs it, the file gets an SELinux label that nginx may
+ * not write, and the next start fails. An empty /run or an overlay would hide sockets and
+ * resolv.conf from the command, so each existing entry is bind-mounted.
  */
 import { readTextSync } from "../../../host/file/text_file.ts";
 import { runTool } from "../../../host/process/run_tool.ts";
@@ -40,7 +41,10 @@ export const PRIVATE_RUN_WRAPPER: Command = [
   "hb",
 ];
 
-/** True if this is the output of a wrapper that ended before it ran the command. */
+/**
+ * True if the output shows that setting up the private /run failed, so the command itself never
+ * ran.
+ */
 export function isWrapperFailure(output: string): boolean {
   const last = output.trimEnd().split("\n").at(-1) ?? "";
   return last === MOUNTS_FAILED || last.startsWith("unshare: ");
@@ -51,7 +55,10 @@ export class PrivateRun {
 
   constructor(private readonly warn: (problem: string) => void) {}
 
-  /** Returns the command unchanged if this host cannot isolate it, and warns once. */
+  /**
+   * Returns the command line that runs `command` with a private /run. If this host cannot provide
+   * one, returns the command unchanged and warns once.
+   */
   async wrap(command: readonly string[]): Promise<readonly string[]> {
     this.#isAvailable ??= whyUnavailable().then((why) => {
       if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
@@ -62,7 +69,8 @@ export class PrivateRun {
 }
 
 async function whyUnavailable(): Promise<string | null> {
-  // Unless an unmount propagates, the namespace would keep a shared disk mounted after its stop.
+  // The root must be a shared mount, so that unmounts propagate. Otherwise the private namespace
+  // would keep a shared disk mounted after its resource has stopped.
   const mounts = readTextSync("/proc/self/mountinfo");
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return "/ is not a shared mount, as it is under systemd";

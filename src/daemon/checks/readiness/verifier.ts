@@ -1,4 +1,7 @@
-/** Runs the engine's readiness verifications. One is due every minute and after an interface changes. */
+/**
+ * Verifies for the engine that this node could start its resources. A verification is due every
+ * minute and after a network interface changes.
+ */
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import type { Input, ReadinessFinding } from "../../../engine/node/mod.ts";

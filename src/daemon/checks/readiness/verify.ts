@@ -29,7 +29,10 @@ import type { PrivateRun } from "./private_run.ts";
 type Test = () => Promise<ReadinessProblem | null>;
 
 const TOOL_TIMEOUT: Millis = 10_000;
-/** Every command has a shorter timeout, so only a blocked file access takes this long. */
+/**
+ * The time after which a readiness test is abandoned. Every command has a shorter timeout, so only
+ * a blocked file access takes this long.
+ */
 const BLOCKED_AFTER: Millis = 30_000;
 const BLOCKED: ReadinessProblem = {
   kind: "inconclusive",
@@ -38,7 +41,10 @@ const BLOCKED: ReadinessProblem = {
 
 const tests = new SharedCalls<ReadinessProblem | null>();
 
-/** Runs one program at a time. Resources with the same agent or command share its result. */
+/**
+ * Verifies each resource's agent, DRBD handlers and preflight command, one at a time. Resources
+ * with the same agent or command share its result.
+ */
 export async function verifyPrograms(
   resources: readonly ResourceConfig[],
   host: Pick<HostFacts, "fileExists" | "commandPath">,
@@ -93,8 +99,8 @@ export function verifyInterfaces(
   node: NodeName,
   interfaces: HostFacts["interfaces"],
 ): readonly ReadinessFinding[] {
-  // Virtual IPs are excluded, so that an interface does not match a subnet only because it has the
-  // virtual IP.
+  // Ignore the virtual IPs, so that an interface matches a subnet only through its permanent
+  // addresses.
   const virtual = virtualIps(resources);
   const all = interfaces.map((one) => ({
     ...one,
@@ -110,7 +116,10 @@ export function verifyInterfaces(
   });
 }
 
-/** The `nic` parameter of IPaddr2 may include a label, as in `eth0:1`. */
+/**
+ * Converts an IP address resource with a `nic` parameter to the equivalent built-in virtual IP
+ * resource. A label, as in `eth0:1`, is removed.
+ */
 function asBuiltIn(resource: ResourceConfig): ResourceConfig {
   const nic = isIpAddressAgent(resource.agent) ? resource.params["nic"]?.split(":")[0] : undefined;
   return nic

@@ -45,6 +45,9 @@ export const findAddresses = (
       )
     );
 
-/** The real servers of LVS keep the virtual IP on an interface that does not answer ARP. */
+/**
+ * True for `lo` and other interfaces without ARP. LVS real servers keep the virtual IP on such an
+ * interface, which is no conflict.
+ */
 const isForDirectRouting = ({ name, mac, isInfiniBand }: NetworkInterface): boolean =>
   name === "lo" || (mac === null && isInfiniBand !== true);

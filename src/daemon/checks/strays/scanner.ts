@@ -1,4 +1,7 @@
-/** Scans this host for the units and virtual IPs of resources. The engine decides which are strays. */
+/**
+ * Scans this host for the systemd units and virtual IPs of cluster resources. The engine decides
+ * which of them are strays, that is, active or enabled outside of hb.
+ */
 import {
   type ClusterConfig,
   type Millis,
@@ -15,7 +18,10 @@ import { type AddressOwners, addressOwners, findAddresses } from "./addresses.ts
 import { UnitScanner } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
-/** The engine needs two scans to confirm a finding, so a change is scanned again sooner. */
+/**
+ * The delay before the next scan if the findings have changed. It is short because the engine needs
+ * two scans to confirm a finding.
+ */
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
@@ -24,7 +30,10 @@ export class StrayScanner {
   #resources: readonly ResourceConfig[] = [];
   #watched: ReadonlySet<ResourceId> = new Set();
   #owners: AddressOwners = new Map();
-  /** A failed query keeps the last findings, because unknown is not stopped. */
+  /**
+   * The systemd units and virtual IPs that the last successful scan found. A failed scan keeps
+   * them, because it does not prove that they have stopped.
+   */
   #found: Record<"units" | "addresses", readonly Stray[]> = { units: [], addresses: [] };
   #lastReport = "[]";
   #isFailing = false;

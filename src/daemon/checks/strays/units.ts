@@ -16,12 +16,20 @@ const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,
 const MAX_OUTPUT = 4 * 1024 * 1024;
 
 export class UnitScanner {
-  /** The activation units of the last scan. The next scan includes them in its only query. */
+  /**
+   * The socket, timer and path units that activate the resources' units, as of the last scan.
+   * Remembering them lets the next scan call systemctl only once.
+   */
   #triggers: readonly string[] = [];
 
   constructor(private readonly runTool: RunTool) {}
 
-  /** @param resources all resources of the cluster, which may include an activation unit. */
+  /**
+   * Returns the resources' systemd units, and the units that activate them, that are active or
+   * enabled.
+   * @param resources all resources of the cluster, because a socket or timer unit may be a resource
+   * itself.
+   */
   async scan(resources: readonly ResourceConfig[]): Promise<Result<readonly Stray[], string>> {
     const managed = resources.flatMap(({ id, agent }) =>
       agent.class === "systemd" ? [{ id, unit: fullSystemdUnitName(agent.type) }] : []
@@ -57,7 +65,10 @@ export class UnitScanner {
   }
 }
 
-/** Scans the units once, for CLI commands. */
+/**
+ * Returns the resources' systemd units that are active or enabled. For CLI commands, which scan
+ * only once.
+ */
 export const scanUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
@@ -75,7 +86,10 @@ function findingsOf(
   return kinds.map((kind) => ({ resource, kind, name }));
 }
 
-/** A unit with only an alias is "enabled" too, but no other unit pulls it in. */
+/**
+ * Returns how the unit is started at boot: "enabled", "fstab" or not at all. systemd also calls a
+ * unit with only an alias "enabled", but nothing starts such a unit.
+ */
 function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
   const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];
   switch (unit.get("UnitFileState")) {
