@@ -33,28 +33,31 @@ const VALID_FRACTION = 0.75;
 const RENEW_FRACTION = 0.2;
 
 /**
- * The store keeps an unrenewed lease for this fraction of `ttl`. The vote may outlast the stored
- * lease, because other nodes wait and the owner may reacquire it first. This value therefore only
- * decides how soon the other nodes begin to wait.
+ * The arbiter's store keeps an unrenewed lease for this fraction of `ttl`. The vote may safely
+ * count for longer, because other nodes wait a whole `ttl` after the expiry. This value only
+ * decides how soon they begin to wait.
  */
 const STORE_TTL_FRACTION = 0.5;
 
 /** A node that does not need the vote checks the arbiter's health at this fraction of `ttl`. */
 const POLL_FRACTION = 0.5;
 
-/** A node that needs the vote polls for it, and retries a failed request, at this interval. */
+/**
+ * The interval at which a node that needs the arbiter's vote polls for it or retries a failed
+ * request.
+ */
 const RETRY_EVERY: Millis = 250;
 
 /**
- * The daemon aborts a request after `timeout`. After this multiple of `timeout`, the response
- * counts as lost.
+ * The daemon aborts a request to the arbiter after `timeout`. If no result has arrived after this
+ * multiple of `timeout`, the request counts as failed.
  */
 const RESPONSE_TIMEOUT_FACTOR = 2;
 
 /** The arbiter is reported as failing only after this many consecutive failures. */
 const FAILURES_BEFORE_WARNING = 2;
 
-/** The store's lease and revision for a vote that this generation has acquired. */
+/** The lease ID and revision that the arbiter's store returned when this node acquired the vote. */
 interface OwnRecord {
   readonly lease: string;
   readonly revision: string;
@@ -95,8 +98,8 @@ export class ArbiterLease {
   #reportedHeld = false;
 
   /**
-   * @param inheritedUntil the time until which this node's previous generation may have relied on
-   * the vote, or null if it never did.
+   * @param inheritedUntil the time until which the previous daemon process on this node may have
+   * relied on the arbiter's vote, or null if it never did.
    */
   constructor(
     config: ArbiterConfig,
@@ -133,7 +136,10 @@ export class ArbiterLease {
     return this.#settle("the vote is no longer needed", now);
   }
 
-  /** Suspends the vote after a pause of this node, until the store confirms it again. */
+  /**
+   * Stops counting the arbiter's vote after this daemon was paused, until the store confirms the
+   * vote again.
+   */
   resetAfterPause(now: Instant): readonly Event[] {
     this.#until = null;
     this.#pending = null;
@@ -142,8 +148,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles a response. A response to an older request is ignored, because the next read shows its
-   * effect.
+   * Handles a response from the arbiter's store. A late response to an earlier request is ignored,
+   * because the next read shows that request's effect.
    */
   answered(id: number, answer: ArbiterAnswer, now: Instant): readonly Event[] {
     if (this.#pending?.request.id !== id) return [];
@@ -224,9 +230,9 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles a record read from the store. If the store expired this node's lease early, the vote
-   * still counts for its full duration, because other nodes wait that long and this node may
-   * reacquire it first.
+   * Handles the vote's record as read from the store. If the store expired this node's lease early,
+   * the vote still counts for its full duration, because other nodes wait a whole `ttl` before they
+   * acquire it.
    */
   #onRecord(record: ArbiterRecord, now: Instant): void {
     this.#own = null;
@@ -259,9 +265,9 @@ export class ArbiterLease {
   }
 
   /**
-   * Chooses the next request. A vote in this node's name that is not in `#own` comes from an
-   * earlier generation or a lost response. It is acquired again, which changes the revision, so
-   * that a delayed release has no effect.
+   * Chooses the next request to the arbiter. If the store names this node as owner but `#own` is
+   * null, an earlier daemon process acquired the vote or a response was lost. The vote is then
+   * acquired again, which changes the revision, so that a delayed release has no effect.
    */
   #next(now: Instant): ArbiterRequest {
     const id = ++this.#requests;
@@ -278,7 +284,9 @@ export class ArbiterLease {
   }
 
   /**
-   * Stops counting the vote and releases it, unless the previous generation may still rely on it.
+   * Stops counting the arbiter's vote and returns the request that releases it. Returns a read
+   * instead if this node is not the owner, or if the previous daemon process may still rely on the
+   * vote.
    */
   #release(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
     const isInherited = this.#isInherited(now);
@@ -289,7 +297,10 @@ export class ArbiterLease {
     return { id, kind: "release", lease: record.lease, revision: record.revision };
   }
 
-  /** Whether the previous generation acquired the vote and may still rely on it. */
+  /**
+   * Whether the previous daemon process on this node acquired the arbiter's vote and may still rely
+   * on it.
+   */
   #isInherited(now: Instant): boolean {
     return this.#own === null && this.inheritedUntil !== null && now <= this.inheritedUntil;
   }

@@ -35,7 +35,7 @@ export type ArbiterRequest =
   }>;
 
 export type ArbiterAnswer =
-  /** Acquired or renewed, at some time after the request was sent. */
+  /** The vote was acquired or renewed, at some time after the request was sent. */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /** The current record, returned after a read, a release or a request that had no effect. */
   | { readonly kind: "found"; readonly record: ArbiterRecord }

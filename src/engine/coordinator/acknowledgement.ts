@@ -18,8 +18,9 @@ export interface Partition {
 }
 
 /**
- * True for a majority of the nodes. The arbiter and the two-node rule add votes that store nothing,
- * so a partition that needs them must be unanimous.
+ * Whether `nodes` are enough to acknowledge a change. A majority of all nodes always is. The
+ * arbiter and the two-node rule add votes but store no data, so if quorum depends on them, every
+ * connected node must be in `nodes`.
  */
 export function isQuorum(
   nodes: readonly NodeName[],
@@ -28,14 +29,15 @@ export function isQuorum(
 ): boolean {
   if (membership.shareOf(nodes) > 1 / 2) return true;
   const connected = [self, ...leadership.members, ...leadership.mutualPeers().map(nameOf)];
-  // Only the DC knows that it has the arbiter's vote. Its members infer that from its quorum.
+  // Only the DC knows that it has the arbiter's vote. The other members infer it from the fact that
+  // the DC reports quorum.
   const hasArbiter = membership.hasArbiter(now) ||
     (leadership.coordinating === null && leadership.quorum.held && membership.hasQuorumLease(now));
   return connected.every((node) => nodes.includes(node)) &&
     hasQuorum(membership.votes(nodes.filter((node) => node !== self), now, hasArbiter));
 }
 
-/** True if no later partition can have quorum without one of the nodes. */
+/** Whether every possible quorum includes at least one of `nodes`. */
 export function meetsEveryQuorum(
   nodes: readonly NodeName[],
   membership: Membership,

@@ -31,14 +31,19 @@ import { type ActiveCopy, chooseSplitBrainWinner, type SplitBrainWinner } from "
 
 /**
  * Tracks the node on which each single-instance resource was last seen active or ordered to start.
- * A node in an unknown state cannot have acquired the resource since (docs/internals/safety.md, "Stop
- * evidence").
+ * Any other node can be assumed not to run the resource, even if its state is unknown
+ * (docs/internals/safety.md, "Stop evidence").
  */
 export class LastActiveNodes {
   readonly #lastNodes = new Map<ResourceId, NodeName>();
-  /** The nodes that reported each resource active, until there is evidence that it ended there. */
+  /**
+   * For each resource, the nodes that reported it active and are not yet known to have stopped it.
+   */
   readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
-  /** Resources that ran on a node in maintenance, until all members have probed them since. */
+  /**
+   * Resources that ran on a node in maintenance mode, and so may have been moved manually. They
+   * stay in this set until all nodes have probed them again.
+   */
   readonly #mayHaveMoved = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
   #instances: readonly ConfiguredInstance[] = [];
@@ -137,7 +142,8 @@ export class LastActiveNodes {
 
   #use(config: ClusterConfig): void {
     if (config === this.#config) return;
-    // A resource that is added again may have been started manually in the meantime.
+    // Forget the last active node of a newly configured resource: it may have been started manually
+    // while it was not in the configuration.
     const before = new Set(this.#instances.map(({ resource }) => resource.id));
     for (const { resource: { id } } of configuredInstancesOf(config)) {
       if (!before.has(id)) this.#lastNodes.delete(id);
@@ -174,7 +180,7 @@ export class UnitLocationTracker {
       if (known?.holds === true && last !== undefined && holds(last)) return [];
       const node = nodes.find((one) => isMember(one) && holds(one))?.name;
       if (node === undefined) {
-        // An unreachable node has not reported a stop, so its entry stays.
+        // An unreachable node has not reported a stop, so it remains the unit's recorded location.
         const isUnreachable = known?.holds === true && last !== undefined && !isMember(last);
         if (!isUnreachable) this.#known.set(name, { node: known?.node ?? null, holds: false });
         return [];
@@ -189,7 +195,10 @@ export class UnitLocationTracker {
 
 interface Resolution extends SplitBrainWinner {
   readonly foundAt: Instant;
-  /** The copies are the instances of a removed clone, so they are not reported as a split brain. */
+  /**
+   * The unit was a clone until the configuration changed. Its extra instances are expected, so they
+   * are not reported as a split brain.
+   */
   readonly wasCloned: boolean;
 }
 
@@ -210,12 +219,15 @@ export class SplitBrainResolver {
   readonly #announce = new Set<UnitName>();
   #units: readonly Unit[] = [];
 
-  /** The node that keeps each unit, until the other nodes have stopped it. */
+  /**
+   * For each unit in a split brain, the node chosen to keep it, until the other nodes have stopped
+   * it.
+   */
   get kept(): ReadonlyMap<UnitName, Resolution> {
     return this.#kept;
   }
 
-  /** The units whose remaining node has yet to send gratuitous ARP. */
+  /** The units for which the node that won a split brain must still send gratuitous ARP. */
   get announce(): ReadonlySet<UnitName> {
     return this.#announce;
   }

@@ -1,9 +1,9 @@
 /**
- * Delays planning while a cleanup has reached only some nodes. A plan made then would move resources
- * away from a node whose fail count is about to be reset.
+ * Delays planning while a cleanup (a reset of fail counts) has reached only some nodes. A plan made
+ * then would move resources away from a node whose fail count is about to be reset.
  *
- * A node performs a cleanup in the step in which it receives the request, and sends its settings with the
- * next report. The request in those settings is therefore the acknowledgement.
+ * A node performs a cleanup as soon as it receives the request, and includes its runtime settings
+ * in its next report. The cleanup is therefore done once the reported settings contain the request.
  */
 import {
   type ClusterNodeState,
@@ -64,7 +64,10 @@ const newCleanups = (
     (known[key]?.stamp.counter ?? -1) < counter
   );
 
-/** The cleanups that will reset a fail count on the node. */
+/**
+ * The keys of the requested cleanups that the node has not performed yet and that will reset one of
+ * its fail counts.
+ */
 const outstandingOn = (
   { name, resources }: ClusterNodeState,
   { settings, settingsOf }: CleanupView,

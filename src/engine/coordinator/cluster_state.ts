@@ -15,7 +15,8 @@ import type {
 import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
 
 /**
- * A node's state without its outstanding orders. `version` changes whenever its resources change.
+ * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
+ * state of its resources changes.
  */
 export type ObservedNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
@@ -31,8 +32,8 @@ export interface ClusterStateSources {
 }
 
 /**
- * The state that a DC accumulates during its epoch, in addition to the reports; see
- * `active_nodes.ts`.
+ * The state that a DC accumulates during its epoch and that no report contains, such as each
+ * resource's last active node; see `active_nodes.ts`.
  */
 export interface CoordinatorMemory {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;

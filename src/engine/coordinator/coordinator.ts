@@ -73,7 +73,7 @@ export interface CoordinatorDecision {
   readonly events: readonly Event[];
   /** The runtime settings, with finished moves and restarts removed. */
   readonly settings: Settings;
-  /** The generations that were just confirmed as fenced. */
+  /** The nodes that were just confirmed as fenced, each with the generation that ended. */
   readonly ended: readonly EndedGeneration[];
 }
 
@@ -102,7 +102,9 @@ export class Coordinator {
     this.fencing = new CoordinatorFencing(epoch, random);
   }
 
-  /** The blocked units, except those whose obstacle is expected to clear by itself. */
+  /**
+   * The units that cannot start or move, except those whose cause is expected to clear by itself.
+   */
   get blocked(): readonly BlockedUnit[] {
     return this.#blocked;
   }
@@ -116,7 +118,10 @@ export class Coordinator {
     return this.#planner.last;
   }
 
-  /** Computes the next stage of a large plan. Returns true if `decide` can be skipped for now. */
+  /**
+   * Computes the next part of a large plan. Returns true if the plan is unfinished or rate-limited,
+   * so that `decide` need not run yet.
+   */
   continuePlanning(now: Instant): boolean {
     return this.#planner.continuePlanning(now);
   }
@@ -147,7 +152,7 @@ export class Coordinator {
     this.#orders.giveUp(node, before);
   }
 
-  /** Whether the node has outstanding orders. */
+  /** Whether the node has been sent actions whose results it has not reported yet. */
   isBusy(node: NodeName): boolean {
     return this.underWay(node).size > 0;
   }
@@ -187,8 +192,8 @@ export class Coordinator {
     const cacheKey = this.#cacheKeyOf(known);
     if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
     const awaitsCleanup = this.#cleanups.mustWait(view, nodes, view.config.deadtime, now);
-    // `nodes` predates the confirmations in `ended`, so a plan would fence a node that was just
-    // confirmed off.
+    // Do not plan if a node was just confirmed as fenced. `nodes` does not reflect that yet, so the
+    // plan would fence the node again.
     const transition = awaitsCleanup || ended.length > 0 ? null : this.#planner.plan(
       cacheKey,
       () => nextScheduleInput(this.last, buildClusterState(known, nodes, this.memory)),
@@ -258,21 +263,21 @@ export class Coordinator {
     ];
   }
 
-  /** What this coordinator remembers besides the nodes' reports. */
+  /** The state that this DC has accumulated in its epoch, in addition to the nodes' reports. */
   get memory(): CoordinatorMemory {
     const { kept, announce } = this.#splitBrainResolver;
     const isFailbackDue = this.#failback.isDue;
     return { kept, announce, lastHolders: this.#lastActiveNodes.byResource, isFailbackDue };
   }
 
-  /** The node's outstanding orders: those whose results it has not reported yet. */
+  /** The actions that were ordered on the node and whose results it has not reported yet. */
   underWay(node: NodeName): ReturnType<InFlightActions["underWay"]> {
     return this.#orders.underWay(node);
   }
 
   /**
-   * The last active nodes are reliable only with quorum, because otherwise another DC may start
-   * resources.
+   * Updates the last active node of each resource. Without quorum they are all forgotten, because
+   * another DC may then start resources.
    */
   #updateLastActiveNodes(
     { config, quorum, settings }: CoordinatorView,
@@ -291,7 +296,10 @@ export class Coordinator {
     }
   }
 
-  /** Filters out transient obstacles until they have lasted for `patience`. */
+  /**
+   * Returns the blocked units to report. A unit with a transient cause is included only after it
+   * has been blocked for `patience`.
+   */
   #reportableBlocks(
     blocked: readonly BlockedUnit[],
     patience: Millis,
@@ -325,7 +333,8 @@ export class Coordinator {
 }
 
 /**
- * A running start, stop or probe is not reported as an obstacle, because its own timeout ends it.
+ * Whether a unit only waits for a running start, stop or probe. Such a unit is not reported as
+ * blocked, because the operation has its own timeout.
  */
 const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
@@ -337,8 +346,8 @@ const limitsOf = ({ options }: ClusterConfig): ActionLimits => ({
 });
 
 /**
- * A node's resources for clone notifications. Empty for an offline node, and null for an
- * unreachable one, which is not notified.
+ * A node's resource states, for building clone notifications. Empty for an offline node. Null for
+ * an unreachable node, which is not notified.
  */
 function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] | null {
   if (node === undefined || node.standing === "offline") return {};

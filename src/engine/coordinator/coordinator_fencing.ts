@@ -51,8 +51,8 @@ export interface EndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
-   * Only a watchdog or storage fencing confirmed the end. Neither stops resources that are in
-   * maintenance mode.
+   * Resources in maintenance mode may still run on the node, because it was fenced only by a
+   * watchdog or by storage fencing.
    */
   readonly mayBeRunning?: boolean;
 }
@@ -67,7 +67,7 @@ export class CoordinatorFencing {
   readonly #fencer: Fencer;
   readonly #sent = new Set<number>();
   /**
-   * Administrators' requests that no device has confirmed, although the node may be off. Later
+   * The fence requests of administrators that failed, although the node may in fact be off. Later
    * fencing of that node uses the same action, so that a reboot does not undo a requested
    * power-off.
    */
@@ -117,7 +117,8 @@ export class CoordinatorFencing {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
-      // The node still sends heartbeats after the request, so it is not off.
+      // A node that is still reachable one deadtime after the failed fence request was not powered
+      // off.
       if (view.isReachable(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
     }
     const meant = fences.map((need) => {
@@ -173,7 +174,10 @@ export class CoordinatorFencing {
     return again ? orders : news;
   }
 
-  /** An overdue call sets no timer, because it waits for the next plan. */
+  /**
+   * The time of the next fencing timer. An overdue device call sets no timer, because it is made
+   * after the next plan.
+   */
   deadline(now: Instant): Instant {
     const due = this.#fencer.deadline();
     return due > now ? due : NEVER;
@@ -202,7 +206,10 @@ function withoutCompletedRequests(
 
 const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
 
-/** Without a quorum a node is fenced only on an operator's request, or with `no_quorum = "ignore"`. */
+/**
+ * Returns the nodes to fence: those that administrators requested and those in the plan. The plan's
+ * fencing needs quorum or `no_quorum = "ignore"`.
+ */
 function needsFrom(
   fences: readonly PlannedFencing[],
   view: CoordinatorFencingView,

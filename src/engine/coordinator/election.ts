@@ -15,7 +15,10 @@ export interface ElectionView {
   /** The highest epoch counter that this node has ever seen. */
   readonly highest: number;
   readonly leading: boolean;
-  /** Whether a majority could follow this node, or `no_quorum` lets it lead without one. */
+  /**
+   * Whether this node may become DC: it has enough votes for quorum, or `no_quorum` permits a DC
+   * without quorum.
+   */
   readonly able: boolean;
   /** The nodes in the order of the configuration. */
   readonly order: readonly NodeName[];
@@ -44,15 +47,17 @@ export type ElectionResult =
   | { readonly kind: "unable" };
 
 /**
- * The claim with the highest epoch wins. If there is none, the connected nodes choose a candidate:
+ * Elects the DC. Of the nodes that claim to be DC, the one with the highest epoch wins. If no node
+ * claims, the connected nodes choose a candidate:
  *
- * 1. the node that has the arbiter's vote, because that vote counts only for its own DC;
+ * 1. the node that has the arbiter's vote, because that vote counts only if its owner is DC;
  * 2. otherwise, a node that has the latest configuration revision (Raft: election restriction);
  * 3. otherwise, the node that receives heartbeats from the most peers;
  * 4. otherwise, the first node in the configuration.
  *
- * No node claims while a peer follows a DC that it cannot reach, so one deaf node does not unseat a
- * working DC. A node without a possible majority never leads, so no node waits for it.
+ * A node makes no claim while a peer follows a DC that the node cannot reach, so a node with a
+ * broken link does not unseat a working DC. A node without enough votes never leads, so no node
+ * waits for it.
  */
 export function electCoordinator(view: ElectionView): ElectionResult {
   const result = electIgnoringVotes(view);
@@ -69,8 +74,8 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
   ).sort((one, other) => compareEpochs(other.epoch, one.epoch));
   const [best] = claims;
   if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
-    // The claimant needs the arbiter's vote for quorum, but this node has that vote, and it counts
-    // only for its own DC.
+    // Take over from a DC that lacks quorum if this node has the arbiter's vote, because that vote
+    // counts only if its owner is DC.
     if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
     if (shouldReplace(best.name, view)) return claim(view);
     return { kind: "follow", node: best.name, epoch: best.epoch };
@@ -83,8 +88,8 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
     const { follower, coordinator } = followerOfUnreachableDc;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
-  // A peer follows a later claim that has not arrived here yet, perhaps because it is relayed.
-  // Outbidding it could cause an endless series of claims.
+  // Wait if a peer follows a DC with a later epoch whose own heartbeat has not arrived yet, perhaps
+  // because it is relayed. Claiming a still higher epoch could cause endless elections.
   const followerOfLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
@@ -102,14 +107,16 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
 }
 
 /**
- * A DC cannot plan if it lacks reports or the latest revision, so a node that has both outbids it.
- * The DC does not resign on its own: it could be elected again, or no other node might do better.
+ * Whether this node should take over from a DC that cannot plan, because that DC lacks reports or
+ * the latest configuration revision and this node has both. The DC does not resign on its own: it
+ * could be elected again, or no other node might do better.
  */
 function shouldReplace(dc: NodeName, view: ElectionView): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
   const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
   const { missingReports = [], leads, lent } = heartbeat ?? {};
-  // The node with the arbiter's vote would claim the role back.
+  // A DC that has the arbiter's vote is not replaced for an outdated revision, because it would
+  // claim the role back.
   const cannotPlan = missingReports.length > 0 || (heartbeat?.lacksRevision && lent === null);
   return cannotPlan === true && phase === "ready" && able && hasAllReports && !lacksRevision &&
     [...missingReports, ...leads?.members ?? []].every((node) =>

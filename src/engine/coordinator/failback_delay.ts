@@ -1,8 +1,9 @@
 /**
  * Times `failback_delay`. Until it has passed, the planner treats auto_failback as false.
  *
- * One timer serves all resources. It restarts whenever a node may have become a better place for one
- * of them, so a node that keeps failing attracts nothing. A new DC starts it from the beginning.
+ * One timer serves all resources. It restarts whenever a node may have become a better place for
+ * one of them, so no resource fails back to a node that keeps failing. A new DC also restarts the
+ * timer.
  */
 import {
   attributesReadBy,
@@ -40,8 +41,8 @@ export class FailbackDelay {
 }
 
 /**
- * A fingerprint of the node conditions that restart the timer. It omits attributes that affect no
- * placement, because agents may update them at every monitor.
+ * A fingerprint of the node states; any change restarts the failback timer. It omits attributes
+ * that affect no placement, because agents may update them at every monitor.
  */
 function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
   const read = new Set(locations.flatMap(attributesReadBy));

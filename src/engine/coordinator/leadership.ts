@@ -66,8 +66,9 @@ export class Leadership {
   /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
   absences: Absences;
   /**
-   * On the DC, the absent nodes for which it has read a quorum's cluster records since they became
-   * absent.
+   * The absent nodes (unreachable, with an expired lease) for which the DC has since received
+   * current reports from a quorum. The DC therefore knows every change that was acknowledged while
+   * those nodes were members.
    */
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
@@ -200,7 +201,7 @@ export class Leadership {
     return this.#apply({ kind: "apart", because: { kind: "standingDown" } }, now);
   }
 
-  /** Starts a new generation, which has accepted no epoch yet. */
+  /** Resets the accepted epoch when this node begins a new generation. */
   begin(generation: number): void {
     this.generation = generation;
     this.accepted = null;
@@ -253,7 +254,10 @@ export class Leadership {
     return wasHeld === held ? [] : [{ kind: "quorum", ...this.quorum }];
   }
 
-  /** The election after the DC's shutdown is not reported as a loss of quorum, unless it stalls. */
+  /**
+   * Whether the current election follows the clean shutdown of the DC. Such an election is not
+   * logged as a loss of quorum unless it lasts for deadtime.
+   */
   #isPlannedElection(now: Instant): boolean {
     const last = this.#lastQuorum;
     if (last === null || last.dc === this.self) return false;
@@ -279,12 +283,13 @@ export class Leadership {
       this.membership.isMutual(name) && this.membership.hasLeaseFrom(name, now)
     );
     this.#members = [this.self, ...following];
-    // The DC keeps quorum while its own lease lasts, because no other node can have taken over. A
-    // member that restarts or returns therefore stops no resource while it joins.
+    // The DC keeps quorum while its own lease lasts, because no other node can have taken over.
+    // Resources therefore keep running while a restarted member rejoins.
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
-    // While quorum rests on the DC's lease alone, no node is declared absent.
+    // If the DC has quorum only because its own lease has not expired yet, it must not conclude
+    // that unreachable nodes have stopped their resources.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
     this.#noteQuorumRead(following, now);
@@ -292,7 +297,10 @@ export class Leadership {
     return { held: this.coordinating.hasQuorum, votes, of };
   }
 
-  /** Reports carry the cluster record, so a quorum's current reports contain every acknowledged change. */
+  /**
+   * Updates `#readSince`. Each report carries its node's replicated state, so the current reports
+   * of a quorum contain every acknowledged change.
+   */
   #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;
     const gone = new Set(membership.names.filter((name) => this.absences.isLeaseExpired(name)));
@@ -304,8 +312,8 @@ export class Leadership {
   }
 
   /**
-   * On the DC, whether the node is absent and every change that it saw acknowledged has arrived
-   * here.
+   * On the DC, whether the node's lease has expired and the DC has since received every change that
+   * was acknowledged to that node.
    */
   hasRecordOf(name: NodeName): boolean {
     return this.#readSince.has(name);
@@ -336,8 +344,8 @@ export class Leadership {
   }
 
   /**
-   * The nodes that an administrator has confirmed as off. A confirmation expires with the
-   * generation that accepted the command.
+   * The nodes that an administrator has confirmed as off. A confirmation expires when the daemon
+   * that accepted the command exits.
    */
   confirmedOff(settings: Settings): readonly NodeName[] {
     return fenceConfirmationsIn(settings, (asker) => this.isGenerationAlive(asker)).map((
@@ -361,8 +369,8 @@ export class Leadership {
   }
 
   /**
-   * Discards the absences after a change of the quorum configuration, because they were based on
-   * the old votes.
+   * Discards the evidence that unreachable nodes have lost their leases. It was based on the old
+   * vote counts, so a change of the quorum configuration invalidates it.
    */
   resetAbsences(): void {
     this.absences.clear();

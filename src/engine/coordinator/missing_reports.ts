@@ -20,7 +20,10 @@ const MINIMUM_WAIT: Millis = 5000;
 interface Wait {
   readonly since: Instant;
   readonly generation: number;
-  /** The version received last. A newer one restarts the wait, even if it is not the latest. */
+  /**
+   * The version of the last report received from the peer. Any newer report restarts the wait, even
+   * if it is not the peer's latest.
+   */
   readonly version: number | undefined;
 }
 

@@ -20,7 +20,10 @@ type Config = Pick<ClusterConfig, "pings" | "deadtime">;
 export class PingScores {
   readonly #reported = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
-  /** The time at which the latest counts take effect. `NEVER` if they already have. */
+  /**
+   * The time at which the latest counts of reachable ping nodes take effect. `NEVER` if they
+   * already have.
+   */
   #settlesAt: Instant = NEVER;
 
   constructor(private config: Config) {}
@@ -43,7 +46,7 @@ export class PingScores {
     this.#reported.delete(node);
   }
 
-  /** Applies the latest counts if they have been stable for long enough. */
+  /** Applies the latest counts of reachable ping nodes once none has changed for deadtime. */
   tick(now: Instant): void {
     if (now < this.#settlesAt) return;
     this.#settlesAt = NEVER;
@@ -60,7 +63,10 @@ export class PingScores {
     return this.#reported.has(node) ? this.#settled.get(node) ?? null : null;
   }
 
-  /** Null until every ping node has replied or timed out after deadping. */
+  /**
+   * The number of reachable ping nodes. Null until every ping node has replied or timed out after
+   * deadping.
+   */
   #count(pings: Pings): number | null {
     const known = this.config.pings.map(({ name }) => pings[name]);
     return known.includes(undefined) ? null : known.filter((reached) => reached).length;

@@ -26,7 +26,7 @@ interface Planning {
   readonly cacheKey: PlanCacheKey;
   readonly input: ScheduleInput;
   readonly stages: Generator<void, Transition>;
-  /** Null until the last stage has finished. */
+  /** The finished plan. Null while it is still being computed. */
   made: Transition | null;
 }
 
@@ -45,21 +45,20 @@ const MIN_PLAN_INTERVAL: Millis = 5;
 const MIN_RATE_LIMITED_SIZE = 100;
 
 /**
- * The cost of a plan in the leaky bucket that rate-limits planning: a few times its computing time.
- * The bucket allows a short burst of plans. The limit cuts the DC's busy time for 200 starting
- * resources from 14 s to 4 s.
+ * The cost of a plan in the leaky bucket that rate-limits planning: a few times the plan's
+ * computing time. When 200 resources start, rate limiting cuts the DC's busy time from 14 s to 4 s.
  */
 const planCost = (size: number): Millis =>
   size < MIN_RATE_LIMITED_SIZE ? 0 : Math.min(1000, size / 4);
 /**
- * The bucket holds at least three plans, because a move needs one for its stops and up to two for
- * its starts.
+ * The capacity of the leaky bucket that rate-limits planning. It allows a burst of at least three
+ * plans, because a move needs one plan for its stops and up to two for its starts.
  */
 const bucketCapacity = (size: number): Millis => Math.max(400, 3 * planCost(size));
 
 /**
- * After this many staged plans were outdated on completion, the next is computed in one step, even
- * if that delays a heartbeat.
+ * A large plan is computed in stages, and may be outdated when it is finished. After this many such
+ * attempts it is computed without interruption, even if that delays a heartbeat.
  */
 const MAX_STAGED_ATTEMPTS = 5;
 
@@ -74,7 +73,10 @@ export class Planner {
   #nextPlanAt = -Infinity as Instant;
   /** Whether a plan was postponed until `#nextPlanAt`. */
   #isPostponed = false;
-  /** When a plan that is paused because of a cycle is tried again. */
+  /**
+   * The time at which to plan again after the scheduler paused actions because of a cycle. `NEVER`
+   * if none are paused.
+   */
   #retryAt: Instant = NEVER;
 
   get last(): PlanWithInput | null {
@@ -136,14 +138,17 @@ export class Planner {
     return null;
   }
 
-  /** Ends the pause after a cycle early. */
+  /**
+   * Makes the next plan retry the actions that were paused because of a cycle, without waiting for
+   * the retry delay.
+   */
   retryNow(now: Instant): void {
     if (this.#retryAt !== NEVER) this.#retryAt = now;
   }
 
   /**
-   * Keeps the last plan valid after its actions were dispatched, which changes the cache key but
-   * not the plan.
+   * Keeps the cached plan valid after its actions were dispatched. Dispatching changes the cache
+   * key, but needs no new plan.
    */
   noteDispatched(before: PlanCacheKey, now: PlanCacheKey): void {
     if (isSame(before, this.#cacheKey)) this.#cacheKey = now;

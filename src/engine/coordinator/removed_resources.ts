@@ -51,7 +51,10 @@ export class RemovedResources {
     }
   }
 
-  /** Delays an orphan's stop only for stops that are running or can begin, so it never deadlocks. */
+  /**
+   * Delays the stop of a removed resource while its former dependents are stopping. It waits only
+   * for stops that are running or can begin now, so it never deadlocks.
+   */
   orderStops(transition: Transition, nodes: readonly ClusterNodeState[]): Transition {
     if (this.#dependents.size === 0) return transition;
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
@@ -70,9 +73,9 @@ export class RemovedResources {
   }
 
   /**
-   * Clears the runtime settings of removed resources. A resource that only this node lacks is not
-   * removed, because another node may have a newer file. While a node is offline, only the removals
-   * that this DC has seen are certain.
+   * Clears the runtime settings of removed resources, but only if all members have the same
+   * configuration, because another node may have a newer file. While a node is offline, only the
+   * resources whose removal this DC has seen are cleared.
    */
   clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
     const agrees = (node: ClusterNodeState): boolean =>

@@ -22,7 +22,8 @@ export function awaitRenames(
     if (node === undefined || !isMember(node)) continue;
     for (const id of renameCandidatesOf(action.resource, definition, definitions)) {
       successors.add(id);
-      // A node that shuts down may never load the new name.
+      // Wait for a probe under the resource's new name, unless the node is shutting down and may
+      // never load that name.
       const isUnknown = resourceStatusOn(node, { id }).state === "unknown";
       if (isUnknown && node.standing !== "leaving") unprobed.add(action);
     }

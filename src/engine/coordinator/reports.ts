@@ -17,7 +17,9 @@ interface StoredReport {
   readonly pending: readonly FencePending[];
 }
 
-/** The number of a node's reports that may overtake an earlier one without being discarded. */
+/**
+ * The maximum number of a node's report deltas that are buffered while an earlier delta is missing.
+ */
 const MAX_EARLY = 8;
 
 export class PeerReports {
@@ -26,7 +28,10 @@ export class PeerReports {
   /** Deltas that arrived before the version that they build on. */
   readonly #early = new Map<NodeName, readonly ReportMessage[]>();
 
-  /** Applies a delta. Returns false if an earlier one is missing, so the full report is needed. */
+  /**
+   * Applies a report delta from a peer. Returns false if an earlier delta is missing, so that the
+   * full report is needed.
+   */
   take(from: NodeName, generation: number, message: ReportMessage): boolean {
     if (message.report.node !== from || message.report.generation !== generation) return true;
     const waiting = [...this.#early.get(from) ?? [], message]
@@ -84,7 +89,10 @@ export class PeerReports {
     return report?.generation === generation && report.version >= version ? report : null;
   }
 
-  /** The report that the peer's latest heartbeat names, or a later one. */
+  /**
+   * The peer's report if it is at least as new as the version in the peer's latest heartbeat,
+   * otherwise null.
+   */
   currentOf(node: NodeName, peer: Peer): NodeReport | null {
     return peer.kind === "alive" && peer.keepalive !== null
       ? this.current(node, peer.generation, peer.keepalive.report)

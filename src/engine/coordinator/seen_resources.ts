@@ -1,6 +1,6 @@
 /**
- * Decides whether a changed report requires a new plan. The start of an ordered operation does not,
- * because the plan that ordered it already accounts for it.
+ * Decides whether a changed report requires a new plan. A report that only shows that an ordered
+ * action has begun does not, because the last plan already accounts for that action.
  */
 import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../../model/mod.ts";
 import type { ObservedNode } from "./cluster_state.ts";

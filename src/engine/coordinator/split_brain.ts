@@ -4,9 +4,9 @@ import type { Millis, NodeName, ResourceReport, Unit } from "../../model/mod.ts"
 
 export interface ActiveCopy {
   readonly node: NodeName;
-  /** The node is not unfenced. */
+  /** The node has no access to shared storage, because it has not been unfenced. */
   readonly lacksStorage?: boolean;
-  /** A node in standby must run no resources. */
+  /** The node is in standby, so it would have to stop the unit anyway. */
   readonly inStandby: boolean;
   readonly resources: Readonly<Record<string, ResourceReport>>;
   /**

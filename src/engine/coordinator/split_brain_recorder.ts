@@ -37,7 +37,10 @@ interface Duplicates {
 
 export class SplitBrainRecorder {
   readonly #open = new Map<UnitName, { nodes: readonly NodeName[]; began: Instant }>();
-  /** The promoted instances that each clone may have. It lags while a lowered limit takes effect. */
+  /**
+   * The number of promoted instances that each clone may have. After the limit is lowered, the old
+   * value stays until the extra instances are demoted, so that they do not count as a split brain.
+   */
   readonly #promotedMax = new Map<UnitName, number>();
 
   /** Returns `settings` with the split brains that have begun or ended since the last call. */
@@ -110,7 +113,10 @@ function startedTwice(
   return active ? { nodes: active.map(({ name }) => name), together: resolution.together } : null;
 }
 
-/** Without a promotion in the history, the instance may have been promoted since its start. */
+/**
+ * How long the instance has been promoted. If its history shows no promotion, it is assumed to have
+ * been promoted since its start.
+ */
 function promotedFor({ history, startedFor }: ResourceReport, wall: WallTime): Millis {
   const promotion = history.findLast(({ action }) => action === "promote");
   return promotion === undefined ? startedFor ?? 0 : Math.max(0, wall - promotion.wall);

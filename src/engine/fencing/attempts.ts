@@ -14,21 +14,24 @@ import {
 
 const MAX_ATTEMPTS = 24;
 /**
- * The number of serials of the current epoch that are remembered to detect duplicates. Older orders
- * are ignored.
+ * The number of fence order serial numbers that are remembered to detect a resent order. Older
+ * orders are ignored.
  */
 const MAX_SERIALS = 1000;
 
 export class FenceAttemptHistory {
   #all: readonly FenceAttempt[];
-  /** The ID of the latest order. `#serials` holds the serials received in its epoch. */
+  /**
+   * The ID of the latest fence order. `#serials` holds the serial numbers of the orders received in
+   * the same epoch.
+   */
   #latest: OrderId | null = null;
   readonly #serials = new Set<number>();
   #forgotten = -1;
 
   /**
-   * Restores the saved history. Calls that were running when the previous generation exited count
-   * as failed.
+   * Restores the saved history of fence device calls. Calls that were running when the previous
+   * daemon process exited count as failed.
    */
   constructor(saved: readonly FenceAttempt[]) {
     this.#all = saved.slice(-MAX_ATTEMPTS).map((attempt) =>
@@ -43,12 +46,15 @@ export class FenceAttemptHistory {
     for (const { id } of this.#all) this.#remember(id);
   }
 
-  /** Oldest first. */
+  /** The recorded fence device calls, oldest first. */
   get all(): readonly FenceAttempt[] {
     return this.#all;
   }
 
-  /** Whether the order is a duplicate, or comes from an earlier epoch than the latest order. */
+  /**
+   * Whether the fence order was already received, or comes from an earlier epoch than the latest
+   * order.
+   */
   knows({ epoch, serial }: OrderId): boolean {
     const order = compareEpochs(epoch, this.#latest?.epoch ?? null);
     return order < 0 || order === 0 && (serial <= this.#forgotten || this.#serials.has(serial));
@@ -75,7 +81,10 @@ export class FenceAttemptHistory {
     if (this.#all.length > MAX_ATTEMPTS) this.#all = this.#all.filter((each) => each !== oldest);
   }
 
-  /** Records the result of a call and returns its entry. Null if the call had already ended. */
+  /**
+   * Records the result of a fence device call and returns the updated attempt. Null if the call had
+   * already ended.
+   */
   end(
     id: OrderId,
     state: "done" | "failed",
@@ -93,7 +102,7 @@ export class FenceAttemptHistory {
   }
 }
 
-/** Truncates the texts to the length that peers accept. */
+/** Truncates the attempt's `why` and `because` texts to the length that peers accept. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
   why: truncate(attempt.why, MAX_REASON_LENGTH),

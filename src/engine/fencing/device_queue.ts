@@ -1,4 +1,4 @@
-/** The queue of one fence device on the calling node. It runs one call at a time. */
+/** The queue of calls that this node makes to one fence device. It runs one call at a time. */
 import type { Random } from "../../base/mod.ts";
 import {
   type Event,
@@ -14,8 +14,8 @@ import {
 import type { FenceCallVerdict, FenceOperation } from "./fence_operation.ts";
 
 /**
- * The daemon aborts a call at its timeout. If no result arrives within this extra time, it counts
- * as lost.
+ * The daemon aborts a fence agent at its timeout. If no result has arrived this long after the
+ * timeout, the call counts as failed.
  */
 export const FENCE_RESULT_GRACE: Millis = 5000;
 /** The first monitor of each device runs within this time. */
@@ -70,12 +70,15 @@ const firstMonitor = (
   random: Random,
   now: Instant,
 ): Instant =>
-  // `Unfencer` monitors the devices with unfencing.
+  // A device with `unfencing` gets no monitor here, because `Unfencer` monitors it.
   monitor === 0 || unfencing
     ? NEVER
     : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
 
-/** The state is kept unless the device's definition has changed. */
+/**
+ * Applies a new configuration to a device's queue. The device's health is reset only if its
+ * definition has changed.
+ */
 export function reconfigureQueue(
   queue: DeviceQueue,
   device: FenceDeviceConfig,

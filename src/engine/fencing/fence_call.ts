@@ -17,8 +17,8 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The DC waits for this many device timeouts, because one other call may be ahead in the node's
- * queue.
+ * The DC waits this many times the device's timeout for a result, because one other call may be
+ * ahead in the executing node's queue.
  */
 const CALLS_BEFORE_ANSWER = 2;
 /** Extra time for the order and the result to cross the network. */
@@ -27,7 +27,7 @@ const ANSWER_MARGIN: Millis = 30_000;
 export interface FenceCall {
   readonly by: NodeName;
   readonly order: FenceOrder;
-  /** Whether the node has begun the call, so that the order need not be resent. */
+  /** Whether the executing node has begun the call, so that the DC need not resend the order. */
   acknowledged: boolean;
   readonly givenUpAt: Instant;
 }
@@ -40,7 +40,9 @@ export interface FenceCallResult {
 
 export class FenceCalls {
   readonly #underWay = new Map<number, FenceCall>();
-  /** The devices that each node is still calling for another DC. */
+  /**
+   * For each node, the fence devices that it is still calling on the orders of another epoch's DC.
+   */
   readonly #foreign = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   readonly #failing = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   #serial = 0;

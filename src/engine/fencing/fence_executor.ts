@@ -51,7 +51,7 @@ export class FenceExecutor {
   #wallOffset = 0;
   #report: FencingReport | null = null;
 
-  /** @param saved the fence attempts of this node's previous generation. */
+  /** @param saved the fence attempts that the previous daemon process on this node recorded. */
   constructor(
     private readonly self: NodeName,
     private fencing: FencingConfig,
@@ -108,9 +108,10 @@ export class FenceExecutor {
   }
 
   /**
-   * Advances this node's unfencing, and the calls that depend on it. The agents report success for a
-   * missing key even if the caller is fenced too, or the disk has no reservation. Storage fencing
-   * therefore counts only if the caller still has access afterwards.
+   * Advances this node's unfencing, and the fence calls that depend on it. Storage fence agents
+   * report success if the target's reservation key is missing, even if this node is fenced too or
+   * the disk has no reservation. Storage fencing therefore counts only if this node still has
+   * access afterwards.
    */
   unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
     const { unfencer } = this;
@@ -141,7 +142,8 @@ export class FenceExecutor {
         now,
       );
     }
-    // The DC may run an older hb, or have another configuration.
+    // Repeat the DC's safety check, because the DC may run an older hb or have another
+    // configuration.
     const refusal = fenceRefusal(this.fencing, order.device, order.target);
     if (refusal !== null) return this.#refuse(task, refusal, now);
     if (queue.waiting.length >= MAX_WAITING) {
@@ -152,7 +154,8 @@ export class FenceExecutor {
       );
     }
     queue.waiting = [...queue.waiting, task];
-    // A hung monitor must not delay fencing. The daemon aborts it when this call begins.
+    // Replace a running device monitor, because a hung monitor must not delay fencing. The daemon
+    // aborts the monitor when the fence call begins.
     if (queue.call?.task === null) queue.call = null;
     this.#startNext(queue, now);
   }

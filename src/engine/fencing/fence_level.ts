@@ -1,6 +1,6 @@
 /**
- * The levels of a target's devices, and the action of each device. Source: Pacemaker Explained,
- * "Fencing Topologies" and "Remapping Reboots".
+ * Builds a node's fencing levels, and chooses the action of each device. Source: Pacemaker
+ * Explained, "Fencing Topologies" and "Remapping Reboots".
  */
 import {
   type FenceAction,
@@ -41,15 +41,19 @@ export function fenceLevelsOf(
   return numbers.map((number) => levelOf(usable.filter(({ level }) => level === number), action));
 }
 
-/** Removes the levels that would leave the target running. */
+/**
+ * Returns the fencing configuration without the levels that would leave the target powered on, such
+ * as storage fencing.
+ */
 export function withPowerLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
   const levels = powerDevicesOf(fencing, target).map(({ level }) => level);
   return { ...fencing, devices: fencing.devices.filter(({ level }) => levels.includes(level)) };
 }
 
 /**
- * A single device performs the requested action. With several, a reboot becomes "all off, then all
- * on", because a node with two power supplies would survive their reboots in turn.
+ * Builds the steps of one fencing level. With several devices, a reboot becomes "all off, then all
+ * on", because a node with two power supplies would stay up if they were cycled one after the
+ * other.
  */
 function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
   const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
@@ -77,10 +81,10 @@ export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
- * Whether one successful call is enough to prove that its target is off.
+ * Whether this fence attempt alone proves that its target was fenced: it succeeded, its level has
+ * no other device, and it needs no `status` check.
  *
- * If the calling node becomes DC next, it then need not fence the target again, which may be
- * booting by then.
+ * A new DC then need not fence the target again, which may already be booting.
  */
 export function provesOff(
   { devices }: FencingConfig,

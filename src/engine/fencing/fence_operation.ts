@@ -8,7 +8,7 @@ import type {
 } from "../../model/mod.ts";
 
 export interface FenceOperation {
-  /** Unique within this generation of the node. */
+  /** The ID of the call, unique within this daemon process. */
   readonly id: number;
   readonly device: FenceDeviceConfig;
   readonly action: FenceAction | "status" | "monitor";

@@ -1,4 +1,4 @@
-/** One pass through the levels of a target: the next step, and the results so far. */
+/** One pass through a node's fencing levels: the next device to call, and the results so far. */
 import type { FenceAction, FenceDeviceName, FencingConfig, NodeName } from "../../model/mod.ts";
 import { type FenceLevel, fenceLevelsOf, type FenceStep } from "./fence_level.ts";
 
@@ -9,16 +9,17 @@ export interface FenceRound {
   readonly levels: readonly FenceLevel[];
   readonly level: number;
   /**
-   * The index of the current step, counting the level's `proving` steps and then its `after` steps.
+   * The position of the current device call within the level: an index into `FenceLevel.proving`
+   * followed by `FenceLevel.after`.
    */
   readonly step: number;
-  /** Failed calls in this step. */
+  /** The number of failed calls to the current device. */
   readonly tries: number;
   /**
    * Whether the action has succeeded, and a `status` call must now confirm that the target is off.
    */
   readonly verifying: boolean;
-  /** All proving steps of one level have succeeded. */
+  /** All required devices of one level have succeeded, so the action counts as done. */
   readonly passed: boolean;
   readonly devices: readonly FenceDeviceName[];
   readonly by: readonly NodeName[];
@@ -36,7 +37,7 @@ export const beginFenceRound = (
   ...{ devices: [], by: [], problems: new Map<string, string>() },
 });
 
-/** The next step, or null if the round is over. */
+/** The next device and action in this pass through the fencing levels. Null if the pass is over. */
 export function nextFenceStep({ levels, level, step }: FenceRound): FenceStep | null {
   const { proving, after } = levels[level] ?? NO_LEVEL;
   return [...proving, ...after][step] ?? null;
@@ -44,14 +45,18 @@ export function nextFenceStep({ levels, level, step }: FenceRound): FenceStep | 
 
 const NO_LEVEL: FenceLevel = { proving: [], after: [] };
 
-/** Records the target's generation at the first call of the round. */
+/**
+ * Records which generation of the target node is being fenced, unless an earlier device call has
+ * already recorded it.
+ */
 export const withTargetGeneration = (round: FenceRound, generation: number): FenceRound => ({
   ...round,
   generation: round.generation ?? generation,
 });
 
 /**
- * Advances the round after a successful call or verification. `by` is null if no agent was called.
+ * Advances the fencing round after a successful device call or `status` check. `by` is the calling
+ * node, or null if no agent was called.
  */
 export function afterStepSuccess(round: FenceRound, by: NodeName | null): FenceRound {
   const current = nextFenceStep(round);
@@ -75,8 +80,8 @@ const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeN
   more === null || nodes.includes(more) ? nodes : [...nodes, more];
 
 /**
- * Advances the round after a call that failed or has an unknown result. The whole step is repeated
- * until the device's retries are used up, and then the next level begins.
+ * Advances the fencing round after a device call that failed or has an unknown result. The device's
+ * action is repeated until its retries are used up, and then the next level begins.
  */
 export function afterStepFailure(round: FenceRound, by: NodeName | null, why: string): FenceRound {
   const current = nextFenceStep(round);

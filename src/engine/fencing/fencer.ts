@@ -1,6 +1,6 @@
 /**
- * Drives fencing on the DC for one epoch. It turns fencing needs into orders, and reports into
- * results.
+ * Drives fencing on the DC for one epoch. It orders nodes to call fence devices, and collects the
+ * results from their reports.
  */
 import type { Random } from "../../base/mod.ts";
 import {

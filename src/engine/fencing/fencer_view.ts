@@ -23,7 +23,10 @@ export interface FencerNeed {
    * the only node.
    */
   readonly byOperator: boolean;
-  /** A failed resource must end, so levels that revoke only storage access are skipped. */
+  /**
+   * The node is fenced because a resource failed on it, so it must lose power. Levels that only
+   * revoke storage access are skipped.
+   */
   readonly needsPowerOff?: boolean;
 }
 
@@ -39,9 +42,9 @@ export interface FencerView {
    */
   readonly unreachableFor: (target: NodeName) => Millis | null;
   /**
-   * The time from the start of `unreachableFor` until the node's watchdog resets it, according to
-   * its last report. By then the node has stopped its resources or stopped feeding the watchdog.
-   * Null if the watchdog was not armed, or if the node keeps running without quorum.
+   * How long after the node became unreachable its watchdog resets it, according to its last
+   * report. By then the node has stopped its resources or stopped feeding the watchdog. Null if the
+   * watchdog was not armed, or if the node keeps running without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */
@@ -54,7 +57,10 @@ export type FenceResult =
   | {
     readonly kind: "fenced";
     readonly target: NodeName;
-    /** The generation that was fenced: the latest one known at the first call. */
+    /**
+     * The target's generation that was fenced: the latest one known when the first device was
+     * called.
+     */
     readonly generation: number;
     readonly action: "off" | "reboot";
     readonly devices: readonly FenceDeviceName[];

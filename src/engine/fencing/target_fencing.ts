@@ -32,12 +32,12 @@ import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 const FIRST_BACKOFF: Millis = 2000;
 const MAX_BACKOFF: Millis = 60_000;
 /**
- * The pause after a success, so that all nodes learn of it. A need that outlasts the pause is a new
- * one.
+ * The pause after successful fencing, in which all nodes learn of it. If fencing is still requested
+ * after the pause, the node is fenced again.
  */
 const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 
-/** The inputs of one fencing step. */
+/** The inputs for advancing the fencing of one node. */
 interface StepContext {
   readonly view: FencerView;
   readonly calls: FenceCalls;
@@ -157,7 +157,10 @@ export class TargetFencing {
     this.#events.push({ kind: "fenced", node: target, action, devices, by });
   }
 
-  /** Runs steps until one has to wait for a call, a timer or a busy device. */
+  /**
+   * Works through the devices of the fencing levels until it has to wait for a call's result, a
+   * timer or a busy device.
+   */
   advance(context: StepContext): void {
     const { view, calls, now } = context;
     while (calls.of(this.target) === null && this.#mayContinue()) {
@@ -175,7 +178,10 @@ export class TargetFencing {
     }
   }
 
-  /** A round stops once fencing is no longer needed, unless it must still power the target on. */
+  /**
+   * Whether to continue calling fence devices. They are called only while fencing is needed, or to
+   * power the target on again and complete a reboot.
+   */
   #mayContinue(): boolean {
     if (this.#needsPowerOn) return true;
     const round = this.#round;
@@ -200,7 +206,10 @@ export class TargetFencing {
     this.#events.push({ kind: "fencingFailed", node: this.target, why, again });
   }
 
-  /** Begins a step. Returns false if the step has to wait. */
+  /**
+   * Begins the action of one fence device. Returns false if it has to wait for a busy device or the
+   * target's watchdog.
+   */
   #beginStep(round: FenceRound, step: FenceStep, context: StepContext): boolean {
     const refusal = fenceRefusal(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
@@ -270,8 +279,8 @@ export class TargetFencing {
   }
 
   /**
-   * The nodes that may call the device, in order of preference. Nodes whose monitor of it failed
-   * come last.
+   * The nodes that may call the fence device, in order of preference. Nodes on which the device's
+   * monitor failed come last.
    */
   #executors(
     device: FenceStep["device"],

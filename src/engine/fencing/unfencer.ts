@@ -34,7 +34,7 @@ const RETRY_AFTER: Millis = 5000;
 /** A reason why the node must not unfence itself now. */
 export interface UnfencingObstacle {
   readonly why: string;
-  /** Whether the obstacle will clear soon without an administrator. */
+  /** Whether the cause will clear soon without an administrator. */
   readonly passing: boolean;
 }
 
@@ -62,7 +62,10 @@ export class Unfencer {
   #obstacle: UnfencingObstacle | null = null;
   #hasLostAccess = false;
 
-  /** @param saved the digests of the devices with which the node was unfenced in this boot. */
+  /**
+   * @param saved the digests (`digestOf`) of the fence devices with which this node has been
+   * unfenced since it booted.
+   */
   constructor(
     private readonly self: NodeName,
     public saved: readonly string[],
@@ -90,7 +93,8 @@ export class Unfencer {
   }
 
   /**
-   * Whether access is missing, so that the node must stop its resources and then unfence itself.
+   * Whether this node lacks storage access, so that it must stop its resources and then unfence
+   * itself.
    */
   get isMissing(): boolean {
     return this.#all.some(({ access }) => access === "missing");
@@ -104,7 +108,7 @@ export class Unfencer {
     return this.#all.some(({ isCheckRequested }) => isCheckRequested);
   }
 
-  /** The node has access, and the last check of every device succeeded. */
+  /** Whether this node has storage access, and the last check of every device succeeded. */
   get isConfirmed(): boolean {
     return this.isGranted && this.#all.every(({ problem }) => problem === null);
   }
@@ -120,7 +124,10 @@ export class Unfencer {
     return { state: passing ? "pending" : "blocked", why: truncate(why, MAX_REASON_LENGTH) };
   }
 
-  /** Null if this node does not unfence itself with the device. */
+  /**
+   * The health of a fence device, from its unfencing calls. Null if this node does not unfence
+   * itself with that device.
+   */
   healthOf(device: FenceDeviceName): FenceDeviceReport | null {
     const own = this.#all.find((one) => one.device.name === device);
     if (own === undefined) return null;
@@ -128,7 +135,10 @@ export class Unfencer {
     return { device, state: own.access === "granted" ? "works" : "unknown", why: "" };
   }
 
-  /** Marks access as lost, because another node reports that it has fenced this generation. */
+  /**
+   * Marks storage access as lost, because a peer reports that it has fenced this node in its
+   * current generation.
+   */
   revoke(now: Instant): void {
     for (const one of this.#all) this.#lose(one, now);
   }
@@ -140,7 +150,10 @@ export class Unfencer {
     return hasLost;
   }
 
-  /** Queries the devices again. A call that is already running does not count. */
+  /**
+   * Requests a new `status` check of this node's storage access. The result of a call that is
+   * already running is ignored.
+   */
   check(now: Instant): void {
     for (const one of this.#all.filter(({ access }) => access !== "missing")) {
       if (one.call !== null) one.call.isOutdated = true;
@@ -150,7 +163,10 @@ export class Unfencer {
     }
   }
 
-  /** Begins the calls that are due. `on` counts only if no obstacle appears until it has ended. */
+  /**
+   * Begins the unfencing calls that are due. The result of a running `on` call is ignored if
+   * `obstacle` forbids unfencing at any time during the call.
+   */
   advance(obstacle: UnfencingObstacle | null, now: Instant): void {
     this.#obstacle = obstacle;
     for (const one of this.#all) {
@@ -223,7 +239,10 @@ export class Unfencer {
     this.#keepSaved((digest) => digest !== one.digest);
   }
 
-  /** The array is replaced only if it changes, because each new array is written to disk. */
+  /**
+   * Filters the saved device digests. The array is replaced only if it changes, because each new
+   * array is written to disk.
+   */
   #keepSaved(keeps: (digest: string) => boolean): void {
     if (!this.saved.every(keeps)) this.saved = this.saved.filter(keeps);
   }

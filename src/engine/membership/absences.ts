@@ -30,7 +30,10 @@ import { lastHeartbeat, liveEchoFor } from "./peer.ts";
 
 /** The DC's evidence that an unreachable node runs no resources. */
 export interface AbsenceEvidence {
-  /** The node's leases have expired, so that it cannot have a majority. */
+  /**
+   * The leases that the other nodes granted to the unreachable node have expired, so it has lost
+   * quorum and must stop its resources.
+   */
   readonly isLeaseExpired: boolean;
   /** The node shut down cleanly, and no later generation of it can have started a resource. */
   readonly isShutdownFinal: boolean;
@@ -40,7 +43,10 @@ export class Absences {
   #members: readonly NodeName[] = [];
   #hadArbiter = false;
   #settledAt: Instant | null = null;
-  /** The start of this node's unbroken majority. Null if it has no majority. */
+  /**
+   * The time since which this node has had a majority without interruption. Null if it has no
+   * majority.
+   */
   #majoritySince: Instant | null = null;
   /** When this node first counted each peer as offline. */
   readonly #offSince = new Map<NodeName, Instant>();
@@ -57,7 +63,10 @@ export class Absences {
   /** The DC creates one instance for each epoch. */
   constructor(private readonly membership: Membership) {}
 
-  /** Discards the evidence, because the majority that it rested on has changed. */
+  /**
+   * Discards all evidence about unreachable nodes, because the majority that provided it has
+   * changed.
+   */
   clear(): void {
     this.#members = [];
     this.#majoritySince = null;
@@ -73,7 +82,8 @@ export class Absences {
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
     const hasArbiter = this.membership.hasArbiter(now);
-    // Another node may have had the arbiter's vote until now.
+    // Start again when this node gains the arbiter's vote, because an unreachable node may have had
+    // that vote until now.
     if (hasArbiter && !this.#hadArbiter) this.clear();
     this.#members = members;
     this.#hadArbiter = hasArbiter;
@@ -167,13 +177,17 @@ export class Absences {
         (liveEchoFor(heartbeat, name)?.generation ?? 0) <= departed.generation;
     });
     const { here, of } = this.membership.votes(confirming, now);
-    // A later generation could have had the arbiter's vote, but only after listening for deadtime.
+    // Do not count the arbiter's vote once deadtime has passed since the node shut down. By then
+    // the node could have restarted and acquired that vote itself.
     const isOld = since(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;
   }
 
-  /** The time T in this file's header. Null if too few members have confirmed the absence. */
+  /**
+   * The time from which nodes with half of all votes are known to have lost contact with the node
+   * (T in this file's header). Null if too few members have confirmed that.
+   */
   #absentSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);
     const outOfContact = this.#lostContactSince.get(name);
@@ -193,13 +207,13 @@ export class Absences {
   }
 
   /**
-   * Whether this node and the members that confirmed the absence recently enough have half of all
-   * votes.
+   * Whether this node and the members that recently confirmed their loss of contact with the
+   * unreachable node have half of all votes.
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
-    // The arbiter's vote may have changed hands, so with it the members must confirm after T
-    // itself.
+    // A member's confirmation may be slightly older than `start`, unless this node counts the
+    // arbiter's vote, which may have changed owner just before `start`.
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);

@@ -19,7 +19,10 @@ type Peers = ReadonlyMap<NodeName, Peer>;
  * A peer counts as relayed once no direct datagram has arrived for this many keepalive intervals.
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
-/** The same timeout as a fraction of deadtime. The shorter of the two applies. */
+/**
+ * A peer also counts as relayed once no direct datagram has arrived for this fraction of deadtime,
+ * if that is sooner than `DIRECT_TIMEOUT_KEEPALIVES`.
+ */
 const DIRECT_TIMEOUT_FRACTION = 0.5;
 
 /** Whether the peer's datagrams arrive directly, and not only through a relay. */
@@ -36,8 +39,9 @@ export function isDirectlyReachable(
 }
 
 /**
- * The echo of each peer's last message. Unreachable peers are included, because a host that was
- * rolled back to a snapshot detects the rollback from its echo.
+ * The echoes for this node's heartbeat, which acknowledge the last message from each peer.
+ * Unreachable peers are included, so that a host that was rolled back to a snapshot can detect the
+ * rollback.
  */
 export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
@@ -54,7 +58,10 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
     }];
   });
 
-/** The fields of the echoes whose change triggers an immediate heartbeat. */
+/**
+ * A summary of each peer's generation and reachability. This node sends a heartbeat immediately if
+ * the summary changes.
+ */
 export const echoSummaryOf = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
     peer.kind === "alive"
@@ -73,8 +80,8 @@ export const lastReceivedOf = (
   );
 
 /**
- * Whether a verified peer vouches for the message: it considers the sender's generation alive, and
- * has received no later message from it. The message is then not an old replay.
+ * Whether a trusted peer's heartbeat shows that the message is not a replay: that peer considers
+ * the sender's generation alive, and has received no later message from it.
  */
 export const isVouchedFor = (
   { from, generation, seq }: ReceivedDatagram,

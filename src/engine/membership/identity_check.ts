@@ -20,9 +20,14 @@ import type { Peer } from "./peer.ts";
 import { SentLog } from "./sent_log.ts";
 import { UnverifiedGenerations } from "./unverified_generations.ts";
 
-/** The result of checking a message from an unverified generation. */
+/**
+ * The result of checking whether a message from a peer's new generation is current or may be a
+ * replay.
+ */
 export interface IdentityCheckResult {
-  /** Whether the generation is now verified. */
+  /**
+   * Whether the sender's generation is now proved to be running, so that its messages are trusted.
+   */
   readonly accepted: boolean;
   readonly events: readonly Event[];
 }
@@ -33,8 +38,8 @@ export class IdentityCheck {
   readonly #sent = new SentLog();
   readonly #unverified = new UnverifiedGenerations();
   /**
-   * When each node's generation was verified. The next generation must echo a message sent after
-   * that.
+   * When each peer's current generation was accepted. To rule out a replay, the peer's next
+   * generation must acknowledge a message that this node sent after that time.
    */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;
@@ -57,9 +62,10 @@ export class IdentityCheck {
   }
 
   /**
-   * Tries to verify the sender's generation. A live generation of the same node takes precedence,
-   * unless the sender is its successor.
-   * @param maxAge the maximum age of the echoed message.
+   * Checks that a message from a peer's new generation is not a replay, and accepts that generation
+   * if so. It is refused while another generation of the peer is alive, unless it names that
+   * generation as its predecessor.
+   * @param maxAge the maximum age of this node's message that the sender acknowledges.
    */
   check(
     received: ReceivedDatagram,
@@ -103,8 +109,8 @@ export class IdentityCheck {
   }
 
   /**
-   * When this node sent the message that the heartbeat echoes. Null if it echoes none of this
-   * generation.
+   * When this node sent the message that the peer's heartbeat acknowledges. Null if it acknowledges
+   * no message of this node's current generation.
    */
   echoedSentAtOf({ hears }: Heartbeat): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
@@ -116,9 +122,10 @@ export class IdentityCheck {
   }
 
   /**
-   * Returns a `sameName` event if a second generation of the node is alive beside the verified one.
-   * @param echoedSentAt when this node sent the message that the verified generation has just
-   * echoed.
+   * Returns a `sameName` event if two hosts use the node's name: a second generation is alive
+   * beside the accepted one.
+   * @param echoedSentAt when this node sent the message that the accepted generation has just
+   * acknowledged.
    */
   reportDuplicate(node: NodeName, echoedSentAt: Instant): readonly Event[] {
     const generation = this.#unverified.duplicateOf(node, echoedSentAt);
@@ -150,12 +157,18 @@ export class IdentityCheck {
     this.#unverified.tick(timeout, now);
   }
 
-  /** The echoes for unverified generations. */
+  /**
+   * The acknowledgements for peer generations that are not trusted yet, because their messages may
+   * be replays.
+   */
   unverifiedEchoes(): readonly PeerEcho[] {
     return this.#unverified.echoes();
   }
 
-  /** The latest unverified generation of each node. A change triggers an immediate heartbeat. */
+  /**
+   * For each peer, the latest generation that is not trusted yet. This node sends a heartbeat
+   * immediately if the result changes.
+   */
   latest(): ReturnType<UnverifiedGenerations["latest"]> {
     return this.#unverified.latest();
   }

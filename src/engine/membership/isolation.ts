@@ -39,16 +39,16 @@ import {
 import { isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * Extra pings begin after this many keepalive intervals, or after `OVERDUE_FRACTION` of deadtime if
- * that is later.
+ * A node sends extra pings once its peer's heartbeat has been missing for this many keepalive
+ * intervals, or for `OVERDUE_FRACTION` of deadtime if that is longer.
  */
 const OVERDUE_KEEPALIVES = 1.2;
 const OVERDUE_FRACTION = 0.25;
 /** The interval between extra pings, as a fraction of deadtime. */
 const PING_INTERVAL_FRACTION = 0.05;
 /**
- * A node is isolated after this fraction of deadtime without contact. Its flag must reach the peer
- * before ¾.
+ * A node considers itself isolated after this fraction of deadtime without a heartbeat or ping
+ * reply. Its `isolated` flag must reach the peer before the peer's lease expires at ¾ deadtime.
  */
 const ISOLATED_FRACTION = 0.6;
 /**
@@ -59,14 +59,14 @@ const MIN_PINGS = 3;
 
 const LONG_AGO = -Infinity as Instant;
 
-/** The unanswered extra pings since the last contact. */
+/** The unanswered extra pings since the last heartbeat or ping reply. */
 interface Attempts {
   readonly contactAt: Instant;
   readonly count: number;
   readonly nextAt: Instant;
 }
 
-/** The configuration and the peer, while the isolation check applies. */
+/** The configuration and the only peer of a two-node cluster that uses isolation detection. */
 interface Pair {
   readonly config: ClusterConfig;
   readonly name: NodeName;
@@ -81,7 +81,10 @@ export class IsolationDetector {
   #isSurvivor: boolean;
   #isIsolated = false;
   #isPingDue = false;
-  /** The period after an isolation during which the peer may still rely on the flag. */
+  /**
+   * The period after this node's isolation ends in which it must not claim quorum alone, because
+   * the peer may still rely on its `isolated` heartbeats.
+   */
   #wait: { readonly from: Instant; readonly until: Instant } | null = null;
 
   constructor(
@@ -163,7 +166,10 @@ export class IsolationDetector {
     return isConfirmed ? null : { config: this.#config, name, peer };
   }
 
-  /** An echo of a later message ends the wait early, because ordinary leases apply again. */
+  /**
+   * Ends the period after an isolation in which this node cannot have quorum alone. It ends early
+   * once the peer acknowledges a newer message, because ordinary leases then apply again.
+   */
   #endWait(now: Instant): void {
     if (this.#wait === null) return;
     const { from, until } = this.#wait;
@@ -213,9 +219,9 @@ export class IsolationDetector {
   }
 
   /**
-   * Whether the ping node was working, so that a missing reply indicates this node's isolation.
-   * That is so if it replied until the peer was lost, or if the peer still reached it long after
-   * this node last did.
+   * Whether the ping node is believed to be up, so that a missing reply means that this node is
+   * isolated. It is believed to be up if it replied until the peer was lost, or if the peer still
+   * reached it long after this node last did.
    */
   #shouldReply(ping: PingConfig, peer: Peer, peerPings: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;

@@ -12,11 +12,14 @@ import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 export const ARBITER_LOAN_FRACTION = 0.88;
 
 export interface LeaseParams {
-  /** The duration of a lease, from when this node sent the echoed message. */
+  /**
+   * The duration of a lease, counted from when this node sent the message that the peer
+   * acknowledged.
+   */
   readonly lease: Millis;
   /**
-   * The end of the lease inherited from the previous generation. It applies until the peer echoes
-   * this generation.
+   * The end of the lease that the previous daemon process held. It applies until the peer
+   * acknowledges a message from the current process.
    */
   readonly inheritedUntil: Instant;
   /** A time in the past, used for peers that grant no lease. */
@@ -28,13 +31,14 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
   switch (peer.kind) {
     case "alive":
       if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
-      // The inherited lease can be unlimited if this peer was offline when it was saved.
+      // Limit the lease inherited from the previous daemon process, which can be unlimited if this
+      // peer was offline when it was saved.
       return earliest(inheritedUntil, later(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : inheritedUntil;
     case "silent":
-      // After a clean shutdown, the peer's next generation listens for deadtime before it takes
-      // over.
+      // The lease stays valid after the peer shuts down cleanly, because a restarted peer listens
+      // for deadtime before it takes over.
       return peer.echoedSentAt === null ? none : later(peer.echoedSentAt, lease);
   }
 }
@@ -51,23 +55,23 @@ export function mayTakeOver(
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
   const echoedSentAt = takeoverTimerStart(peer);
-  // A peer that sends nothing may be off. One that keeps sending without a new echo is behind a
-  // one-way link.
+  // A peer that sends nothing may be off. A peer that keeps sending but acknowledges nothing new is
+  // behind a one-way link.
   const isOneWay = since(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
   return isOneWay && since(echoedSentAt, now) > lease;
 }
 
 /**
- * A link counts as one-way once the peer has kept sending for this fraction of a lease without a
- * new echo.
+ * A link counts as one-way once the peer has kept sending for this fraction of a lease without
+ * acknowledging a new message.
  */
 const ONE_WAY_FRACTION = 2 / 3;
 
 /**
- * The time from which the peer of a two-node cluster cannot take over for one deadtime. It is the
- * latest of the echoed send time, the peer's last `isolated` heartbeat, and the start of its grace
- * period. The grace period restarts after a gap in the peer's heartbeats, because they may have
- * been in transit since before the gap.
+ * In a two-node cluster, the time after which the peer cannot take over for one deadtime. It is the
+ * latest of: when this node sent the last acknowledged message, the peer's last `isolated`
+ * heartbeat, and the start of the peer's grace period. The grace period restarts after a gap in the
+ * peer's heartbeats, because they may have been in transit since before the gap.
  */
 export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: AlivePeer): Instant =>
   Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
