@@ -6,7 +6,10 @@ import { getOwn } from "../../base/mod.ts";
 
 const DAY = 86_400;
 
-/** `spec` maps field names such as `hours` to ranges. `now` is in seconds since 1970. */
+/**
+ * Whether the time `now`, in seconds since 1970, matches `spec`, which maps field names such as
+ * `hours` to ranges.
+ */
 export function matchesDateSpec(spec: Readonly<Record<string, string>>, now: number): boolean {
   const fields = fieldsOf(now);
   return Object.entries(spec).every(([unit, range]) => {

@@ -31,7 +31,10 @@ export interface SchedulerInput {
   readonly tickets: readonly TicketInput[];
   /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceFact[];
-  /** The nodes in the order of their histories, including nodes whose history is empty. */
+  /**
+   * The names of the nodes that have an operation history, even an empty one, in the order in which
+   * the histories were recorded.
+   */
   readonly reported?: readonly string[];
   readonly failures: readonly FailureInput[];
   /**
@@ -44,23 +47,26 @@ export interface SchedulerInput {
   /** Clone instances that are assigned to a node but will not start there in this plan. */
   readonly deferredInstances?: readonly DeferredInstance[];
   /**
-   * Enables rules for clones that make a running cluster converge, which Pacemaker 2.1.5 does not
-   * always do. Interchangeable instances do not swap nodes, no node gets two of them, and an
-   * anti-colocation with a clone applies to each of its instances.
+   * Enables extra rules for clones, so that repeated planning reaches a stable placement, which
+   * Pacemaker 2.1.5 does not always do. Interchangeable instances do not swap nodes, no node gets
+   * two of them, and an anti-colocation with a clone applies to each of its instances.
    */
   readonly ensureConvergence?: boolean;
   /**
-   * The last node of each inactive group or ungrouped resource, if that node could still run it.
-   * The assignment order treats the resource as still running there; otherwise the order would
-   * change with every plan.
+   * By id of an inactive group or standalone resource: the node on which it last ran, if that node
+   * could still run it. When resources are sorted for assignment, it counts as still running there;
+   * otherwise their order would change with every plan.
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
-   * The target nodes of ungrouped resources, groups, clones and unique instances, by id. An
-   * eligible target wins even if another node scores higher.
+   * The target nodes that an earlier plan chose, by id of a standalone resource, group, clone or
+   * unique instance. An eligible target node wins even if another node now scores higher.
    */
   readonly intended?: ReadonlyMap<string, IntendedNodes>;
-  /** By resource and node: a rank above 0 makes the node a last resort for that resource. */
+  /**
+   * Node ranks by resource id, then by node name. A node with a rank above 0 is a last resort: it
+   * runs the resource only if no node of a lower rank can.
+   */
   readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** Whether any fence devices are configured outside of `resources`. */
   readonly hasFenceDevices?: boolean;
@@ -75,11 +81,14 @@ export interface IntendedNodes {
 /** The resource operation histories of all nodes. */
 export interface OperationHistories {
   readonly facts: () => readonly ResourceFact[];
-  /** Returns the histories with these steps appended in order. */
+  /** Returns a copy of the histories with these executed actions appended in order. */
   readonly after: (steps: readonly HistoryStep[]) => OperationHistories;
 }
 
-/** An executed action that changes a node's history. */
+/**
+ * An executed action (a fencing or a resource operation) that a simulation appends to a node's
+ * operation history.
+ */
 export type HistoryStep =
   | { readonly kind: "fenced"; readonly node: string }
   | {
@@ -87,7 +96,8 @@ export type HistoryStep =
     readonly kind: "done";
     readonly node: string;
     /**
-     * The names that the resource may have in the node's history. A new history uses the last name.
+     * The names under which the node's operation history may record the resource. If it has none of
+     * them yet, the last name is used.
      */
     readonly names: readonly string[];
     readonly agent: AgentName;
@@ -101,7 +111,9 @@ export type HistoryStep =
 /** The reason why an action cannot begin. */
 export interface BlockReason {
   readonly reason: Reason;
-  /** True if the block is temporary, because it waits for a running operation or probe. */
+  /**
+   * True if the action is blocked only temporarily, until a running operation or probe finishes.
+   */
   readonly passing: boolean;
 }
 
@@ -121,14 +133,14 @@ export interface DeferredInstance {
 }
 
 /**
- * A location constraint. `aim` is set if hb added it for one plan, to move a unit or to keep it in
- * place.
+ * A location constraint. `aim` is set if hb itself added the constraint for one plan, to move a
+ * resource or to keep it in place.
  */
 export interface PlannerLocation extends LocationConstraint {
   readonly aim?: "move" | "stay";
   /**
-   * The score only ranks instances that are already eligible for promotion; it makes no other
-   * instance eligible.
+   * True if the constraint's score only ranks instances that are already eligible for promotion,
+   * and cannot make another instance eligible.
    */
   readonly onlyIfEligible?: true;
 }
@@ -181,7 +193,7 @@ export interface ClusterOptions {
 export interface NodeInput {
   readonly id: string;
   readonly name: string;
-  /** A ping node runs no resources. */
+  /** A `member` is a full cluster node. A `ping` node runs no resources. */
   readonly kind: "member" | "ping";
   readonly online: boolean;
   /**
@@ -201,9 +213,9 @@ export interface NodeInput {
   readonly dc: boolean;
   /** The initial score of every resource on this node. Defaults to 0. */
   readonly score: Score;
-  /** Permanent attributes, overlaid by transient ones. */
+  /** The node's attributes. A transient attribute overrides a permanent one of the same name. */
   readonly attributes: ReadonlyMap<string, string>;
-  /** The attributes that survive a reboot. If absent, all attributes do. */
+  /** The node attributes that survive a reboot. If absent, all of `attributes` survive. */
   readonly permanent?: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, number>;
   /** False if no probes are scheduled on this node. */
@@ -262,31 +274,39 @@ export interface TicketInput {
 }
 
 /**
- * The state of one resource on one node. `resource` is the name in the history: a primitive's id
- * or, for a clone instance, the id of the cloned primitive, with `:N` if the clone is globally
- * unique.
+ * The state of one resource on one node. `resource` is its name in the operation history: the
+ * primitive's id, followed by `:N` for an instance of a globally unique clone.
  */
 export interface ResourceFact {
-  /** True if a simulation assumed this probe result. The probe is still scheduled. */
+  /**
+   * True if the resource was not really probed, and a simulation only assumed this state. The probe
+   * is still scheduled.
+   */
   readonly assumed?: boolean;
   readonly resource: string;
   readonly node: string;
-  /** The agent in the history, which is needed to stop an orphaned resource. */
+  /**
+   * The agent recorded in the operation history. It is needed to stop a resource that is no longer
+   * configured.
+   */
   readonly agent: AgentName;
-  /** `unknown` if the resource has not been probed on this node. */
+  /** The resource's role on this node, or `unknown` if it has not been probed there. */
   readonly role: Role;
   /** The resource has a failure that is displayed but not recovered (on-fail = ignore). */
   readonly failureIgnored: boolean;
   /**
-   * The response that a failure requires, or null. `recover` means a restart, and `ban` follows a
-   * fatal start failure.
+   * How the cluster must react to the resource's failure, or null if it has not failed. `recover`
+   * means a restart, and `ban` follows a fatal start failure.
    */
   readonly reaction: FailureReaction | null;
   /** The next role that a failure forces on the resource, or null. */
   readonly nextRole: Role | null;
   /** The reason why the probe could not run, such as `not installed`. Absent if it ran. */
   readonly probeFailure?: string;
-  /** Bans that result from the agent's hard and fatal errors. */
+  /**
+   * The nodes from which the resource is banned because its agent returned a hard or fatal OCF
+   * error.
+   */
   readonly bans: readonly Ban[];
   /**
    * The pending operation, such as `start`, `stop`, `monitor` or `migrate_to`. Null if there is
@@ -296,12 +316,13 @@ export interface ResourceFact {
   /** The recurring operations that are active on this node. */
   readonly recurring: readonly RecurringFact[];
   /**
-   * Whether the definition has changed since the start, and if so whether it needs a reload or a
-   * restart.
+   * `same` if the resource's definition is unchanged since it started. Otherwise, the action that
+   * the change requires.
    */
   readonly definition: "same" | "reload" | "restart";
   /**
-   * Discards any next role that earlier facts forced, so that only this fact's `nextRole` counts.
+   * If true, a next role that failures on previously listed nodes forced on the resource is
+   * discarded, and only this record's `nextRole` counts.
    */
   readonly nextRoleCleared?: boolean;
   /** The reason to clear the fail count: the failures expired, or the definition changed. */
@@ -318,9 +339,15 @@ export interface Ban {
   /** The banned node, or null for all nodes. */
   readonly node: string | null;
   readonly why: string;
-  /** The ban applies only to this instance; other instances may run on the node. */
+  /**
+   * True if the ban applies only to this clone instance, so that other instances may run on the
+   * node.
+   */
   readonly instance?: boolean;
-  /** The ban applies to the clone itself, and reaches the instances when they are assigned. */
+  /**
+   * True if the ban is set on the clone as a whole. Its instances inherit the ban when they are
+   * assigned to nodes.
+   */
   readonly whole?: boolean;
 }
 
@@ -347,7 +374,10 @@ export interface RecurringFact {
   readonly same: boolean;
   /** The operation must be restarted, because its failure is being cleared. */
   readonly again?: boolean;
-  /** The operation was recorded after a stop, and need not be cancelled. */
+  /**
+   * True if the operation was recorded after the resource's last stop, so that it need not be
+   * cancelled.
+   */
   readonly sinceStop?: boolean;
   /** The expected OCF exit status: 0 for started, 8 for promoted, 7 for stopped. */
   readonly expects: number;

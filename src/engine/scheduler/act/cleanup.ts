@@ -24,8 +24,8 @@ export function scheduleCleanup(
 ): void {
   if (resource.failed || node.unclean || !node.online) return;
   newAction(working, { resource, node, task: "delete", optional });
-  // A required cleanup only needs ordering. An optional cleanup becomes required if the stop is,
-  // and then makes the start required.
+  // If the history deletion is required, it only needs ordering between the stop and the start. If
+  // it is optional, a required stop makes it required, and it then makes the start required.
   const flags = optional ? ORDER.impliesThen : ORDER.optional;
   newOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
   newOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);

@@ -44,8 +44,8 @@ export function applyConfigChanges(working: WorkingSet): void {
 }
 
 /**
- * The resource's name in the history, or null if that is its id. Instances of an anonymous clone
- * share one name.
+ * Returns the name under which operation histories record the resource, or null if that is its id.
+ * All instances of an anonymous clone are recorded under the same name.
  */
 function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): string | null {
   if (recordedAs !== null && recordedAs !== id) return recordedAs;
@@ -102,7 +102,8 @@ function replaceAgent(
 }
 
 /**
- * Forces a restart by requiring a start. The start has no node, because assignment has not run yet.
+ * Forces a restart by making the resource's start action required. The start has no node, because
+ * resources have not been assigned to nodes yet.
  */
 function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   const start = newAction(working, { resource, node: null, task: "start", optional: false });

@@ -65,8 +65,9 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
 }
 
 /**
- * Makes the start and promote of a deferred instance optional and unrunnable, so that they do not
- * force dependent resources to restart.
+ * Makes the start and promote actions optional and unrunnable for clone instances that will not
+ * start in this plan (`deferredInstances`), so that they do not force dependent resources to
+ * restart.
  */
 function skipDeferredStarts(working: WorkingSet, resource: Resource): void {
   const { deferredInstances = [] } = working.input;
@@ -102,7 +103,7 @@ function collectStates(resource: Resource, states: State[]): void {
   for (const { task, optional, pseudo, runnable } of resource.actions) {
     if (optional) continue;
     if (task === "start" && runnable) starting = true;
-    // A stop is a pseudo action if fencing implies it.
+    // A stop on a node that is being fenced is a pseudo action, but still counts as stopping.
     if (task === "stop" && (pseudo || runnable)) stopping = true;
   }
   states.push({ starting, stopping, active: resource.runningOn.length > 0 });
@@ -169,7 +170,8 @@ function createRoleActions(working: WorkingSet, clone: Clone): void {
   orderNotifications(notifications.demote, notifications.promote);
   orderNotifications(notifications.demote, notifications.start);
   orderNotifications(notifications.demote, notifications.stop);
-  // During role selection, `priority` held the promotion score. Restore it.
+  // While roles were chosen, each instance's `priority` held its promotion score. Reset it to the
+  // clone's priority.
   for (const instance of clone.children) instance.priority = clone.priority;
 }
 

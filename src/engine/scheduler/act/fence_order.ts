@@ -46,7 +46,8 @@ function orderStarts(primitive: Primitive, fencing: GraphAction, node: Scheduler
       action.needs === "quorum" && action.task === "start" &&
       primitive.allowed.scores[node.index] !== ABSENT && !isKnown(primitive, node)
     ) {
-      // The resource may be running on the node that is to be fenced.
+      // The resource's state on the node to be fenced is unknown, so it may be running there. Its
+      // start must wait for the fencing.
       orderActions(fencing, action, ORDER.optional | ORDER.needsFirst);
     }
   }
@@ -92,8 +93,8 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
 }
 
 /**
- * The primitive's actions for a task on a node. As in every action lookup, an action that has no
- * node yet is bound to `node`.
+ * Returns the primitive's actions for a task on a node. As a side effect, a matching action that
+ * has no node yet is bound to `node`.
  */
 const actionsOn = (primitive: Primitive, task: string, node: SchedulerNode): GraphAction[] =>
   actionsOf(primitive, task).filter((action) => (action.node ??= node) === node);

@@ -60,7 +60,9 @@ export function scheduleMigration(
 }
 
 /**
- * Stops the resource on the source nodes of dangling migrations (pcmk__abort_dangling_migration).
+ * Stops the resource on the source node of each dangling migration, which is a live migration that
+ * reached its target but was never followed by a stop on the source
+ * (pcmk__abort_dangling_migration).
  */
 export function abortDanglingMigrations(working: WorkingSet, primitive: Primitive): void {
   for (const node of primitive.danglingMigrations) {

@@ -11,9 +11,9 @@ import { canFence, fenceAction, newOrdering, nodeAction, orderActions } from "..
 import { orderAgainstFencing } from "./fence_order.ts";
 
 /**
- * Fences unclean nodes, if any resource is managed, and shuts down nodes that have requested it.
- * The DC goes last, so that no election interrupts the transition. Source:
- * schedule_fencing_and_shutdowns.
+ * Schedules the fencing of unclean nodes, if any resource is managed, and the shutdown of nodes
+ * that have requested it. The DC is fenced or shut down last, so that no election interrupts the
+ * plan. Source: schedule_fencing_and_shutdowns.
  */
 export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   const managing = working.resources.some(isManaged);

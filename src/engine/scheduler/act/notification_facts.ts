@@ -28,7 +28,10 @@ export interface NotificationFacts {
   readonly unpromoted: InstanceOnNode[];
 }
 
-/** Collects the instances' roles, and also their planned actions if `withActions` is set. */
+/**
+ * Collects the data for a clone notification: each instance's current role, and also its planned
+ * actions if `withActions` is set.
+ */
 export function collectNotificationFacts(
   resource: Resource,
   withActions: boolean,
@@ -81,7 +84,8 @@ export const isNotifiableTask = (task: string): task is NotificationPseudoAction
   task === "start" || task === "stop" || task === "promote" || task === "demote";
 
 /**
- * Formats the data as the `notify_*` meta attributes for agents. An empty list is a single space.
+ * Formats the notification data as the `notify_*` meta attributes that agents receive. An empty
+ * list is formatted as a single space.
  */
 export function notificationMetaAttributes(
   working: WorkingSet,

@@ -24,9 +24,10 @@ import {
 } from "./notification_facts.ts";
 
 /**
- * Creates the four notification pseudo actions around `action` and `end`. If `action` is null,
- * fencing implies the operation, so there is no pre-notification. Returns null if the resource does
- * not use notifications. Source: pe__clone_notif_pseudo_ops.
+ * Creates the notification pseudo actions (pre, confirmed-pre, post, confirmed-post) around a
+ * clone's `action` and its completion action `end`. If `action` is null, fencing implies the
+ * operation, so there is no pre-notification. Returns null if the resource does not use
+ * notifications. Source: pe__clone_notif_pseudo_ops.
  */
 export function createNotificationPseudoActions(
   working: WorkingSet,
@@ -77,7 +78,10 @@ function newNotificationPseudoAction(
 const notificationKey = (resource: Resource, type: string, operation: string): string =>
   `${resource.id}_${type}_notify_${operation}_0`;
 
-/** Creates a clone's notify actions. The flags of its other actions must be final. */
+/**
+ * Creates a clone's notify actions. Call this only after it is settled which of the clone's other
+ * actions are required and runnable.
+ */
 export function createNotifications(working: WorkingSet, clone: Clone): void {
   const { start, stop, promote, demote } = clone.notifications;
   for (const points of [start, stop, promote, demote]) {

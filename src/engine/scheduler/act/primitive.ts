@@ -52,10 +52,13 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
 }
 
 interface Activity {
-  /** The node that is treated as the resource's current one; see `activeNode`. */
+  /**
+   * The node that counts as the resource's current node, even if it runs on several (see
+   * `activeNode`). Null if it is inactive.
+   */
   readonly current: SchedulerNode | null;
   readonly nodes: number;
-  /** The number of active nodes that are online and clean. */
+  /** The number of nodes that run the resource and are online and not unclean. */
   readonly clean: number;
 }
 
@@ -67,8 +70,8 @@ function activityOf(primitive: Primitive): Activity {
 }
 
 /**
- * A partial migration continues only if its source and target are unchanged and the resource is
- * active nowhere else.
+ * Whether a live migration may proceed. A half-finished (partial) migration may only if its source
+ * and target are unchanged and the resource is active on no third node.
  */
 function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: number): boolean {
   const under = primitive.partialMigration;
@@ -77,8 +80,8 @@ function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: num
 }
 
 /**
- * Aborts a partial migration that cannot continue. Returns true if it did; the resource must then
- * stop on both nodes.
+ * Aborts a half-finished live migration that cannot continue. Returns true if it aborted one; the
+ * resource must then stop on both nodes.
  */
 function abortPartialMigration(primitive: Primitive, migrating: boolean): boolean {
   if (primitive.partialMigration === null || migrating) return false;
@@ -86,7 +89,10 @@ function abortPartialMigration(primitive: Primitive, migrating: boolean): boolea
   return true;
 }
 
-/** Whether the resource is multiply active. Unclean nodes count only if it requires fencing. */
+/**
+ * Whether the resource is active on more than one node. Offline and unclean nodes count only if the
+ * resource requires fencing.
+ */
 const isMultiplyActive = (primitive: Primitive, { nodes, clean }: Activity): boolean =>
   (needsFencing(primitive) ? nodes : clean) > 1;
 

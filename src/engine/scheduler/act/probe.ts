@@ -23,7 +23,8 @@ export function scheduleProbes(working: WorkingSet): void {
     online && !unclean && input.probes
   );
   if (nodes.length === 0) return;
-  // From here on, instances are visited by instance number instead of in assignment order.
+  // Assignment reordered each clone's instances. Sort them by instance number again for all later
+  // stages.
   for (const one of working.resources) {
     if (one.kind === "clone") one.children.sort(byInstanceNumber);
   }
@@ -45,7 +46,8 @@ function probeResource(working: WorkingSet, resource: Resource, node: SchedulerN
 }
 
 /**
- * Instances of an anonymous clone are interchangeable, so one probe per node covers all of them.
+ * Schedules the probes of a clone on a node. Instances of an anonymous clone are interchangeable,
+ * so one probe covers all of them.
  */
 function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): void {
   const discovery = resourceDiscoveryOf(clone);

@@ -29,8 +29,8 @@ export interface RecurringOperation {
 }
 
 /**
- * Creates the recurring operations for the next role on the assigned node, and those for the role
- * `stopped` on the other nodes.
+ * Creates the resource's recurring operations: those for its next role on its assigned node, and
+ * those for the role `stopped` on the other nodes.
  */
 export function scheduleRecurring(working: WorkingSet, resource: Primitive): void {
   if (resource.blocked || resource.maintenance) return;
@@ -59,8 +59,8 @@ const NEVER_RECURRING: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether the operation should recur. Operations with the same name and interval are all ignored,
- * because their results cannot be distinguished.
+ * Whether the operation should be scheduled as a recurring one. If two operations have the same
+ * name and interval, neither is scheduled, because their results cannot be distinguished.
  */
 function isRecurring({ input }: Primitive, operation: OperationOptions): boolean {
   const { name, interval, enabled } = operation;
@@ -96,7 +96,10 @@ function monitorActive(
   else if (resource.role === "promoted") after("demote", ORDER.optional | ORDER.needsFirst);
 }
 
-/** Cancels a monitor that belongs to another role, before the role changes. */
+/**
+ * Cancels a recurring monitor that is configured for a role other than the resource's next role.
+ * The cancellation is ordered before the role change.
+ */
 function cancelForRole(working: WorkingSet, recurring: RecurringOperation): void {
   const { resource } = recurring;
   const action = newCancel(working, recurring);
@@ -119,8 +122,8 @@ function changeOfRole({ role, nextRole }: Primitive): string | null {
 }
 
 /**
- * A monitor for the role `stopped` checks on all other nodes that the resource does not run there
- * (recurring_op_for_inactive).
+ * Schedules a monitor for the role `stopped` on every node except the assigned one, to check that
+ * the resource does not run there (recurring_op_for_inactive).
  */
 function monitorStopped(
   working: WorkingSet,

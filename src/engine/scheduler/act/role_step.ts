@@ -17,8 +17,8 @@ import {
 import { scheduleCleanup } from "./cleanup.ts";
 
 /**
- * The next role on the path from `from` to `to`. Going up is start, then promote; going down is
- * demote, then stop.
+ * Returns the next role on the way from role `from` to role `to`. A resource is started before it
+ * is promoted, and demoted before it is stopped.
  */
 export function nextRoleTowards(from: Role, to: Role): Role {
   if (from === to) return from;
@@ -42,8 +42,8 @@ export interface RoleChangeContext {
   readonly working: WorkingSet;
   readonly primitive: Primitive;
   /**
-   * The resource is multiply active and stops on all nodes but the assigned one (multiple-active =
-   * stop_unexpected).
+   * True if the resource is active on several nodes and must stop on all but its assigned node
+   * (multiple-active = stop_unexpected).
    */
   readonly stopUnexpected: boolean;
 }
@@ -101,7 +101,8 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
   for (const node of primitive.runningOn) {
     if (isExpected(steps, node)) continue;
     const target = primitive.partialMigration?.target ?? null;
-    // A partial migration to this node continues, so the resource does not stop here.
+    // This node is the target of a half-finished live migration that will continue, so do not stop
+    // the resource here.
     if (target !== null && node === target && node === primitive.assignedTo) continue;
     const needless = optional && target === null;
     const stop = newAction(working, {
@@ -128,7 +129,10 @@ function start(steps: RoleChangeContext, node: SchedulerNode, optional: boolean)
   if (isExpected(steps, node)) action.pseudo = true;
 }
 
-/** A resource that cannot start cannot be promoted. */
+/**
+ * Creates the promote action, unless the resource cannot start on the node. In that case any
+ * existing promote action there becomes unrunnable.
+ */
 function promote(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
   const at = (task: string) => actionsOnNode(primitive, task, node);

@@ -30,8 +30,8 @@ import { compatibleInstance } from "./compatible_instance.ts";
 import { finishAssignment } from "./finish_assignment.ts";
 
 /**
- * Applies a colocation to `dependent`. Both resources may be members or instances of those that the
- * colocation names.
+ * Applies a colocation to the scores of `dependent`. `dependent` and `primary` may be group members
+ * or clone instances of the resources that the constraint names.
  */
 export function applyColocation(
   a: AssignmentState,
@@ -47,7 +47,8 @@ export function applyColocation(
 }
 
 /**
- * In a colocated group only the first member gets the scores, because the other members follow it.
+ * Applies a colocation whose dependent is a group. If the group's members are colocated, only the
+ * first member's scores change, because the other members follow it.
  */
 function applyToGroup(
   a: AssignmentState,
@@ -94,7 +95,10 @@ function applyWithPrimitive(
   }
 }
 
-/** A mandatory colocation with a group needs the whole group, so it applies to the last member. */
+/**
+ * Applies a colocation whose primary is a group. A mandatory colocation needs the whole group to
+ * run, so the group's last member stands for the primary.
+ */
 function applyWithGroup(
   a: AssignmentState,
   dependent: Primitive,
@@ -125,7 +129,8 @@ function applyToScores(
     if (place === null) {
       scores[node.index] = addScores(-score, old);
     } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
-      // With a mandatory colocation all other nodes are banned, so this one needs no higher score.
+      // A mandatory colocation bans all nodes that do not match the primary's, so a matching node
+      // needs no higher score.
       if (score < INFINITY) scores[node.index] = addScores(score, old);
     } else if (score >= INFINITY) {
       scores[node.index] = addScores(-score, old);
@@ -137,8 +142,8 @@ function applyToScores(
 }
 
 /**
- * Applies a colocation to the dependent's promotion score, which `priority` holds during role
- * selection.
+ * Applies a colocation to the dependent's promotion score. While roles are being chosen, that score
+ * is stored in `priority`.
  */
 function applyToPriority(
   a: AssignmentState,
@@ -204,8 +209,8 @@ function applyInterleaved(
 }
 
 /**
- * Restricts the dependent to the nodes of these instances. If `merged` is set, their scores are
- * added to the dependent's.
+ * Bans the dependent from all nodes to which none of `instances` is assigned. If `merged` is set,
+ * each instance's score on its node is added to the dependent's score there.
  */
 function restrictToNodesOf(
   a: AssignmentState,
@@ -233,13 +238,19 @@ function restrictToNodesOf(
   }
 }
 
-/** The instance's score on its assigned node. A group uses its first assigned member. */
+/**
+ * Returns the clone instance's score on its assigned node. For a cloned group, this is the score of
+ * its first assigned member.
+ */
 function assignedScoreOf(a: AssignmentState, instance: ChildResource): number {
   const placed = primitivesOf(instance).find(({ assignedTo }) => assignedTo !== null);
   return placed === undefined ? 0 : a.assignedScore[placed.index] as number;
 }
 
-/** Colocates the dependent with the instances that will have the colocation's primary role. */
+/**
+ * Colocates the dependent with those instances of a promotable clone whose next role is the
+ * colocation's `primaryRole`.
+ */
 function applyWithPromotable(
   a: AssignmentState,
   dependent: Primitive,
@@ -259,7 +270,8 @@ function applyWithPromotable(
       scores[node.index] = addScores(old, score);
     }
   }
-  // If both roles are promoted, the dependent's unpromoted instances may still run on other nodes.
+  // A colocation of one promoted role with another bans no nodes, because the dependent's
+  // unpromoted instances may still run anywhere.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
   if (score >= INFINITY) restrictToNodesOf(a, dependent, meant, true);
 }

@@ -16,8 +16,8 @@ export function assignAll(working: WorkingSet): void {
 }
 
 /**
- * Assigns one resource. Returns its node, or null if it has none or several. Source: Pacemaker's
- * method `assign`.
+ * Assigns a resource to a node and returns that node. Returns null if it gets no node, or several
+ * as a clone does. Source: Pacemaker's method `assign`.
  */
 export function assign(
   a: AssignmentState,

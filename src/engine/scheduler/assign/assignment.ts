@@ -1,7 +1,4 @@
-/**
- * The state of the assignment stage, in addition to the working set. It lasts for one scheduler
- * run.
- */
+/** Temporary state used while resources are assigned to nodes. It lasts for one scheduler run. */
 import {
   ABSENT,
   type Clone,
@@ -20,19 +17,25 @@ export interface AssignmentState {
   /** By node index: 1 if the node is available to run resources. */
   readonly usable: Uint8Array;
   /**
-   * By resource index: 1 while the resource's scores are being merged. This breaks colocation
-   * cycles.
+   * By resource index: 1 while the resource's node scores are being merged with those of colocated
+   * resources. This stops the recursion on a colocation cycle.
    */
   readonly merging: Uint8Array;
   /** By resource index: the resource's score on its assigned node. */
   readonly assignedScore: Int32Array;
-  /** Promotable clones whose promotion scores have been added. */
+  /**
+   * The promotable clones whose promotion scores have already been added to their instances' node
+   * scores.
+   */
   readonly scored: Set<Clone>;
   /** Promotable clones whose instances are sorted by promotion score. */
   readonly ranked: Set<Clone>;
   /** Cache for `nodeClassesByAttribute`, by attribute name. */
   readonly nodeClasses: Map<string, Int32Array>;
-  /** The number of score merges so far, which `MAX_MERGES` limits. */
+  /**
+   * How often the node scores of colocated resources have been merged in this run. `MAX_MERGES`
+   * limits it.
+   */
   merges: number;
 }
 
@@ -67,8 +70,9 @@ export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean
 }
 
 /**
- * Returns a mutable copy of the scores. With a utilization strategy the copy is recorded, because
- * copying a hash table can change Pacemaker's node order; see `recordTableCopy`.
+ * Returns a mutable copy of a resource's node scores. Unless placement-strategy is `default`, it
+ * also counts the copy with `recordTableCopy`, because Pacemaker's tie-breaking node order changes
+ * each time it copies its hash table of scores.
  */
 export function copyScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
   const copy = scores.slice();
@@ -81,9 +85,10 @@ export function replaceScores(resource: Resource, scores: Int32Array): void {
 }
 
 /**
- * Numbers the nodes so that those with the same attribute value share a number, and so count as one
- * location in a colocation. Values are case-insensitive, and all nodes without the attribute share
- * a number. Returns null if the attribute is unique to each node.
+ * Returns a class number for each node index. Nodes with the same value of `attribute` share a
+ * number, and so count as one location in a colocation. Values are case-insensitive, and all nodes
+ * without the attribute share a number. Returns null for `#uname` and `#id`, which differ on every
+ * node.
  */
 export function nodeClassesByAttribute(a: AssignmentState, attribute: string): Int32Array | null {
   if (attribute === "#uname" || attribute === "#id") return null;

@@ -54,7 +54,8 @@ function distributeInstances(a: AssignmentState, clone: Clone): void {
     a,
     clone,
     counts: clone.allowed.counts,
-    // If every node gets an instance, optional colocations can change nothing.
+    // Optional colocations matter only if there are fewer instances than usable nodes; otherwise
+    // every node gets an instance anyway.
     all: clone.cloneMax < usable,
   };
   const optimal = Math.max(1, usable === 0 ? 0 : Math.floor(clone.cloneMax / usable));
@@ -78,7 +79,10 @@ interface Distribution {
   readonly clone: Clone;
   /** By node index: the number of instances assigned to the node. */
   readonly counts: Int32Array;
-  /** True if optional colocations of the clone apply too, not only mandatory and negative ones. */
+  /**
+   * True if the instances inherit all of the clone's colocations, and false if they inherit only
+   * the mandatory and negative ones.
+   */
   readonly all: boolean;
 }
 
@@ -130,8 +134,9 @@ function assignInstance(
 }
 
 /**
- * Unassigns a cloned group that should have kept its node but was assigned another. Pacemaker 2.1.5
- * does not, so a node can get two instances, and a running cluster would never converge.
+ * Undoes the assignment of a cloned group that was meant to stay on its node but was assigned to
+ * another. Pacemaker 2.1.5 omits this, so a node can get two instances and a running cluster would
+ * never converge.
  */
 function unassignGroupInstance(
   group: Group,

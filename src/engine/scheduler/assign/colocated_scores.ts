@@ -18,7 +18,10 @@ import { hasInfluence } from "./new_colocation.ts";
 interface MergeOptions {
   /** The node attribute of the colocation being followed. */
   readonly attribute: string;
-  /** The factor applied to each merged score. It is negative for an anti-colocation. */
+  /**
+   * The factor by which the other resource's scores are multiplied before they are added. It is
+   * negative for an anti-colocation.
+   */
   readonly factor: number;
   /** Follow colocations to their primaries instead of to their dependents. */
   readonly onward: boolean;
@@ -28,13 +31,16 @@ interface MergeOptions {
   readonly revertible: boolean;
 }
 
-/** A temporary score that marks a node as unusable during a merge. */
+/**
+ * A sentinel score that temporarily marks a node as unusable while the scores of colocated
+ * resources are merged.
+ */
 const UNUSABLE = -100 * INFINITY;
 
 /**
- * Limits the number of merges in one run. Many mutual anti-colocations create too many paths to
- * follow. Beyond the limit only direct colocations count, because a suboptimal plan is better than
- * no plan.
+ * The maximum number of times that one scheduler run merges the scores of colocated resources. Many
+ * mutual anti-colocations create too many chains to follow. Beyond the limit only direct
+ * colocations count, because a suboptimal plan is better than no plan.
  */
 const MAX_MERGES = 500_000;
 
@@ -53,7 +59,8 @@ function addColocatedScores(
   if (a.merging[resource.index] === 1) return scores;
   a.merging[resource.index] = 1;
   a.merges += 1;
-  // The extra copy matches Pacemaker, whose node order depends on the number of copies.
+  // The extra `copyScores` mirrors Pacemaker, whose tie-breaking node order depends on how often
+  // the score table was copied.
   const merged = isNonemptyGroup(resource)
     ? addColocatedScores(a, firstOf(resource), copyScores(a, scores), merging)
     : addOwnScores(a, resource, scores, merging);
@@ -61,8 +68,8 @@ function addColocatedScores(
 }
 
 /**
- * A resource's scores merged with those of its colocation primaries. They determine the assignment
- * order.
+ * Returns a resource's node scores merged with those of the resources that it is colocated with
+ * (its primaries). The result determines the order in which resources are assigned.
  */
 export function scoresWithPrimaries(a: AssignmentState, resource: Resource): Int32Array {
   const merging: MergeOptions = {
@@ -178,8 +185,9 @@ function scaledScore(score: number, factor: number): number {
 }
 
 /**
- * Returns `scores` plus those of the colocation's dependent or primary, and of the resources
- * colocated with that one. By default, a dependent cannot make a non-negative score negative.
+ * Returns `scores` plus the node scores of one `side` of the colocation, and of the resources
+ * colocated with that side. By default, a dependent's scores cannot turn a non-negative score
+ * negative.
  */
 export const mergeColocationScores = (
   a: AssignmentState,
@@ -199,7 +207,10 @@ export const mergeColocationScores = (
     revertible,
   });
 
-/** Adds the preferences of a dependent to the scores of its primary, `resource`. */
+/**
+ * Adds the node scores of the colocation's dependent to those of `resource`, its primary, so that
+ * the primary prefers nodes that suit the dependent.
+ */
 export function addDependentScores(
   a: AssignmentState,
   resource: Resource,

@@ -32,8 +32,8 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
 }
 
 /**
- * Colocates the members of each sequential set, and adjacent sets with each other. An unknown
- * member skips the remaining members.
+ * Creates the colocations of a constraint with resource sets: within each sequential set, and
+ * between adjacent sets. If a set names an unknown resource, its remaining members are skipped.
  */
 function unpackSets(working: WorkingSet, constraint: ColocationSets): void {
   let last: ResourceSet | null = null;

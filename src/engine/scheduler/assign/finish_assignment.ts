@@ -5,7 +5,10 @@ import { OCF, type Primitive, type Resource, type SchedulerNode } from "../state
 import type { Score } from "../../../model/mod.ts";
 import { addCapacity, consumeCapacity } from "./utilization.ts";
 
-/** Flag changes need no tracking during assignment, because propagation has not begun. */
+/**
+ * A flag change listener that does nothing. During assignment, flags are not yet propagated between
+ * actions, so changes need no tracking.
+ */
 const untracked: FlagChangeListener = () => {};
 
 /**
@@ -71,8 +74,8 @@ function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
 }
 
 /**
- * Unassigns and stops a resource whose dependency is missing on its node. Returns false if it had
- * no node.
+ * Unassigns and stops a resource because a resource that it depends on will not run on its node.
+ * Returns false if it was not assigned to any node.
  */
 export function unassignAndStop(resource: Resource, touch: FlagChangeListener): boolean {
   if (resource.kind !== "primitive") {

@@ -6,8 +6,8 @@ import type { SchedulerNode } from "../state/mod.ts";
 import { compareNames } from "../../../model/mod.ts";
 
 /**
- * GLib's merge sort for lists. The comparison of instances is not transitive, so the result depends
- * on the algorithm.
+ * Returns the items sorted with GLib's merge sort algorithm. The exact algorithm matters, because
+ * Pacemaker's comparison of clone instances is not transitive.
  */
 export function mergeSorted<Item>(
   items: readonly Item[],
@@ -51,8 +51,8 @@ const copies = new WeakMap<Int32Array, number>();
 const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[]>();
 
 /**
- * Records that Pacemaker would copy its hash table here. A copy can have a different iteration
- * order.
+ * Records that `copy` is a copy of `scores`. Pacemaker keeps scores in a GLib hash table, whose
+ * iteration order can change with each copy; `nodesInHashTableOrder` reproduces that.
  */
 export function recordTableCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);
@@ -81,7 +81,10 @@ function fillTable(nodes: readonly SchedulerNode[]): readonly SchedulerNode[] {
 
 const empty = (size: number): (Slot | null)[] => new Array(size).fill(null);
 
-/** Pacemaker's string hash. The values 0 and 1 are reserved for free slots. */
+/**
+ * Pacemaker's string hash function. It never returns 0 or 1, because GLib reserves those values for
+ * free hash table slots.
+ */
 function hashOf(text: string): number {
   let hash = 0;
   for (const byte of new TextEncoder().encode(text)) {
@@ -126,8 +129,8 @@ function grow(table: Table): void {
 }
 
 /**
- * Compares node names, with embedded numbers compared numerically. Hash tables are filled in this
- * order.
+ * Compares nodes by name, with embedded numbers compared numerically. Pacemaker inserts nodes into
+ * its hash tables in this order.
  */
 export const byNodeName = (one: SchedulerNode, other: SchedulerNode): number =>
   compareNames(one.name, other.name);

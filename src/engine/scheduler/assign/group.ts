@@ -10,8 +10,8 @@ import { insertThisWithColocation, insertWithThisColocation } from "./new_coloca
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * Returns the node of the first assigned member. Returns null if there is none or the group is not
- * colocated.
+ * Assigns the group's members to nodes, and returns the node of the first member that gets one.
+ * Returns null if none does or the members are not colocated.
  */
 export function assignGroup(
   a: AssignmentState,
@@ -50,8 +50,8 @@ function moveColocationsToMembers(group: Group): void {
   const last = group.children.at(-1);
   if (first === undefined || last === undefined) return;
   for (const colocation of group.thisWith) insertThisWithColocation(first.thisWith, colocation);
-  // An unmanaged member cannot move, and later members would follow it. They therefore get the
-  // group's mandatory colocations directly.
+  // An unmanaged member cannot move, so the members after it would follow it to the wrong node.
+  // Give those members the group's mandatory colocations directly.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {

@@ -15,7 +15,8 @@ import { mergeColocationScores } from "./colocated_scores.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
 /**
- * Sorts the instances in place. The comparison `before` takes precedence over the usual criteria.
+ * Sorts clone instances in place into the order in which they are assigned. The optional comparator
+ * `before` takes precedence over the usual criteria.
  */
 export function sortInstances(
   a: AssignmentState,
@@ -46,7 +47,10 @@ interface InstanceSortKey {
   /** The number of instances already assigned to the instance's node. */
   readonly others: number;
   readonly failed: boolean;
-  /** The colocation score of the instance's node. Null until it is first needed. */
+  /**
+   * The score that the clone's colocations give the instance's current node. It is computed lazily,
+   * and null until then.
+   */
   attraction: number | null;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Keeps interchangeable instances of an anonymous clone on their nodes. If an instance runs on the
- * node assigned to another instance, the two exchange assignments. Pacemaker swaps the instances
- * instead, one per transition. hb plans again after every step, so it would swap them forever.
+ * Keeps the interchangeable instances of an anonymous clone on their current nodes. If an instance
+ * runs on the node that was assigned to another instance, the two exchange assignments. Pacemaker
+ * would move the instances, one per transition; hb computes a new plan after every action, so it
+ * would move them forever.
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 

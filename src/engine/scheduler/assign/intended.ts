@@ -1,6 +1,6 @@
 /**
- * Keeps a resource on the target that an earlier plan chose, even if another node now scores
- * higher. Only a running hb cluster has targets; Pacemaker has no equivalent.
+ * Keeps a resource on the target node that an earlier plan chose for it, even if another node now
+ * scores higher. Pacemaker has no equivalent.
  */
 import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import {
@@ -15,9 +15,10 @@ import {
 import type { IntendedNodes } from "../input.ts";
 
 /**
- * Returns the first node in `preferences` that is an eligible target, or else the best eligible
- * target. Returns null if the resource must stay stopped, because it would use capacity that moving
- * resources need. Returns undefined if normal assignment applies.
+ * Chooses among the target nodes that an earlier plan gave the resource: the first eligible one in
+ * `preferences`, or else the eligible one with the best score. Returns null if the resource must
+ * stay stopped, because it would use capacity that moving resources need. Returns undefined if the
+ * node should be chosen by score as usual.
  */
 export function intendedNode(
   a: AssignmentState,
@@ -41,7 +42,10 @@ export function intendedNode(
   return best === null && !isToBeOff ? undefined : best;
 }
 
-/** Whether the instance is eligible for promotion and its assigned node is a promotion target. */
+/**
+ * Whether an earlier plan chose the instance's assigned node for promotion, and the instance is
+ * still eligible for promotion.
+ */
 export function isIntendedPromotion(working: WorkingSet, instance: ChildResource): boolean {
   const place = singleNodeOf(instance, "next");
   return place !== null && instance.sortIndex >= 0 &&

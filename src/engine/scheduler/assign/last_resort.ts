@@ -1,6 +1,7 @@
 /**
- * Ranks nodes before scores are compared (`SchedulerInput.lastResorts`). A resource goes to a node
- * of a higher rank only if no node of a lower rank can run it. Pacemaker has no such rule.
+ * Ranks nodes before their scores are compared (`SchedulerInput.lastResorts`). Rank 0 is best, and
+ * a resource goes to a worse-ranked (last-resort) node only if no better-ranked node can run it.
+ * Pacemaker has no such rule.
  *
  * A score cannot express this: a negative score forbids a node, and no bonus for the other nodes
  * outweighs an infinite stickiness.
@@ -20,12 +21,15 @@ import {
 import { type AssignmentState, copyScores, isEligibleNode } from "./assignment.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
-/** The resource's scores, with a ban for each node that ranks behind the best usable node. */
+/**
+ * Returns the resource's node scores, with -INFINITY for each last-resort node if a better-ranked
+ * node can run the resource.
+ */
 export function scoresOfBestRank(a: AssignmentState, resource: Primitive): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
-  // Clone instances are exempt: one that fails its check may still be useful, and has no better
-  // node.
+  // Last-resort ranks do not apply to clone instances: an instance that fails its health check may
+  // still be useful, and has no better node to move to.
   if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
   const fit = working.nodes.filter((node) => isEligibleNode(a, resource.allowed, node));
@@ -35,7 +39,9 @@ export function scoresOfBestRank(a: AssignmentState, resource: Primitive): Int32
   return limited;
 }
 
-/** Whether the node ranks behind the one that the resource was assigned to. */
+/**
+ * Whether `node` has a worse last-resort rank for the resource than the resource's assigned node.
+ */
 export function isOutranked(
   working: WorkingSet,
   resource: Primitive,
@@ -46,7 +52,10 @@ export function isOutranked(
   return rankOn(node) > rankOn(resource.assignedTo);
 }
 
-/** The rank of the instance's node for the promoted role. */
+/**
+ * Returns the last-resort rank of the instance's assigned node for the promoted role. Instances
+ * with a lower rank are promoted first.
+ */
 export function promotionRank(working: WorkingSet, instance: ChildResource): number {
   const node = singleNodeOf(instance, "next");
   if (!working.input.lastResorts?.size || node === null) return 0;
@@ -57,8 +66,8 @@ export function promotionRank(working: WorkingSet, instance: ChildResource): num
 }
 
 /**
- * Returns a function that gives a node's worst rank among `first` and all resources that must run
- * on the same node.
+ * Returns a function that gives a node's worst last-resort rank over `first` and all resources that
+ * must run on the same node as `first`.
  */
 function rankingOf(
   { input: { lastResorts } }: WorkingSet,
@@ -74,7 +83,8 @@ function rankingOf(
       sharing.add(other);
     }
   }
-  // An unmanaged resource could not follow the others to a better node.
+  // Ignore the ranks if one of the colocated resources is unmanaged, because it could not follow
+  // the others to a better node.
   if (sharing.values().some(({ managed }) => !managed)) return () => 0;
   const ranks = [...sharing].filter(({ meta }) => meta.targetRole !== "stopped")
     .flatMap(({ baseId }) => lastResorts?.get(baseId) ?? []);

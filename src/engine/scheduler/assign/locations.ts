@@ -121,8 +121,8 @@ export function applyLocations(working: WorkingSet): void {
 }
 
 /**
- * Applies a location to a resource and its children. `scored` is false for group members after the
- * first, because they follow the first member.
+ * Adds a location constraint's scores to a resource and its children. `scored` is false for group
+ * members after the first, which get a score of 0 because they follow the first member.
  */
 function applyLocation(
   working: WorkingSet,

@@ -4,8 +4,8 @@ import { INFINITY, type Role } from "../../../model/mod.ts";
 import { orderTasks } from "../graph/mod.ts";
 
 /**
- * The arguments of `newColocation`. By default a colocation applies to all roles, compares node
- * names, and takes its influence from the dependent's `critical`.
+ * The arguments of `newColocation`. By default a colocation applies to all roles and matches nodes
+ * by name, and `influence` is the dependent's `critical` meta attribute.
  */
 interface ColocationSpec extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
   readonly dependentRole?: Role | null;
@@ -35,15 +35,15 @@ const roleOf = (role: Role | null): Role | null =>
   role === "started" || role === "unknown" ? null : role;
 
 /**
- * Inserts a "this with" colocation. The list is sorted in the order in which the primaries are
- * assigned.
+ * Inserts a colocation into its dependent's `thisWith` list, which is sorted in the order in which
+ * the primaries are assigned to nodes.
  */
 export const insertThisWithColocation = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
 /**
- * Inserts a "with this" colocation. The list is sorted in the order in which the dependents' scores
- * are merged.
+ * Inserts a colocation into its primary's `withThis` list, which is sorted in the order in which
+ * the dependents' scores are added to the primary's.
  */
 export const insertWithThisColocation = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ dependent }) => dependent);

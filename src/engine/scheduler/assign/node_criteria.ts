@@ -42,7 +42,10 @@ export function applyNodeCriteria(working: WorkingSet): void {
   }
 }
 
-/** A resource that is active on one allowed node prefers to stay there. */
+/**
+ * Adds the stickiness to the resource's score on its current node, if it is managed and active on
+ * exactly one allowed node.
+ */
 function applyStickiness(resource: Primitive): void {
   const { managed, stickiness, runningOn, allowed } = resource;
   const [node] = runningOn;
@@ -109,8 +112,8 @@ function applyShutdownLocks(working: WorkingSet): void {
 }
 
 /**
- * Clears the shutdown lock of a resource that is active anyway. Sets a new lock if the resource's
- * only node is shutting down.
+ * Clears the resource's shutdown lock if the resource is active despite the lock. Otherwise locks
+ * the resource to its node if that node is shutting down cleanly.
  */
 function updateShutdownLock(working: WorkingSet, resource: Primitive): void {
   const { lockedTo, runningOn } = resource;

@@ -13,8 +13,8 @@ export function sortedNodes(
   scores: Int32Array,
   active: SchedulerNode | null,
 ): SchedulerNode[] {
-  // With several kinds of capacity the comparison is not transitive, so the result depends on the
-  // initial order, which must match Pacemaker's.
+  // With several utilization attributes, comparing the nodes' free capacity is not transitive. The
+  // sort result then depends on the initial order, which must match Pacemaker's.
   const isBalanced = working.input.options.placementStrategy === "balanced";
   const listed = isBalanced
     ? [...nodesInHashTableOrder(working.nodes, scores)].reverse()
@@ -22,7 +22,9 @@ export function sortedNodes(
   return sorted(working, listed, scores, active);
 }
 
-/** All nodes, the best first, before anything is assigned. */
+/**
+ * Returns all nodes sorted by preference, best first, without regard to any particular resource.
+ */
 export const initialNodeOrder = (working: WorkingSet): SchedulerNode[] =>
   sorted(
     working,
@@ -48,7 +50,10 @@ function sorted(
   );
 }
 
-/** Returns the first node of `sortedNodes`, usually without sorting. Null if no node is allowed. */
+/**
+ * Returns the best node for these scores, or null if no node is allowed. It equals the first
+ * element of `sortedNodes`, but usually avoids the sort.
+ */
 export function bestNode(
   working: WorkingSet,
   usable: Uint8Array,

@@ -30,7 +30,10 @@ import { banInsufficientCapacity } from "./utilization.ts";
 import { intendedNode } from "./intended.ts";
 import { scoresOfBestRank } from "./last_resort.ts";
 
-/** Returns the assigned node, or null. `preferred` is chosen unless another node scores higher. */
+/**
+ * Assigns a primitive to a node and returns that node, or null if it cannot run. `preferred` is
+ * chosen unless another node scores higher.
+ */
 export function assignPrimitive(
   a: AssignmentState,
   resource: Primitive,
@@ -53,8 +56,9 @@ export function assignPrimitive(
 }
 
 /**
- * Assigns the primary, then applies the colocation. An optional colocation is undone if it would
- * leave no eligible node.
+ * Applies a colocation in which `resource` is the dependent, after assigning its primary to a node.
+ * An optional anti-colocation, or a colocation of the promoted role, is undone if it would leave no
+ * eligible node.
  */
 function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colocation): void {
   const { score, dependentRole, primary } = colocation;
@@ -118,7 +122,8 @@ function chooseNode(
     const score = scores[preferred.index] as number;
     if (score >= highest && isEligibleNode(a, resource.allowed, preferred)) return preferred;
   }
-  // Unique instances need no tie-breaker here, because those that can stay are already assigned.
+  // On a tie a resource stays on its current node. Globally unique clone instances skip this rule,
+  // because those that can stay have already been assigned.
   const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;
   if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
   const stays = a.usable[current.index] === 1 && scores[current.index] === highest;

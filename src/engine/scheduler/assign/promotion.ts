@@ -78,7 +78,10 @@ function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildR
   instance.sortIndex = wanted === "promoted" ? INFINITY : instance.priority;
 }
 
-/** A started instance of a promotable clone is unpromoted. */
+/**
+ * Changes the role `started` to `unpromoted`, which is its equivalent for an instance of a
+ * promotable clone.
+ */
 function startUnpromoted(resource: Resource): void {
   if (resource.role === "started") resource.role = "unpromoted";
   for (const child of childrenOf(resource)) startUnpromoted(child);

@@ -18,8 +18,8 @@ import { addScores } from "../../../model/mod.ts";
 import { healthScores, readScore } from "../score_text.ts";
 
 /**
- * Adds promotion scores to the instances' scores for nodes, and raises their priorities
- * (pcmk__add_promotion_scores).
+ * Adds the agents' promotion scores to each instance's node scores, and raises each instance's
+ * priority to its highest promotion score (pcmk__add_promotion_scores).
  */
 export function addPromotionScores(a: AssignmentState, clone: Clone): void {
   if (a.scored.has(clone)) return;

@@ -1,4 +1,7 @@
-/** The lines of `crm_simulate -s`, so that scores can be compared with Pacemaker's. */
+/**
+ * Records scores in the output format of `crm_simulate -s`, so that they can be compared with
+ * Pacemaker's.
+ */
 import {
   ABSENT,
   childrenOf,
@@ -10,7 +13,10 @@ import type { AssignmentState } from "./assignment.ts";
 import { byNodeName } from "./glib_order.ts";
 import { formatScore, type Score } from "../../../model/mod.ts";
 
-/** The score lines collected during assignment. Empty unless `collectScores` is set. */
+/**
+ * Returns the node scores in the output format of `crm_simulate -s`. Empty unless `collectScores`
+ * is set.
+ */
 export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
 
 /** Records the current node scores of a resource and of its children. */

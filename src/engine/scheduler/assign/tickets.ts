@@ -55,7 +55,8 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: TicketDepend
     case "stop":
       return ban(working, resource, ticket);
     case "demote":
-      // A constraint on the promoted role is applied later, when roles are chosen.
+      // If the ticket constraint is for the promoted role, no ban is needed: `chooseInstanceRoles`
+      // demotes the instance later.
       if (role !== "promoted") ban(working, resource, ticket);
       return;
     case "fence":

@@ -31,9 +31,9 @@ export function addCapacity(capacity: Map<string, number>, used: Amounts): void 
 }
 
 /**
- * Bans nodes that lack the capacity for the resource and its mandatory colocations. If no node has
- * that much, it bans only nodes that lack the capacity for the resource itself, and returns the
- * node with the most free capacity. Otherwise it returns null. Source:
+ * Bans the nodes that lack the capacity for the resource together with all resources that must run
+ * with it, and returns null. If no node has that much capacity, it bans only the nodes that cannot
+ * hold the resource alone, and returns the node with the most free capacity. Source:
  * pcmk__ban_insufficient_capacity.
  */
 export function banInsufficientCapacity(
@@ -71,7 +71,7 @@ function nodeWithMostCapacity(nodes: readonly SchedulerNode[]): SchedulerNode | 
   return mostFree;
 }
 
-/** The total utilization of those resources that are still unassigned. */
+/** Sums the utilization of those `resources` that are not yet assigned to a node. */
 function sumOf(resources: ReadonlySet<Resource>): Amounts {
   const sum = new Map<string, number>();
   for (const resource of resources) addNeed(resource, resources, sum);

@@ -25,7 +25,8 @@ export function clearFlag(
 }
 
 /**
- * Clears a flag, and records the action `because` as the reason if it belongs to another resource.
+ * Clears a flag of `action`. If the causing action `because` belongs to another resource, it is
+ * recorded as the reason.
  */
 export function clearFlagWithReason(
   action: GraphAction,
@@ -41,7 +42,7 @@ export function clearFlagWithReason(
   action.reason = flag === "migrateRunnable" ? reason : action.reason ?? reason;
 }
 
-/** Flags as bits, so that several can be tested at once. */
+/** An action's boolean flags as bits, so that several can be tested at once. */
 export const FLAG = { optional: 1, runnable: 2, migrateRunnable: 4 } as const;
 
 export const ownActionFlags = (action: GraphAction): number =>
@@ -69,7 +70,10 @@ export function actionFlags(
   }
 }
 
-/** A group's action is required if one member's is, and runnable if all members' are. */
+/**
+ * Returns the flags of a group's action. It is required if any member's action is required, and
+ * runnable if every member's action is runnable.
+ */
 function groupFlags(
   action: GraphAction,
   group: Group,
@@ -97,7 +101,10 @@ function groupFlags(
   return (optional ? FLAG.optional : 0) | (runnable ? FLAG.runnable : 0);
 }
 
-/** A clone's action is required if one instance's is, and runnable if one instance's is. */
+/**
+ * Returns the flags of a clone's action. It is required if any instance's action is required, and
+ * runnable if any instance's action is runnable.
+ */
 function cloneFlags(
   action: GraphAction,
   clone: Clone,

@@ -9,7 +9,10 @@ export interface ActionIdentity {
   readonly task: string;
   /** The interval of a recurring action. Defaults to 0. */
   readonly interval?: Millis;
-  /** Defaults to `RESOURCE_TASK_INTERVAL`, or to the task if there is no resource. */
+  /**
+   * The action's operation key, such as `web_start_0`. Defaults to `RESOURCE_TASK_INTERVAL`, or to
+   * the task if there is no resource.
+   */
   readonly key?: string;
 }
 

@@ -1,4 +1,4 @@
-/** Edges of the graph: one action comes before another. */
+/** Adds edges to the action graph. An edge means that one action must run before another. */
 import { type GraphAction, ORDER, type OutgoingEdge } from "../state/mod.ts";
 
 /**
@@ -8,8 +8,8 @@ import { type GraphAction, ORDER, type OutgoingEdge } from "../state/mod.ts";
 const MAX_UNINDEXED_EDGES = 16;
 
 /**
- * Adds an edge from `first` to `then`. Returns false and adds nothing if an existing edge between
- * them already has one of the flags. Source: order_actions.
+ * Orders `first` before `then` by adding an edge with these `ORDER` flags. Returns false and adds
+ * nothing if an existing edge between them already has one of the flags. Source: order_actions.
  */
 export function orderActions(first: GraphAction, then: GraphAction, flags: number): boolean {
   if (flags === ORDER.none || first === then) return false;
@@ -28,7 +28,9 @@ export function orderActions(first: GraphAction, then: GraphAction, flags: numbe
   return true;
 }
 
-/** The union of the original flags of all edges between two actions. */
+/**
+ * Returns the union of the `ORDER` flags with which the edges from `first` to `then` were created.
+ */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
   if (first.after.length <= MAX_UNINDEXED_EDGES) return kindsAmong(first.after, then);
   if (then.before.length <= MAX_UNINDEXED_EDGES) return kindsAmong(then.before, first);

@@ -14,7 +14,7 @@ import { nodeAction } from "./create_action.ts";
 import { orderActions } from "./edge.ts";
 import type { Millis } from "../../../model/mod.ts";
 
-/** `on` is unfencing; the others make sure that the node runs nothing. */
+/** A fence device operation. `reboot` and `off` fence a node, and `on` unfences it. */
 type FenceTask = "reboot" | "off" | "on";
 
 /**
@@ -46,7 +46,10 @@ export function fenceAction(
   return action;
 }
 
-/** Marks a node as unclean: resources there may run elsewhere only after its fencing. */
+/**
+ * Marks a node as unclean and creates its fencing action. Its resources may run elsewhere only
+ * after it has been fenced.
+ */
 export function fenceNode(working: WorkingSet, node: SchedulerNode, because: string): void {
   if (node.unclean) return;
   node.unclean = true;
@@ -55,8 +58,8 @@ export function fenceNode(working: WorkingSet, node: SchedulerNode, because: str
 }
 
 /**
- * Whether this partition may fence the node. Without quorum it may fence only its own members,
- * unless no-quorum-policy is `ignore`. Source: pe_can_fence.
+ * Whether this partition may fence the node. A partition without quorum may fence only its own
+ * members, unless no-quorum-policy is `ignore`. Source: pe_can_fence.
  */
 export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
   working.fencingPossible &&
@@ -90,7 +93,8 @@ const isUsable = (node: SchedulerNode): boolean => node.online && !node.unclean 
 /**
  * Orders an action after the unfencing of its node, and schedules that unfencing if the node was
  * never unfenced. This applies to resources with requires = "unfencing", and to fence devices,
- * whose agents often cannot determine their state earlier. Source: pcmk__order_vs_unfence.
+ * whose agents often cannot determine their state before the node is unfenced. Source:
+ * pcmk__order_vs_unfence.
  */
 export function orderAfterUnfencing(
   working: WorkingSet,
@@ -108,10 +112,10 @@ export function orderAfterUnfencing(
 }
 
 /**
- * The priority-fencing-delay for the target. In an even split, the node with the more important
- * resources should win the fence race. The delay therefore applies only without a majority, and
- * only to a target with the highest priority. Source: Pacemaker Explained,
- * "priority-fencing-delay".
+ * Returns how long to delay the fencing of `target` (priority-fencing-delay). In an even split, the
+ * node with the more important resources should win the fence race. The delay therefore applies
+ * only if this partition has no majority and the target has the highest priority. Source: Pacemaker
+ * Explained, "priority-fencing-delay".
  */
 function fencingDelay(working: WorkingSet, target: SchedulerNode): Millis {
   const delay = working.input.options.priorityFencingDelay;

@@ -1,6 +1,6 @@
 /**
- * Finds a resource's actions, and maps between a task such as `start` and its completion task,
- * `running`.
+ * Finds a resource's actions, and maps between a group's or clone's task, such as `start`, and the
+ * pseudo task that marks its completion, such as `running`.
  */
 import type { GraphAction, Resource, SchedulerNode } from "../state/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
@@ -63,8 +63,8 @@ const MEMBER_TASKS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The completion task of a group's or clone's task, such as `running` for `start`. Null if there is
- * none.
+ * Returns the pseudo task that marks the completion of a group's or clone's task, such as `running`
+ * for `start`. Null if there is none.
  */
 export const completionTaskOf = (task: string): string | null =>
   getOwn(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
@@ -80,7 +80,10 @@ export const underlyingTaskOf = (action: GraphAction): string =>
     ? action.meta.get("notify_key_operation") ?? action.task
     : action.task;
 
-/** The instance task that corresponds to an action of the clone. */
+/**
+ * Returns the task of a clone's instances that corresponds to an action of the clone itself, such
+ * as `start` for `running`.
+ */
 export function instanceTask(action: GraphAction): string {
   const point = underlyingTaskOf(action);
   const resource = action.resource;

@@ -24,7 +24,10 @@ export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   return action;
 }
 
-/** Finds or creates a pseudo action of a group or clone, which brackets its children's actions. */
+/**
+ * Finds or creates a pseudo action of a group or clone, which marks the beginning or the completion
+ * of its children's actions.
+ */
 export function resourcePseudoAction(
   working: WorkingSet,
   resource: Resource,
@@ -44,7 +47,8 @@ function judgeRunnable(working: WorkingSet, resource: Resource, action: GraphAct
   if (node === null) {
     action.runnable = false;
   } else if (action.task === "lrm_delete") {
-    // The DC deletes a history without contacting the node.
+    // Deleting a resource's history is always runnable, because the DC does it without contacting
+    // the node.
     action.runnable = true;
   } else if (!node.online) {
     action.runnable = false;
@@ -99,8 +103,8 @@ function quorumPolicy(
 }
 
 /**
- * Whether the resource is active on any node. A cleanly offline node counts only for an unmanaged
- * resource.
+ * Whether the resource is active on any node. A node that is offline but not unclean counts only if
+ * the resource is unmanaged.
  */
 function isActive(resource: Resource): boolean {
   if (resource.kind !== "primitive") return resource.children.some(isActive);

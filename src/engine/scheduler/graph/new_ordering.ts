@@ -22,8 +22,9 @@ type End =
   };
 
 /**
- * Orders `first` before `then`, with `flags` from `ORDER`. An end that names a task is resolved
- * after all actions exist, and matches that task on every node. Source: pcmk__new_ordering.
+ * Records that `first` must run before `then`, with `flags` from `ORDER`. An argument that names a
+ * resource and task is resolved after all actions exist, and matches that task on every node.
+ * Source: pcmk__new_ordering.
  */
 export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDER.none) return;
@@ -79,7 +80,8 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   if (!thenMoves || isInside(first, then) || isInside(then, first)) return;
   const firstTask = ordering.firstAction?.task ?? ordering.firstTask;
   const thenTask = ordering.thenAction?.task ?? ordering.thenTask;
-  // If the first resource also migrates, its migration replaces its start or stop in the ordering.
+  // If the first resource may live-migrate too, the ordering after its start or stop applies only
+  // if it does not actually migrate.
   const unlessMigrated = firstMoves ? ORDER.optional | ORDER.unlessFirstMigrates : ORDER.optional;
   if (firstTask === "start" && thenTask === "start") {
     if (firstMoves) orderTasks(working, first, "migrate_from", then, "migrate_to", ORDER.optional);
@@ -94,8 +96,8 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
 }
 
 /**
- * Orders a task before the migration of `then`. A partial migration has only `migrate_from` left,
- * so that is ordered too.
+ * Orders a task of `first` before the live migration of `then`. If that migration is half finished,
+ * only `migrate_from` remains, so the task is ordered before that too.
  */
 function orderBefore(
   working: WorkingSet,

@@ -19,8 +19,8 @@ import { breakLoadLoops } from "./plan.ts";
  * (pcmk__apply_orderings).
  */
 export function applyOrderings(working: WorkingSet): void {
-  // Creation order matters: an ordering may create a missing action, which later orderings then
-  // find.
+  // Resolve the orderings in creation order, because resolving one may create a missing action that
+  // later orderings refer to.
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new FlagPropagation(working, updateActionForOrderings);
   forEachNewestFirst(working.actions, (action) => blockDependents(settling, action));
