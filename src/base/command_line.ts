@@ -11,7 +11,9 @@ import { ok, refuse, type Result } from "./result.ts";
  */
 export type OptionKind = "flag" | "value" | "maybe";
 
-/** Maps each spelling of an option, without dashes, to its canonical name and its kind. */
+/**
+ * Maps each spelling of a command-line option, without dashes, to its canonical name and its kind.
+ */
 export type KnownOptions = Readonly<Record<string, readonly [meaning: string, kind: OptionKind]>>;
 
 export interface CommandLine {
@@ -86,12 +88,17 @@ export function splitPair(word: string): readonly [name: string, value: string] 
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }
 
-/** Neither fault contains a value, which may be a password. */
+/**
+ * An error in a list of NAME=VALUE arguments. It never contains the VALUE, which may be a password.
+ */
 export type PairFault =
   | { readonly kind: "malformed"; readonly index: number; readonly lastName: string | undefined }
   | { readonly kind: "repeated"; readonly name: string };
 
-/** Reads NAME=VALUE words. With `allowIdentical`, a name may be repeated with the same value. */
+/**
+ * Parses NAME=VALUE arguments into a map. With `allowIdentical`, a name may be repeated with the
+ * same value.
+ */
 export function readPairs(
   words: readonly string[],
   { allowIdentical = false } = {},

@@ -9,7 +9,10 @@ export interface Cidr<Address extends IpAddress = IpAddress> {
   readonly prefix: number | null;
 }
 
-/** Rejects a leading zero, because some programs read it as octal. */
+/**
+ * Parses a dotted IPv4 address, or returns null. An octet with a leading zero is invalid, because
+ * some programs read it as octal.
+ */
 export function parseIpv4(text: string): number | null {
   const parts = text.split(".");
   const isValid = parts.length === 4 &&
@@ -17,7 +20,10 @@ export function parseIpv4(text: string): number | null {
   return isValid ? parts.reduce((sum, part) => sum * 256 + Number(part), 0) : null;
 }
 
-/** Accepts the forms of RFC 4291, section 2.2, without a zone. */
+/**
+ * Parses an IPv6 address in any form of RFC 4291, section 2.2, without a zone. Returns null if it
+ * is invalid.
+ */
 export function parseIpv6(text: string): Uint8Array<ArrayBuffer> | null {
   const url = /^[\da-f:.]+$/i.test(text) ? URL.parse(`http://[${text}]/`) : null;
   if (url === null) return null;

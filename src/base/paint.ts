@@ -18,7 +18,9 @@ const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`
 export const printableInColour = (line: string): string =>
   line.split(OWN_CODES).map((part, index) => index % 2 === 1 ? part : printable(part)).join("");
 
-/** The colour of a resource's state. */
+/**
+ * The terminal colour for each condition of a resource: healthy, in transition, failed or disabled.
+ */
 export const CONDITION_COLOURS = {
   good: "green",
   moving: "yellow",

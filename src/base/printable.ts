@@ -38,7 +38,8 @@ export function printableData<Data>(data: Data): Data {
 }
 
 /**
- * Returns the same object if nothing needs escaping, because a status can be large and rarely does.
+ * Escapes all strings in `data` recursively. Returns `data` itself if nothing needs escaping, which
+ * avoids copying a large status document.
  */
 function escapeDeep(data: unknown): unknown {
   if (typeof data === "string") return printable(data);

@@ -1,4 +1,4 @@
-/** "Did you mean …?" for a mistyped word. */
+/** Suggests a correction ("did you mean …?") for a mistyped word. */
 
 /** Returns a suffix such as `; did you mean "deadtime"?`, or "" if no candidate is similar. */
 export function didYouMean(word: string, candidates: readonly string[]): string {
@@ -6,7 +6,7 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
   return near === null ? "" : `; did you mean "${near}"?`;
 }
 
-/** Longer input is not treated as a typo. */
+/** The length of the longest word for which a spelling correction is suggested. */
 const MAX_WORD = 200;
 
 /** Returns the candidate that was probably meant, or null if none is similar. */
@@ -25,8 +25,9 @@ export function closestMatch(word: string, candidates: readonly string[]): strin
 const normal = (word: string): string => word.toLowerCase().replaceAll(/[-_ ]/g, "");
 
 /**
- * A substring of four or more letters counts as at most one edit, so failback matches
- * auto_failback.
+ * Returns the edit distance between a typed word and a candidate. If one contains the other and
+ * both have four or more letters, the distance is at most 1, so that `failback` matches
+ * `auto_failback`.
  */
 function distanceTo(asked: string, candidate: string, tolerance: number): number {
   const [short, long] = asked.length < candidate.length ? [asked, candidate] : [candidate, asked];

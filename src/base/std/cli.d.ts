@@ -13,7 +13,10 @@ export function parseArgs(
   },
 ): { readonly _: readonly string[] } & Readonly<Record<string, boolean | readonly string[]>>;
 
-/** The form that the build tasks use. `unknown` receives each operand and each other option. */
+/**
+ * The overload of `parseArgs` that the build tasks use. The `unknown` callback receives each
+ * operand and each undeclared option.
+ */
 export function parseArgs<Name extends string>(
   args: readonly string[],
   options: { readonly string: readonly Name[]; readonly unknown: (argument: string) => boolean },

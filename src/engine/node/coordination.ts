@@ -33,18 +33,24 @@ import type { FailoverInput } from "./failover/hypothetical_states.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
-/** Every node rejects an order that is this many deadtimes old, even with the worst clock error. */
+/**
+ * The age, in multiples of `deadtime`, at which every node rejects an order from the DC, even with
+ * the worst clock error.
+ */
 const STALE_ORDER_DEADTIMES = 1.5;
 
 /**
- * The rehearsal repeats because V8 discards the compiled code of functions that have not run
- * recently.
+ * The interval between dry runs of the planner on a standby node. They keep the planner fast,
+ * because V8 discards the compiled code of functions that have not run recently.
  */
 const REHEARSE_EVERY: Millis = 300_000;
 
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
-  /** A large rehearsal advances by one stage in each step. */
+  /**
+   * The planner's dry run that is in progress, or null. A large one advances by one stage per call
+   * of `rehearse`.
+   */
   #rehearsal: Coordinator | null = null;
 
   constructor(private readonly parts: NodeParts) {}
@@ -99,8 +105,8 @@ export class Coordination {
   }
 
   /**
-   * Plans and returns the orders that can begin now. Returns null if this node is not DC or must
-   * not plan yet.
+   * Computes a plan and returns the actions that can begin now. Returns null if this node is not DC
+   * or must not plan yet.
    */
   coordinate(view: ClusterView, now: Instant): CoordinatorDecision | null {
     const { leadership } = this.parts;
@@ -117,8 +123,8 @@ export class Coordination {
     }
     const isNew = since(coordinating.since, now) < config.deadtime;
     if (isNew && this.#isWaitingForJoins(nodes, config)) return null;
-    // Without quorum, the DC's orders could stop resources that other nodes may keep. Each node
-    // stops its own resources when its lease expires.
+    // A DC without quorum does not plan, because it could stop resources that nodes are allowed to
+    // keep running. Each node stops its own resources when its lease expires.
     if (stopsWithoutQuorum(config) && !leadership.quorum.held) return null;
     // A plan from a superseded configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
@@ -194,8 +200,8 @@ export class Coordination {
   }
 
   /**
-   * A new DC waits until its connected peers have joined, so that it spreads resources over all of
-   * them. That takes one exchange of messages, or longer on busy hosts.
+   * True if a connected peer is still joining. A new DC waits for such peers, so that it spreads
+   * resources over all nodes. Joining takes one exchange of messages, or longer on busy hosts.
    */
   #isWaitingForJoins(nodes: readonly ObservedNode[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();

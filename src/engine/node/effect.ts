@@ -14,8 +14,8 @@ export type Effect =
     readonly datagram: Uint8Array;
     readonly to: NodeName | null;
     /**
-     * The message kind, by which a slow link prioritizes. Absent if the datagram is relayed for
-     * another node.
+     * The kind of message in the datagram, which determines its priority on a slow link. Absent if
+     * the datagram is relayed for another node.
      */
     readonly messageKind?: WireMessage["kind"];
   }
@@ -28,23 +28,31 @@ export type Effect =
   | { readonly kind: "askArbiter"; readonly request: ArbiterRequest }
   /** Feeds the watchdog device, which restarts its timeout. */
   | { readonly kind: "feedWatchdog" }
-  /** Pings all ping nodes now, in addition to their interval; `pingAnswered` may follow. */
+  /**
+   * Pings all ping nodes now, in addition to the periodic pings. A `pingAnswered` input may follow.
+   */
   | { readonly kind: "ping" }
-  /** Pings the resources' addresses that this host does not have; `virtualIpAnswered` may follow. */
+  /**
+   * Pings those virtual IPs of the resources that are not assigned to this host. A
+   * `virtualIpAnswered` input may follow.
+   */
   | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }
   /** Verifies that this host could start the resources; `readinessVerified` follows. */
   | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
-  /** A peer's message of an event transfer, which the engine does not read. */
+  /**
+   * Passes a peer's request for logged events, or its response, to the daemon. The engine does not
+   * read the message.
+   */
   | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
   | ConfigEffect
   /** Writes the state to the disk; `persisted` follows. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**
-   * Writes the lease to /run, where it survives a daemon restart but not a reboot. The next
-   * generation may keep running resources until that lease expires. These writes are frequent and
-   * may be lost. `left` is null if there is no lease to inherit.
+   * Writes the lease to /run, where it survives a daemon restart but not a reboot. The next daemon
+   * process may keep resources running until that lease expires. These writes are frequent and may
+   * be lost. `left` is null if there is no lease to inherit.
    */
   | { readonly kind: "lease"; readonly left: InheritedLease | null }
   /** Publishes an event to the log, the status and notifications. */

@@ -20,36 +20,48 @@ import type { Input } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /**
- * An idle node still runs a full step this often, or with every fifth heartbeat if that is less
- * frequent.
+ * An idle node still runs the full update of `Node.step` this often, or with every fifth heartbeat
+ * if that is less frequent.
  */
 const FULL_STEP_INTERVAL: Millis = 1000;
 const FULL_STEP_HEARTBEATS = 5;
-/** The components whose deadlines the fast path handles itself. */
+/**
+ * The names of the deadlines that the idle fast path handles itself, without a full update of the
+ * node.
+ */
 const ROUTINE = ["keepalive", "agents"];
-/** The components whose deadlines each message from a peer postpones. */
+/** The names of the deadlines that move later whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];
 /** The kinds of input that may carry no new information. */
 const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
-  /** When the next full step is due. Null if this node is not idle. */
+  /**
+   * When `Node.step` must next run its full update instead of the fast path. Null if this node is
+   * not idle.
+   */
   #fullStepAt: Instant | null = null;
   /** The earliest deadline that the fast path cannot handle. */
   #due: Instant = NEVER;
-  /** The earliest of the deadlines that cannot change while idle, cached at the last full step. */
+  /**
+   * The earliest of the deadlines that cannot change while the node is idle, cached at the last
+   * full update.
+   */
   #others: Instant = NEVER;
-  /** True if the heartbeat timer had expired when this step began. */
+  /** True if the heartbeat timer had expired when the current `Node.step` call began. */
   #wasDue = false;
   #hasNews = false;
-  /** Null if this step had no datagram. */
+  /**
+   * True if the current `Node.step` call has received no complete message for the engine. Null if
+   * it has received no datagram.
+   */
   #hasNoMessage: boolean | null = null;
-  /** The executor's version when this step began. */
+  /** The executor's change counter when the current `Node.step` call began. */
   #version = 0;
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** Resets the per-step state. Call this at the start of each step. */
+  /** Resets the tracking of new information. Call this at the start of each `Node.step`. */
   begin(input: Input, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
@@ -74,22 +86,26 @@ export class IdleFastPath {
   }
 
   /**
-   * True if this step's datagrams were all fragments, event transfers or discarded. A report of 1,000
-   * resources has 300 fragments, which a node may relay, or discard until it has verified the sender.
-   * A full step for each would delay the heartbeats behind them.
+   * True if all datagrams of the current `Node.step` call were message fragments, transfers of
+   * logged events, or discarded. A report of 1,000 resources has 300 fragments, and a full update
+   * for each would delay the heartbeats behind them.
    */
   get hasNoMessage(): boolean {
     return this.#hasNoMessage === true;
   }
 
-  /** True if this step has brought new information. */
+  /**
+   * True if the current `Node.step` call has brought new information, such as a changed heartbeat
+   * or resource state.
+   */
   get hasNews(): boolean {
     return this.#hasNews || this.parts.executor.version !== this.#version;
   }
 
   /**
-   * True if this step can take the fast path. The periodic full step waits for a heartbeat, because
-   * only a step that sends one can return to idle.
+   * True if the current `Node.step` call can skip the full update. The periodic full update is
+   * postponed until a heartbeat is due, because the node becomes idle again only after it has sent
+   * one.
    */
   canSkipFullStep(now: Instant): boolean {
     return !this.hasNews && this.#fullStepAt !== null && now < this.#due &&
@@ -97,7 +113,9 @@ export class IdleFastPath {
   }
 
   /**
-   * Ends a step and returns the next deadline. @param effects null if the step took the fast path.
+   * Records whether the node is idle at the end of `Node.step`, and returns the next deadline.
+   *
+   * @param effects the effects of the full update, or null if the fast path skipped it.
    */
   end(effects: readonly Effect[] | null, deadlines: Deadlines, now: Instant): Instant {
     if (effects !== null) {

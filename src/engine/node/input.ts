@@ -28,12 +28,15 @@ export interface Datagram {
 
 export type Input =
   /**
-   * The time from `deadline()` has come. After a late wake, this input carries the datagrams that
-   * arrived meanwhile, so that the engine reads them before it declares a peer dead.
+   * The time that `Node.deadline()` returned has come. If the wake-up is late, `queued` has the
+   * datagrams that arrived meanwhile, so that the engine reads them before it declares a peer dead.
    */
   | { readonly kind: "wake"; readonly queued?: readonly Datagram[] }
   | { readonly kind: "datagram" } & Datagram
-  /** Inputs from this host that share one step, because each step visits every resource. */
+  /**
+   * Several inputs from this host, processed in one `Node.step` call because each call visits every
+   * resource.
+   */
   | { readonly kind: "batch"; readonly inputs: readonly Input[] }
   | { readonly kind: "agentFinished" } & OperationEnd
   /** A process of a locally running resource has exited unexpectedly. */
@@ -62,9 +65,15 @@ export type Input =
   | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
   /** This node's external health checks have new results. */
   | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
-  /** The active and enabled units and the virtual IPs on this host, including those that hb runs. */
+  /**
+   * The result of a scan for active or enabled systemd units and virtual IPs on this host,
+   * including those that hb runs.
+   */
   | { readonly kind: "hostScanned"; readonly findings: readonly Stray[] }
-  /** This host's readiness must be verified. The engine verifies nothing before the first such input. */
+  /**
+   * Asks the engine to verify that this host could start its resources. The engine runs no such
+   * verification before the first input of this kind.
+   */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }
   /** The local interface of a cluster link has gone down or come up. */
@@ -85,7 +94,10 @@ export type Input =
     readonly confirm?: true;
     readonly wall: WallTime;
   }
-  /** A message of an event transfer, which the engine only signs and sends. */
+  /**
+   * Asks the engine to sign and send a request for logged events, or a response to one. The engine
+   * does not read the message.
+   */
   | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
   | ConfigInput
   /** Supplies the agents' meta-data if it was not available at start-up. */
@@ -95,7 +107,8 @@ export type Input =
     readonly kind: "persisted";
     readonly problem: string | null;
     /**
-     * True if the write failed and the node entries on the disk could not be invalidated either.
+     * True if the write failed and the saved records of peers' shutdowns and fencings could not be
+     * invalidated either, so obsolete records may remain on the disk.
      */
     readonly keepsEntries?: boolean;
   }
@@ -127,7 +140,10 @@ export type Request =
     readonly value: string | null;
     /** "reboot" is transient and lasts while the node is up. "forever" is permanent. */
     readonly scope: "reboot" | "forever" | "utilization";
-    /** The dampening of a transient attribute. Absent if unchanged. */
+    /**
+     * The dampening delay of a transient attribute, like `attrd_updater --delay`. If absent, the
+     * delay is unchanged.
+     */
     readonly delay?: Millis | undefined;
   } & FromAgent
   | OverrideRequest
@@ -137,7 +153,10 @@ export type Request =
   | { readonly kind: "acknowledge"; readonly unit: string | null }
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
-  /** Changes nothing, and waits for the nodes to verify their readiness again. */
+  /**
+   * Changes nothing, and waits until the nodes have verified again that they could start the
+   * resources.
+   */
   | { readonly kind: "verifyReadiness" }
   /** Fences a node, whatever its state. */
   | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
@@ -177,16 +196,24 @@ interface Forced {
 }
 
 interface FromAgent {
-  /** A resource agent records its state. Such a request needs no quorum. */
+  /**
+   * True if a resource agent sent the request to record its state. Such a request needs no quorum.
+   */
   readonly fromAgent?: boolean | undefined;
 }
 
 export interface BanRequest extends BanScope, Expiring, Forced {
   readonly kind: "ban";
   readonly name: string;
-  /** Null selects the default ID, which requires exactly one node. */
+  /**
+   * The ID of the ban. Null selects the default ID, which is allowed only if the ban names exactly
+   * one node.
+   */
   readonly id: string | null;
-  /** Makes the ban conditional: its ID must have this scope now, or be unused if this is null. */
+  /**
+   * Makes the request a compare-and-swap: the existing ban with this ID must have the given scope.
+   * Null requires that no ban has this ID.
+   */
   readonly replaces?: BanScope | null | undefined;
   /** Checks the request locally and stores nothing. */
   readonly validateOnly?: boolean | undefined;
@@ -196,12 +223,15 @@ export interface BanRequest extends BanScope, Expiring, Forced {
 export interface ClearRequest {
   readonly kind: "clear";
   readonly name: string;
-  /** Null selects all nodes. */
+  /** The node whose bans are lifted. Null selects all nodes. */
   readonly node: NodeName | null;
   /** If true, only bans of the promoted role are lifted. */
   readonly promoted: boolean;
-  /** Null selects the bans that have a default ID. */
+  /** The ID of the ban to lift. Null selects the bans that have a default ID. */
   readonly id: string | null;
-  /** The stage of the two-phase removal of a ban with `except`; see lift_ban.ts. */
+  /**
+   * The phase of the two-phase removal of a ban that applies to all nodes except some; see
+   * lift_ban.ts.
+   */
   readonly stage?: "announce" | "commit" | undefined;
 }

@@ -33,9 +33,12 @@ interface LocalStopState {
    * over long ago.
    */
   readonly mute: boolean;
-  /** Selects the resources that keep running. */
+  /** Selects the resources that keep running while this node stops all others. */
   readonly keeps: ResourcePredicate;
-  /** Set if the node still had a lease. Until it loses that, the stops have no deadline and spare these. */
+  /**
+   * Selects the resources that keep running for as long as this node has its lease; until it loses
+   * the lease, the stops have no deadline. Absent if the node had no lease when it began to stop.
+   */
   readonly keepsWithLease?: () => ResourcePredicate;
 }
 
@@ -46,7 +49,10 @@ export class Lifecycle {
   #localStop: LocalStopState | null = null;
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
-  /** Since when the shutdown has waited for peers to acknowledge the lease exemption. */
+  /**
+   * The time at which the shutdown began to wait for peers to acknowledge the resources that stay
+   * running here, or null.
+   */
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
   #panic: string | null = null;
@@ -60,7 +66,9 @@ export class Lifecycle {
     private readonly progress: ShutdownProgress,
   ) {}
 
-  /** Returns the panic effect, if a panic was decided since the last call. */
+  /**
+   * Returns the effect that self-fences this host, if self-fencing was decided since the last call.
+   */
   drain(): readonly Effect[] {
     const why = this.#panic;
     this.#panic = null;
@@ -73,8 +81,8 @@ export class Lifecycle {
   }
 
   /**
-   * True if the local stop has exceeded the stop budget, or if a stop has failed and this node may
-   * not run resources.
+   * True if this node has been stopping its resources for longer than the time between lease expiry
+   * and `deadtime`, or if a stop has failed and this node may not run resources.
    */
   overdue(config: ClusterConfig, now: Instant): boolean {
     if (this.#localStop?.keepsWithLease && this.hasLeaseOrNeedsNone(config, now)) return false;
@@ -122,7 +130,10 @@ export class Lifecycle {
       : events;
   }
 
-  /** Resources from before a fencing must not regain access to the storage. */
+  /**
+   * Stops the resources that still run from before this node was fenced, so that unfencing does not
+   * give them access to the storage again.
+   */
   stopBeforeUnfencing(now: Instant): readonly Event[] {
     const isReady = this.#localStop === null && !this.executor.isProbing;
     if (!isReady || this.#resourcesToStop().length === 0) return [];
@@ -159,7 +170,10 @@ export class Lifecycle {
     return !stopsWithoutQuorum(config) || this.membership.hasQuorumLease(now);
   }
 
-  /** The other nodes will assume that nothing runs here, so a manual start must be found and undone. */
+  /**
+   * Probes the resources when this node loses its lease. The other nodes will assume that nothing
+   * runs here, so a manually started resource must be found and stopped.
+   */
   #probeIfLeaseEnded(config: ClusterConfig, now: Instant): void {
     const hasLease = this.hasLeaseOrNeedsNone(config, now);
     if (this.#hadLease && !hasLease) {
@@ -169,8 +183,8 @@ export class Lifecycle {
   }
 
   /**
-   * Begins a local stop if the lease has expired, so that the resources are down before peers take
-   * over.
+   * Begins to stop this node's resources if its lease has expired, so that they are down before
+   * peers take over.
    */
   #stopIfLeaseExpired(
     config: ClusterConfig,
@@ -189,13 +203,16 @@ export class Lifecycle {
       : isTwoNodeCluster(config)
       ? "the peer is not receiving this node's heartbeats and is about to take over"
       : "too few nodes acknowledge this node's heartbeats to keep quorum";
-    // Pacemaker: no-quorum-policy=suicide. The local stop also runs, in case the panic command
-    // leaves the host up.
+    // Self-fence, like Pacemaker's no-quorum-policy=suicide. The resources are stopped too, in case
+    // the panic command leaves the host up.
     if (config.noQuorum === "fence") this.#panic = why;
     return this.#beginLocalStop(why, false, keeps, now);
   }
 
-  /** Exempt resources, and healthy instances of promotable clones that are not promoted. */
+  /**
+   * Selects the resources that keep running without quorum under `no_quorum = "demote"`: those that
+   * need no lease, and healthy unpromoted instances of promotable clones.
+   */
   #keptWhenDemoting(units: readonly Unit[]): ResourcePredicate {
     const promotable = new Set(
       units.filter(({ clone }) => clone?.meta.promotable === true)
@@ -207,7 +224,7 @@ export class Lifecycle {
   }
 
   /**
-   * The active resources that a local stop must stop, excluding those whose stop has already
+   * Returns the active resources that `keeps` does not select, except those whose stop has already
    * failed.
    */
   #resourcesToStop(keeps: ResourcePredicate = this.exemption.covers): readonly ResourceId[] {
@@ -273,8 +290,8 @@ export class Lifecycle {
 
   /**
    * Continues the shutdown. The DC moves the resources away; without a DC, or if the DC cannot,
-   * this node stops them. The node leaves only after every probe has finished, because unknown is
-   * not stopped.
+   * this node stops them. The node leaves only after every probe has finished, because an unprobed
+   * resource may be running.
    */
   #handOver(config: ClusterConfig, now: Instant): readonly Event[] {
     const { executor, exemption } = this;
@@ -296,7 +313,10 @@ export class Lifecycle {
     return this.#beginLocalStopWithLease(why, () => this.leftByShutdown(config), now);
   }
 
-  /** Resources keep running without hb only if the other nodes know about them. */
+  /**
+   * Completes the shutdown once the other nodes have acknowledged which resources keep running
+   * here. Stops those resources if no acknowledgement arrives within `deadtime`.
+   */
   #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
     this.exemption.updateForShutdown(config);
     this.#awaitsPeersSince ??= now;

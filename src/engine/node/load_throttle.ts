@@ -20,13 +20,13 @@ import type { LoadThrottleView } from "./snapshot/snapshot.ts";
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
 
 /**
- * Lateness thresholds, as fractions of `keepalive`: the first logs a warning, and the second halves
- * the limit.
+ * Thresholds for a late wake-up of the engine, as fractions of `keepalive`. The first logs a
+ * warning, and the second halves the limit on concurrent agents.
  */
 const WARN_FRACTION = 0.5;
 const THROTTLE_FRACTION = 0.25;
 
-/** The minimum interval between warnings about lateness. */
+/** The minimum interval between warnings that the engine woke late. */
 const WARNING_INTERVAL: Millis = 60_000;
 
 export class LoadThrottle {
@@ -64,7 +64,8 @@ export class LoadThrottle {
 
   /**
    * The limit on concurrent agents: `node_action_limit`, or two per processor as in Pacemaker,
-   * reduced while the engine runs late. A local stop has no limit.
+   * reduced while the engine runs late. There is no limit while the node stops its resources on its
+   * own, as after a loss of quorum.
    */
   agentsAtOnce(phase: SenderPhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;

@@ -47,7 +47,10 @@ import { takeSnapshot } from "./snapshot/take_snapshot.ts";
 
 export class Node {
   #generation: number;
-  /** The previous generation in this boot, which this one succeeds. Null if there was none. */
+  /**
+   * The generation number of this node's previous daemon run since the host booted. Null if there
+   * was none.
+   */
   #succeeds: number | null;
   readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
@@ -57,7 +60,9 @@ export class Node {
   readonly #deadlines: Deadlines;
   readonly #fastPath: IdleFastPath;
   readonly #storage: StorageAccess;
-  /** When the next step is due. A later step reveals that the process was delayed or paused. */
+  /**
+   * When `step` should next be called. A later call reveals that the process was delayed or paused.
+   */
   #expected: Instant;
   #now: Instant = NEVER;
   readonly #out = new EffectQueue<Effect>();
@@ -88,9 +93,11 @@ export class Node {
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // During a local stop, the executor only waits for its agents and needs no timer.
+      // While the node stops its resources on its own, the executor only waits for its agents and
+      // needs no timer.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
-      // A staged plan continues immediately, after all other work that is due.
+      // A plan that is computed in several stages continues immediately, after all other work that
+      // is due.
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
@@ -197,7 +204,7 @@ export class Node {
       case "agentFinished": {
         wall.note(input.wall, now);
         executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
-        // Emit the result before the events that it causes.
+        // Emit the agent's result before the events that it causes.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
         return void this.#out.push(...effects);
@@ -352,7 +359,8 @@ export class Node {
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
     const likeness = change.compareWith(keepalive);
-    // The missing report may contain a transaction that explains the different configuration.
+    // A different configuration is not logged while the peer's report is missing, because that
+    // report may announce a configuration change in progress.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
@@ -398,7 +406,10 @@ export class Node {
     safeguards.configure(config, now);
   }
 
-  /** The full step, which runs every phase. A second run at the same instant changes nothing. */
+  /**
+   * Runs every phase of the node's update, in dependency order. A second run at the same instant
+   * changes nothing.
+   */
   #settle(now: Instant): void {
     this.#updateConfiguration(now);
     this.#detectFailures(now);
@@ -412,13 +423,15 @@ export class Node {
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#emit(...this.#parts.strays.settle());
-    // Last, so that peers and the next daemon see the result of the whole step.
+    // Send and save last, so that peers and the next daemon process see the results of all phases
+    // above.
     this.#sendMessages(now);
     this.#save(now);
   }
 
   /**
-   * Runs first, because all later phases read the configuration. A change needs the arbiter's
+   * Advances a pending configuration change. It runs first, because all later phases read the
+   * configuration. The safeguards are updated before that, because a change needs the arbiter's
    * current vote.
    */
   #updateConfiguration(now: Instant): void {
@@ -431,13 +444,15 @@ export class Node {
   }
 
   /**
-   * Runs before any decision, so that none relies on an expired lease or on a dead peer's report.
+   * Detects dead peers and expired leases. It runs before any decision, so that no decision relies
+   * on an expired lease or on a dead peer's report.
    */
   #detectFailures(now: Instant): void {
     const { entries, leadership, membership, runtimeSettings } = this.#parts;
     membership.expectNoHeartbeats([...this.#activeConfig.added, ...entries.endedAs("added")]);
     for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
-      // This node may have missed the final heartbeat of a peer whose shutdown is on record.
+      // Report a peer whose clean shutdown is on record as left instead of dead. This node may only
+      // have missed its final heartbeat.
       const hasLeft = event.kind === "peerDead" &&
         entries.endingOf(event.node, this.#activeConfig.config, now) === "left";
       this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
@@ -449,8 +464,8 @@ export class Node {
   }
 
   /**
-   * Runs before `#updateRole`, because maintenance mode decides which resources survive a loss of
-   * quorum.
+   * Applies commands and runtime settings. It runs before `#updateRole`, because maintenance mode
+   * decides which resources survive a loss of quorum.
    */
   #applySettings(now: Instant): void {
     const { self, executor, settingExpiry, manualControl, runtimeSettings } = this.#parts;
@@ -460,19 +475,26 @@ export class Node {
     manualControl.update(this.#activeConfig.config, now);
   }
 
-  /** Runs before `#updateRole`, because a generation that was fenced must not remain DC. */
+  /**
+   * Handles storage fencing of this node. It runs before `#updateRole`, because a node that was
+   * fenced must not remain DC.
+   */
   #checkStorageAccess(now: Instant): void {
     const { leadership, lifecycle, safeguards } = this.#parts;
     if (this.#storage.detectFencing(this.#generation, now)) {
       this.#emit(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
-      // The node that fenced this one may be one that it considers off.
+      // Discard the records of which peers are off, because one of those peers may have fenced this
+      // node.
       this.#parts.entries.discardEndings();
     }
     if (safeguards.unfencer.isMissing) this.#emit(...lifecycle.stopBeforeUnfencing(now));
   }
 
-  /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
+  /**
+   * Updates the node's phase, then runs the DC election. The phase comes first, because a node that
+   * is stopping all its resources must not be DC.
+   */
   #updateRole(now: Instant): void {
     const { leadership, lifecycle, links, membership } = this.#parts;
     const { config, units } = this.#activeConfig;
@@ -484,13 +506,19 @@ export class Node {
     if (!membership.hasQuorumLease(now)) links.noteLeaseLost(now);
   }
 
-  /** Runs after `#updateRole`, because a transaction needs the current quorum. */
+  /**
+   * Advances cluster-wide changes of cluster.toml. It runs after `#updateRole`, because such a
+   * change needs the current quorum.
+   */
   #runTransactions(now: Instant): void {
     const { persistence, transactions } = this.#parts;
     this.#out.push(...transactions.settle(persistence.written, now));
   }
 
-  /** Runs after `#updateRole`, because only the testimony of members counts. */
+  /**
+   * Updates the records of which peers have shut down or were fenced. It runs after `#updateRole`,
+   * because only the reports of current members count.
+   */
   #updateEntries(now: Instant): void {
     const { entries, persistence, rejoining } = this.#parts;
     const { config, added, isJoint } = this.#activeConfig;
@@ -502,7 +530,10 @@ export class Node {
     rejoining.settle(config, this.#generation, persistence.unsavedReturns(entries.saved));
   }
 
-  /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
+  /**
+   * Updates the watchdog, the arbiter and fencing. It runs after `#updateRole`, whose result they
+   * depend on, and before planning, which needs the fencing confirmations.
+   */
   #updateSafeguards(now: Instant): void {
     const { executor, lifecycle, safeguards } = this.#parts;
     const { config } = this.#activeConfig;
@@ -513,7 +544,10 @@ export class Node {
     this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));
   }
 
-  /** Probes begin before the DC plans, so that the plan accounts for them. */
+  /**
+   * Starts due probes and monitors, then plans if this node is DC. The probes come first, so that
+   * the plan accounts for them.
+   */
   #runResources(now: Instant): void {
     const { executor, lifecycle: { phase }, throttle, safeguards } = this.#parts;
     executor.maxConcurrentAgents = throttle.agentsAtOnce(phase, this.#activeConfig.config, now);
@@ -602,8 +636,8 @@ export class Node {
   }
 
   /**
-   * Saves the state for the next generation. A clean shutdown leaves neither transient attributes
-   * nor a lease.
+   * Saves the state for the next daemon process. A clean shutdown saves neither transient
+   * attributes nor a lease.
    */
   #save(now: Instant): void {
     const { attributes, executor, leadership, lifecycle } = this.#parts;

@@ -1,15 +1,19 @@
 /**
- * This node's entries in the cluster record: the last generation of each peer, and how it ended.
+ * This node's record of each peer: the peer's last generation, and its *ending* (such as a clean
+ * shutdown or a fencing).
  *
- * An ending spares an absent node from fencing, so it must outlive this daemon. Saving it is not
- * enough: the node may return and acquire resources while this daemon is down or partitioned. An
- * ending is therefore only testimony ("I have not seen the node since") until it is *valid*:
+ * A recorded ending spares an absent node from fencing, so it must outlive this daemon. Saving it
+ * is not enough: the node may return and acquire resources while this daemon is down or
+ * partitioned. An ending is therefore only testimony ("I have not seen the node since") until it is
+ * *valid*:
  *
  * 1. This node or a member has known it without a gap in its lease, or
- * 2. the nodes that testify to it could not all have missed the node's return (`isTestimonySufficient`).
+ * 2. the nodes that testify to it could not all have missed the node's return
+ *    (`isTestimonySufficient`).
  *
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
- * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md has the argument.
+ * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md
+ * has the argument.
  */
 import type { Leadership, PeerReports } from "../coordinator/mod.ts";
 import { type Membership, totalVotesOf } from "../membership/mod.ts";
@@ -41,7 +45,7 @@ export interface EntriesParts {
 
 export interface EntriesView {
   readonly config: ClusterConfig;
-  /** The nodes that a configuration change adds with this node's participation. */
+  /** The nodes that are being added by a configuration change in which this node takes part. */
   readonly added: readonly NodeName[];
   /** True if the node's final report shows no resource that would require fencing. */
   readonly hasLeftCleanly: (node: NodeName) => boolean;
@@ -55,11 +59,20 @@ const GRACE_FRACTION = 0.25;
 export class NodeEntries {
   /** Immutable and replaced on each change, so that callers can compare it by identity. */
   #entries: SavedNodeEntries;
-  /** The nodes whose endings are valid. */
+  /**
+   * The peers whose recorded shutdown or fencing is known to be current: they cannot have returned
+   * since.
+   */
   readonly #valid = new Set<NodeName>();
-  /** When this daemon learned of each fencing. Only a later heartbeat refutes it. */
+  /**
+   * When this daemon learned that each peer was fenced. Only a heartbeat after that time shows that
+   * the fencing failed.
+   */
   readonly #fencedAt = new Map<NodeName, Instant>();
-  /** Generations that sent heartbeats after their fencing. Members' confirmations do not count. */
+  /**
+   * For each peer, a generation that still sent heartbeats after it was fenced. Other members'
+   * confirmations of that fencing are ignored.
+   */
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
 
@@ -72,7 +85,10 @@ export class NodeEntries {
     return this.#entries;
   }
 
-  /** Each field is the same object until its content changes. */
+  /**
+   * The fields of this node's report that describe absent and fenced peers. Each is the same object
+   * until its content changes.
+   */
   get reported(): ReportedEntries {
     const { membership } = this.parts;
     const absent = membership.names.filter((node) => membership.peer(node).kind !== "alive");
@@ -85,8 +101,9 @@ export class NodeEntries {
   }
 
   /**
-   * Invalidates all endings after this host has rebooted or stalled. In a two-node cluster it also
-   * discards them, because the peer may have fenced this node meanwhile.
+   * Stops trusting the recorded shutdowns and fencings of peers after this host has rebooted or
+   * stalled. In a two-node cluster it also discards them, because the peer may have fenced this
+   * node meanwhile.
    */
   noteInterruption(): void {
     this.#valid.clear();
@@ -94,26 +111,33 @@ export class NodeEntries {
   }
 
   /**
-   * Discards all endings. A node whose memory has a gap, as after a snapshot rollback, cannot
-   * testify.
+   * Discards all recorded shutdowns and fencings of peers. After a gap in its memory, such as a
+   * snapshot rollback, this node cannot know whether they have returned.
    */
   discardEndings(): void {
     for (const [node, { generation }] of entriesOf(this.#entries)) this.#set(node, { generation });
   }
 
-  /** Records a fencing or a confirmation, which covers `generation` and all earlier ones. */
+  /**
+   * Records that a node was fenced, or confirmed off by an operator. The record covers `generation`
+   * and all earlier ones.
+   */
   noteFenced(node: NodeName, generation: number, ending: "fenced" | "off", now: Instant): void {
     if (generation < this.parts.leadership.generationOf(node)) return;
     const latest = Math.max(generation, this.#entries[node]?.generation ?? 0);
     this.#validate(node, { generation: latest, ending }, now);
   }
 
-  /** Returns how the node's last generation ended, or null if there is no valid entry for that. */
+  /**
+   * Returns how the node's last generation ended, such as by shutdown or fencing. Returns null if
+   * that is unknown or the node may have returned since.
+   */
   endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): NodeEnding | null {
     const entry = this.#entries[node];
     if (entry === undefined || !this.#valid.has(node)) return null;
     if (this.parts.leadership.generationOf(node) > entry.generation) return null;
-    // The next heartbeat of a node that sent one a moment ago may still refute its fencing.
+    // Do not trust the record while the node's heartbeats are recent, because its next heartbeat
+    // may show that the fencing failed.
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
       (this.#hasSentAfterFencing(node, keepalive) ||
@@ -132,14 +156,17 @@ export class NodeEntries {
       generation <= entry.generation;
   }
 
-  /** The peers with this ending, valid or not. */
+  /**
+   * Returns the peers whose last generation is recorded as having ended in this way, even if they
+   * may have returned since.
+   */
   endedAs(ending: NodeEnding): readonly NodeName[] {
     return entriesOf(this.#entries).flatMap(([node, entry]) => entry.ending === ending ? node : []);
   }
 
   /**
-   * In a two-node cluster with fencing, returns the unseen peer if an earlier daemon in this boot
-   * recorded its ending.
+   * Returns the peer of a two-node cluster with fencing, if this daemon has never seen it and an
+   * earlier daemon in this boot recorded its shutdown or fencing. Otherwise returns no nodes.
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
@@ -159,7 +186,10 @@ export class NodeEntries {
     );
   }
 
-  /** Must run after the election, because only the members' reports count. */
+  /**
+   * Updates the record of each peer's last generation and how it ended. Call this after the DC
+   * election, because only the reports of current members count.
+   */
   settle(view: EntriesView, now: Instant): readonly Event[] {
     const { membership, leadership, reports } = this.parts;
     const { config } = view;
@@ -167,7 +197,8 @@ export class NodeEntries {
     for (const [node] of entriesOf(this.#entries)) {
       if (!names.includes(node)) this.#set(node, undefined);
     }
-    // A node that fences without a majority must trust its confirmations, or it would never finish.
+    // With `no_quorum = "ignore"`, a node fences without a majority. It must trust the fencing
+    // confirmations without a lease, or fencing would never finish.
     const hasLease = config.noQuorum === "ignore" || membership.hasQuorumLease(now);
     const members = leadership.members.flatMap((name) =>
       reports.currentOf(name, membership.peer(name)) ?? []
@@ -181,14 +212,17 @@ export class NodeEntries {
     return events;
   }
 
-  /** The common case, in which the entry needs no update. */
+  /**
+   * True if the peer is alive in its recorded generation and no member reports it as fenced. In
+   * this common case its record needs no update.
+   */
   #isRunning(node: NodeName, members: readonly NodeReport[]): boolean {
     const [peer, entry] = [this.parts.membership.peer(node), this.#entries[node]];
     return peer.kind === "alive" && entry?.generation === peer.generation &&
       entry.ending === undefined && members.every(({ fenced }) => fenced[node] === undefined);
   }
 
-  /** Updates the entry when the node begins a new generation or shuts down cleanly. */
+  /** Updates the record of a peer when that peer begins a new generation or shuts down cleanly. */
   #observe(node: NodeName, { added, hasLeftCleanly }: EntriesView, now: Instant): void {
     const peer = this.parts.membership.peer(node);
     const entry = this.#entries[node];
@@ -209,7 +243,10 @@ export class NodeEntries {
     }
   }
 
-  /** Validates an ending that a member already holds as valid, or to which enough nodes testify. */
+  /**
+   * Accepts that a peer has shut down or was fenced, if a member already trusts that record or
+   * enough nodes report it.
+   */
   #adopt(
     node: NodeName,
     members: readonly NodeReport[],
@@ -217,7 +254,8 @@ export class NodeEntries {
     now: Instant,
   ): void {
     const { self, leadership, membership } = this.parts;
-    // A quorum override outlives the daemon, and is a confirmation until the node returns.
+    // An operator's quorum override confirms that the node is off until it returns, even across
+    // restarts of this daemon.
     if (membership.proxyFor.includes(node) && !leadership.isReachable(node)) {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
@@ -250,7 +288,8 @@ export class NodeEntries {
   /** A fenced generation that still sends heartbeats reveals a fence device that does not work. */
   #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
     const peer = this.parts.membership.peer(node);
-    // After storage fencing, the node finds the confirmation in the report and restarts itself.
+    // A node survives storage fencing, so its heartbeats are no sign of failure. It learns of the
+    // fencing from a peer's report and begins a new generation.
     const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
     if (!this.#hasSentAfterFencing(node, deadtime * GRACE_FRACTION)) return [];
@@ -301,13 +340,14 @@ export class NodeEntries {
 }
 
 /**
- * True if the testimony of `nodes` suffices: an absent node cannot have run resources without one
- * of them knowing.
+ * True if an absent node cannot have run resources without one of `nodes` noticing. Their records
+ * of its shutdown or fencing can then be trusted.
  */
 export function isTestimonySufficient(nodes: readonly NodeName[], config: ClusterConfig): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
-  // One of two nodes runs resources alone only after it has fenced the other. That causes a reboot,
-  // and with it `noteInterruption`, unless the fencing leaves the host running.
+  // In a two-node cluster, the absent node could run resources alone only after fencing the other
+  // node. That reboots the other node, which then discards its records (`noteInterruption`), unless
+  // the fencing method leaves the host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));

@@ -1,4 +1,7 @@
-/** The arguments of `Node`: its configuration, and the state that an earlier generation saved. */
+/**
+ * The constructor arguments of `Node`: its configuration, and the state that the previous daemon
+ * process saved.
+ */
 import type { AgentTraitsMap } from "../executor/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import type {
@@ -26,10 +29,10 @@ export interface NodeInit extends ResumedConfig {
    * none.
    */
   readonly earlyHeartbeatAt?: Instant;
-  /** The state that the previous generation saved, or null. */
+  /** The state that the previous daemon process saved, or null. */
   readonly saved: SavedState | null;
   /**
-   * The lease inherited from the previous generation in this boot (its last `lease` effect), or
+   * The lease that the previous daemon process in this boot saved with its last `lease` effect, or
    * null.
    */
   readonly lease: InheritedLease | null;

@@ -1,8 +1,9 @@
 /**
- * Derives the state of every node from this node's knowledge. No other code does so.
+ * Derives the state (online, offline, unclean, …) of every node from this node's knowledge. No
+ * other code does so.
  *
- * Invariant: only `departed` makes a node offline, and it requires stop evidence
- * (`model/state/stop_evidence.ts`).
+ * Invariant: only the function `departed` marks a node as offline, and it requires evidence that
+ * the node's resources have stopped (`model/state/stop_evidence.ts`).
  */
 import { resourceInstancesOf } from "../executor/mod.ts";
 import { followsCoordinator, type ObservedNode } from "../coordinator/mod.ts";
@@ -79,7 +80,10 @@ function ownNodeState(sources: Sources): ObservedNode {
   };
 }
 
-/** A node that has not learned of its fencing still reports that it is unfenced. */
+/**
+ * Returns the node's unfencing state, unless unfencing is done. `wasFenced` overrides the node's
+ * own report, because a node that has not learned of its fencing still reports that it is unfenced.
+ */
 function unfencingState(
   name: NodeName,
   { unfencing }: FencingReport,
@@ -252,7 +256,10 @@ function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): 
   return isKnown ? { name, standing: "joining", sameConfig, resources } : unknownState;
 }
 
-/** A "stopped" from before a possible manual start is no evidence. */
+/**
+ * Returns the report's resources, but marks as unknown those that an administrator may have started
+ * manually since their last probe.
+ */
 function withoutOutdatedProbes(
   report: NodeReport,
   { manualControl }: Sources,
@@ -282,7 +289,10 @@ const isFollower = (
     ? members.includes(name)
     : membership.isMutual(name) && followsCoordinator(keepalive, self, coordinating.epoch);
 
-/** Only the DC judges absence. A member with quorum expects an unreachable node to count as gone soon. */
+/**
+ * Returns whether an absent node's lease has expired and its shutdown is final. Only the DC
+ * measures this; any other node assumes both while it has quorum.
+ */
 function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidence {
   const { coordinating, absences, quorum } = leadership;
   return coordinating === null
@@ -323,7 +333,10 @@ export function resourcesLeftRunningOn(
   return left ? leftBehind(sources.reports.of(name)) : {};
 }
 
-/** True if the node's final report shows only resources that it has exempted, and no failed stop. */
+/**
+ * True if the node has shut down, no stop failed, and it left only resources running that it had
+ * declared exempt from its lease.
+ */
 export function hasLeftCleanly(
   name: NodeName,
   parts: Pick<NodeParts, "membership" | "reports" | "runtimeSettings">,
@@ -357,8 +370,9 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * The state of an absent node. The stop evidence does not cover the resources in the node's lease
- * exemption. `assumed` evidence covers no resource while a virtual IP's ping replies refute it.
+ * Returns the state of an absent node. Its resources count as stopped, except those that it may run
+ * without a lease. If its stop is only `assumed` and one of its virtual IPs still answers pings,
+ * none count as stopped.
  */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;

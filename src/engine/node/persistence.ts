@@ -23,14 +23,19 @@ import type { SavedState } from "./saved_state.ts";
 /** The pause before a failed write is repeated. */
 const RETRY_DELAY: Millis = 5000;
 
-/** Each field is the same object until its content changes. */
+/**
+ * The parts of `SavedState` that the caller supplies. Each field is the same object until its
+ * content changes.
+ */
 type Contents = Required<Omit<SavedState, "boot" | "resources">>;
 
 export class Persistence {
-  /** The contents of the last write that has begun. */
+  /** The contents of the most recently started write of the state file. */
   #latest: Contents | null = null;
   #executorVersion = -1;
-  /** Needs no timer, because `save` runs with every heartbeat. */
+  /**
+   * When a failed write is retried. This needs no timer, because `save` runs with every heartbeat.
+   */
   #retryAt: Instant = NEVER;
   /** The lease as last written. Undefined before the first write. */
   #lease: InheritedLease | null | undefined;
@@ -40,12 +45,12 @@ export class Persistence {
   readonly #writing: Contents[] = [];
   /** The result of the last completed write. */
   written: { readonly settings: Settings; readonly problem: string | null } | null = null;
-  /** The settings on the disk. Null until this daemon has saved them. */
+  /** The runtime settings that are on the disk. Null until this daemon has saved them. */
   savedSettings: Settings | null = null;
   #unsaved: { readonly of: readonly unknown[]; readonly value: UnsavedRecord | undefined } | null =
     null;
 
-  /** @param savedEntries the node entries that the next daemon would read from the disk. */
+  /** @param savedEntries the records of peers' shutdowns and fencings that are on the disk. */
   constructor(private readonly boot: string, private savedEntries: SavedNodeEntries) {}
 
   /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
@@ -65,7 +70,10 @@ export class Persistence {
     }];
   }
 
-  /** The nodes that have returned, but whose obsolete endings may still be on the disk. */
+  /**
+   * Returns the peers that have returned, but may still be recorded on the disk as shut down or
+   * fenced.
+   */
   unsavedReturns(entries: SavedNodeEntries): readonly NodeName[] {
     const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];
     return (Object.keys(entries) as NodeName[]).filter((node) =>
@@ -75,13 +83,15 @@ export class Persistence {
   }
 
   /**
-   * Lists what is not on the disk yet, for the report, or returns undefined if all is saved. The
-   * result is the same object until its content changes.
+   * Lists the runtime settings and peer records that are not on the disk yet, for this node's
+   * report. Returns undefined if everything is saved. The result is the same object until its
+   * content changes.
    */
   unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedRecord | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
-    // An earlier failure does not predict the result of the write that is in progress.
+    // Report a write error only if it concerns the current settings, because a newer write may
+    // succeed.
     const problem = written?.settings === settings ? written.problem : null;
     const of = [settings, saved, returns.join(), problem];
     if (this.#unsaved?.of.every((part, index) => part === of[index])) return this.#unsaved.value;
@@ -96,8 +106,8 @@ export class Persistence {
   }
 
   /**
-   * Returns the effect that saves the lease for the next generation, if the lease has shrunk or has
-   * grown by a `keepalive`.
+   * Returns the effect that saves the lease for the next daemon process, if the lease now expires
+   * earlier than the saved one, or at least one `keepalive` later.
    */
   saveLease(left: InheritedLease | null, keepalive: Millis): readonly Effect[] {
     const before = this.#lease;

@@ -53,7 +53,10 @@ interface Service {
   readonly promoted: boolean;
 }
 
-/** Yields between the stages of each plan. */
+/**
+ * Computes whether each running resource could fail over. The generator yields between planning
+ * stages, so that the caller can do other work.
+ */
 export function* assessFailover(input: FailoverInput): Generator<void, FailoverView> {
   const services = servicesIn(input);
   const units: UnitFailover[] = [];
@@ -122,10 +125,16 @@ function* assessLoss(
 const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): readonly Service[] =>
   services.filter((one) => providerOf(one, nodes) === null);
 
-/** Some starts and promotions appear only in the plan that follows their prerequisites. */
+/**
+ * The limit on consecutive plans for one simulated node failure. Several are needed, because some
+ * starts and promotions are planned only after their prerequisites have finished.
+ */
 const MAX_PLANS = 4;
 
-/** Plans until the services run or nothing is left to do. Returns the last plan. */
+/**
+ * Simulates consecutive plans until all `services` run or no action is left. Returns the last plan
+ * and its outcome.
+ */
 function* project(
   state: ClusterState,
   services: readonly Service[],
@@ -148,7 +157,7 @@ function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
   return isVerified ? "ready" : "unverified";
 }
 
-/** Collects the obstacles of each unit after the loss of one node. */
+/** Explains what would prevent each unit from failing over after the loss of one node. */
 class Loss {
   readonly #placements: ReadonlyMap<UnitName, Placement>;
   readonly #excluded = new Map<NodeName, ReadonlySet<ResourceId>>();
@@ -165,7 +174,10 @@ class Loss {
     return this.#standbys(unit).flatMap((node) => this.#obstacleOn(node, unit) ?? []);
   }
 
-  /** A unit without an obstacle of its own gets those of a unit that it is colocated with. */
+  /**
+   * Returns the reasons why each `stranded` unit cannot fail over. A unit that only constraints
+   * hold back gets the reasons of a unit that it is colocated with.
+   */
   explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
     const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
@@ -209,7 +221,8 @@ class Loss {
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
-    // The planner treats such a node as offline, but it may be running behind a network partition.
+    // The planner treats a node that has only timed out as offline, but it may still be running
+    // behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
       return { kind: "standing", node: name, standing: "silent" };
     }
@@ -217,7 +230,7 @@ class Loss {
       null;
   }
 
-  /** The other nodes on which the configuration allows the unit. */
+  /** Returns the nodes, except the lost node, on which the configuration allows the unit to run. */
   #standbys({ members }: Unit): readonly ClusterNodeState[] {
     const { lost, input } = this;
     const { config, nodes, now } = input.cluster;

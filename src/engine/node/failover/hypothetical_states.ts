@@ -26,10 +26,11 @@ export interface FailoverInput {
 }
 
 /**
- * The cluster after `lost` has failed and any fencing has succeeded.
+ * Returns the cluster state after the node `lost` has failed and any fencing has succeeded.
  *
- * The DC's memory is left out, because the DC may be the lost node. All nodes therefore reach the
- * same result. Retries are off, because a node that is only tried as a last resort is not ready.
+ * The state omits data that only the DC has, because the DC may be the lost node. All nodes
+ * therefore reach the same result. `retryFailed` is off, because a node that is only tried as a
+ * last resort is not ready.
  */
 export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
   const { cluster } = input;
@@ -50,7 +51,8 @@ export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterSta
 
 function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   const { config, nodes } = input.cluster;
-  // A ping node that both nodes have already lost does not show that the survivor is isolated.
+  // The surviving node counts as isolated if it reaches no ping node, unless the lost node reached
+  // none either.
   const isIsolated = detectsIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesWithout(lost, input);
@@ -105,8 +107,8 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
     : STOPPED_REPORT;
 
 /**
- * Permanent attributes describe a node, so it keeps them. Transient attributes and promotion scores
- * describe its health, so it receives those of the active node.
+ * Returns the attributes that `node` would have if it were healthy: its own permanent attributes,
+ * plus the transient attributes and promotion scores of the `active` node.
  */
 export function healthyAttributes(
   node: NodeName,

@@ -1,4 +1,7 @@
-/** Explains why a node, or the cluster, could not take over a unit. The planner has made the decision. */
+/**
+ * Explains why a node, or the whole cluster, could not take over a unit. This file only words the
+ * reasons; the planner decides whether failover is possible.
+ */
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
   bansNode,
@@ -19,9 +22,10 @@ import { type FailoverInput, votesWithout } from "./hypothetical_states.ts";
 import type { FailoverObstacle } from "./view.ts";
 
 /**
- * A fault or a command that excludes the node, whichever node the planner prefers.
+ * Returns the fault or the administrator's command (such as a ban or standby) that bars the unit
+ * from the node, or null.
  *
- * @param objection the planner's objection to the node.
+ * @param objection the planner's reason for not using the node.
  */
 export function exclusionObstacle(
   unit: Unit,
@@ -68,7 +72,10 @@ function remedyFor(objection: Reason): string | null {
   }
 }
 
-/** A known defect of a node that the planner still uses as a last resort. */
+/**
+ * Returns a known defect that would make the unit fail on the node, such as a failed health check,
+ * or null. The planner still uses such a node as a last resort.
+ */
 export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
@@ -92,7 +99,10 @@ export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObst
   return null;
 }
 
-/** Explains a node that is not excluded, but that the planner did not use although no other remained. */
+/**
+ * Explains why the planner would not fail the unit over to this node, although no fault or command
+ * excludes it. Returns null if no reason is known.
+ */
 export function refusalObstacle(
   unit: Unit,
   { name: node, resources }: ClusterNodeState,
@@ -111,7 +121,12 @@ export function refusalObstacle(
     };
 }
 
-/** @param blocked the planner's reason, if it has one. */
+/**
+ * Returns the general explanation of an impossible failover, for use if no per-node reasons account
+ * for it.
+ *
+ * @param blocked the planner's reason for not placing the unit, if it has one.
+ */
 export function fallbackObstacle(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;

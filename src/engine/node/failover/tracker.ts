@@ -19,12 +19,21 @@ import { assessFailover } from "./assess.ts";
 import type { FailoverInput } from "./hypothetical_states.ts";
 import type { FailoverView, UnitFailover } from "./view.ts";
 
-/** One slow operation must not freeze the result, so an assessment is postponed at most this long. */
+/**
+ * The longest time for which the failover assessment waits for starts and stops to finish, so that
+ * one slow operation cannot freeze its result.
+ */
 const MAX_POSTPONEMENT: Millis = 5000;
-/** A change is logged after it has lasted this long, so that a daemon's restart raises no alert. */
+/**
+ * A change in failover readiness is logged only after it has lasted this long, so that a daemon
+ * restart raises no alert.
+ */
 const REPORT_AFTER: Millis = 10_000;
 
-/** Values that change whenever the result may change. */
+/**
+ * A snapshot of the inputs of the failover assessment, compared element by element to detect
+ * changes.
+ */
 type Basis = readonly unknown[];
 
 export class FailoverTracker {
@@ -35,12 +44,18 @@ export class FailoverTracker {
   #reported = "";
   #unreportedSince: Instant | null = null;
 
-  /** Null until the first assessment has finished, and while this node has no DC. */
+  /**
+   * The latest failover assessment. Null until the first one has finished, and while this node has
+   * no DC.
+   */
   get view(): FailoverView | null {
     return this.#view;
   }
 
-  /** Performs at most one stage of an assessment. Returns true if another stage is ready to run. */
+  /**
+   * Performs at most one stage of the failover assessment. Returns true if another stage is ready
+   * to run.
+   */
   advance(input: FailoverInput, now: Instant): boolean {
     if (input.cluster.coordinator === null) {
       [this.#view, this.#basis, this.#work, this.#outdatedSince] = [null, [], null, null];
@@ -87,10 +102,10 @@ export class FailoverTracker {
 export const cannotFailOver = ({ state }: UnitFailover): boolean =>
   state === "impossible" || state === "unready";
 
-/** A message lists at most this many obstacles for one unit. */
+/** The maximum number of reasons that a message lists for a unit that cannot fail over. */
 const MAX_LISTED = 3;
 
-/** Lists the obstacles, each with its remedy. */
+/** Formats the reasons why a unit cannot fail over, each with its remedy. */
 export const describeObstacles = ({ obstacles }: UnitFailover): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
     "; also, ",

@@ -21,17 +21,20 @@ export interface UnitFailover {
    *   the configuration allows no other node.
    */
   readonly state: "ready" | "unverified" | "unready" | "impossible" | "pinned";
-  /** Also lists the obstacles of other nodes if `to` is ready. */
+  /**
+   * The reasons why nodes cannot take over the unit. May be non-empty even if the node `to` is
+   * ready.
+   */
   readonly obstacles: readonly FailoverObstacle[];
 }
 
 export interface FailoverObstacle {
-  /** The node that cannot take over; null if the obstacle affects the whole cluster. */
+  /** The node that cannot take over the unit; null if the problem affects the whole cluster. */
   readonly node: NodeName | null;
   /** The cause, as a clause for a message to administrators. */
   readonly reason: string;
   /** The fix, as a clause that usually ends with a command. */
   readonly remedy: string;
-  /** Present if the obstacle is a node whose cluster.toml lacks the resource. */
+  /** Present if the failover is prevented by a node whose cluster.toml lacks the resource. */
   readonly isConfigMismatch?: true;
 }

@@ -71,8 +71,9 @@ export class ActionDispatch {
   }
 
   /**
-   * Updates which orders are accepted. While this node's lease is unbroken, the DC gives none of
-   * its orders to another node. An order from before a gap may have been reassigned.
+   * Updates from which DC, and from which sequence number on, this node accepts orders. Orders that
+   * were sent before a gap in this node's lease are rejected, because the DC may have given them to
+   * another node since.
    */
   settle(config: ClusterConfig, now: Instant): void {
     const { leadership: { coordinator }, membership, lifecycle } = this.parts;
@@ -112,7 +113,8 @@ export class ActionDispatch {
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
-      // The DC follows Pacemaker, which stops a resource even if an unmanaged one is ordered after it.
+      // Skip the stop of a resource that this node's shutdown leaves running. The DC may order it
+      // because, like Pacemaker, it stops a resource even if an unmanaged one is ordered after it.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
       // During a pending unfencing the order remains unacknowledged, so the DC repeats it.
       const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";

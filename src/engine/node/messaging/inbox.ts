@@ -1,5 +1,6 @@
 /**
- * Decodes incoming datagrams. A message is accepted only once its sender's generation is verified.
+ * Decodes incoming datagrams. A message is accepted only after the sender's generation is verified
+ * not to be a replay.
  *
  * A node also relays datagrams to peers that receive from it but not from the sender. A relayed
  * datagram keeps its signature, sequence number and timestamp, so a failed link needs no special
@@ -17,11 +18,11 @@ import {
 import type { Effect } from "../effect.ts";
 import { IncompatibleNodes, RejectedDatagramLog } from "./limited_events.ts";
 
-/** The result of one datagram. */
+/** The result of receiving one datagram. */
 export interface InboxResult {
   /** The accepted message, or null if there is none. */
   readonly incoming: ReceivedDatagram | null;
-  /** A message from a generation that is not verified yet. */
+  /** A message that is not accepted, because its sender's generation could still be a replay. */
   readonly unverified?: ReceivedDatagram;
   readonly effects: readonly Effect[];
 }
@@ -118,7 +119,8 @@ export class Inbox {
 
   #count(rejection: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
     const events = this.#rejected.count(rejection, link, now);
-    // Every new generation is unverified at first, so such datagrams are counted but not logged.
+    // The first datagrams of every restarted peer are rejected as possible replays. That is normal,
+    // so they are counted but not logged.
     return rejection === "unproven" ? [] : events.map(reported);
   }
 

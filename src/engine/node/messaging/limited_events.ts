@@ -37,7 +37,7 @@ class RateLimiter<Key> {
 }
 
 interface RejectionStats {
-  /** The total since the daemon started. */
+  /** The number of datagrams rejected for this reason since the daemon started. */
   readonly count: number;
   readonly logged: number;
   readonly at: Instant;
@@ -112,8 +112,9 @@ export class OversizeLog {
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}
 
   /**
-   * @param by the node that the values came from. @param why the exceeded limit, or null if there
-   * is none.
+   * Returns a rate-limited event about oversized values from the node `by`.
+   *
+   * @param why the exceeded limit, or null if no limit was exceeded.
    */
   note(by: NodeName, why: string | null, now: Instant): readonly Event[] {
     return why !== null && this.#rateLimiter.tryAcquire(by, now)

@@ -52,14 +52,15 @@ const REQUEST_INTERVAL_FRACTION = 0.25;
 const MAX_UNBATCHED_NODES = 8;
 
 /**
- * The report that an operation has begun waits this long for the result. A fast operation, such as
- * adding an address, then costs the DC one update instead of two, of which the first would delay
+ * When an operation begins, the report waits this long for its result. A fast operation, such as
+ * adding an address, then reaches the DC in one report, instead of two of which the first delays
  * the second.
  */
 const RESULT_WITHIN: Millis = 5;
 /**
- * Extra wait per change. Many operations take longer, and sending their large report would delay
- * them.
+ * The time per changed resource for which a report waits for operation results, if the total
+ * exceeds `RESULT_WITHIN`. Many concurrent operations take longer, and sending a large report would
+ * delay them.
  */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
@@ -88,9 +89,13 @@ export class Outbox {
    * For each node, the sequence number of the last datagram of the latest full report sent to it.
    */
   readonly #fullReportEnd = new Map<NodeName, number>();
-  /** Peers discard all reports of a generation until it has echoed them or succeeds a verified one. */
+  /**
+   * True once peers may have verified that this daemon's messages are not replays: it has
+   * acknowledged their messages, or succeeds a verified daemon process. Until then peers discard
+   * its reports, so none are sent.
+   */
   #mayBeVerified = false;
-  /** The serial of the last attribute that was sent to each node. */
+  /** For each peer, the serial number of the last attribute update that was forwarded to it. */
   readonly #forwardedSerials = new Map<NodeName, number>();
   #sent = 0;
   /** Heartbeats since the last unrequested broadcast of the full report. */
@@ -151,7 +156,8 @@ export class Outbox {
     const isDue = this.#shouldSendHeartbeat(message, now);
     this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
-    // The heartbeat follows the reports, so its echo counts only for later ones.
+    // The heartbeat is sent after the reports, so its acknowledgements make peers accept only later
+    // reports.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,
@@ -175,7 +181,8 @@ export class Outbox {
       areReportedFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
-    // A command's disk write finishes during its first operation, so both results share one report.
+    // Delay a report that only announces new operations. Saving a command's settings finishes
+    // during the command's first operation, so both results then share one report.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
       this.executor.hasOnlyPendingSince(last.executor);
     if (hasOnlyBegun && !heartbeatFollows) {
@@ -189,7 +196,7 @@ export class Outbox {
     const changes: ReportDelta = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
-      // Send all settings or none, so that no node acts on a partial set.
+      // Send all runtime settings or none, so that no node acts on a partial set.
       settings: last?.settings === settings ? {} : settings,
       attributes: attributeChanges(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
@@ -247,7 +254,10 @@ export class Outbox {
     return sent ?? [];
   }
 
-  /** Repeats the last heartbeat with fresh echoes. Only valid if nothing else has changed. */
+  /**
+   * Repeats the last heartbeat with fresh acknowledgements of the peers' messages. Call this only
+   * if nothing else in the heartbeat has changed.
+   */
   repeatHeartbeat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
     if (this.#lastHeartbeat === null) return [];
     const echoes = {
@@ -329,11 +339,11 @@ export class Outbox {
 
   /**
    * Answers a retransmission request with the lost datagrams, or with the full report if they are
-   * no longer buffered. In a large cluster all peers ask at a cold start, so the answer is
-   * broadcast, and only peers that missed it ask again.
+   * no longer buffered. In a large cluster all peers request the report at a cold start, so the
+   * answer is broadcast.
    *
-   * A request that crossed a full report needs no answer. If that report is lost, the next
-   * heartbeat causes a new request.
+   * A request that the peer sent before the latest full report reached it needs no answer. If that
+   * report is lost, the next heartbeat causes a new request.
    */
   answer(
     { lost, heartbeat, received }: ResendRequest,
@@ -357,15 +367,18 @@ export class Outbox {
     return this.sendFullReport(ownState, null, now);
   }
 
-  /** Requests a heartbeat from every peer, and sends one at the end of this step. */
+  /**
+   * Requests a heartbeat from every peer, and makes this node send its own at the end of the
+   * current `Node.step`.
+   */
   exchangeHeartbeats(now: Instant): readonly Effect[] {
     this.#lastHeartbeatKey = null;
     return this.send({ kind: "want", lost: [], heartbeat: true }, null, now);
   }
 
   /**
-   * Handles a heartbeat that advertises a missing report. Requests the report unless it may still
-   * be in flight.
+   * Handles a heartbeat that advertises a report version that this node lacks. Requests the report
+   * unless it may still be in flight.
    */
   noteMissingReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const missedAt = this.#missedAt.get(from) ?? now;
@@ -447,9 +460,9 @@ export class Outbox {
    */
   #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
     const recipient = to === null ? null : this.#generationOf(to);
-    // A short heartbeat refers to the last full one, so every peer must have that or be able to
-    // request it. A node that has shut down answers no requests, and an unverified generation, such
-    // as a second host with a node's name, cannot make any.
+    // An abbreviated heartbeat refers to the last full heartbeat, so it is allowed only if every
+    // peer can request the full one. A node that has shut down answers no requests, and an
+    // unverified sender, such as a second host with a node's name, cannot make any.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
       this.membership.areAllMutual && this.membership.identity.unverifiedEchoes().length === 0;
     const datagrams = this.codec.write({ to: recipient, at: Math.round(now), message }, mayRefer);

@@ -59,12 +59,16 @@ type LeadershipField =
   | "lacksRevision"
   | "missingReports";
 
-/** The character limit for all reasons together. If there are many, each is truncated. */
+/**
+ * The character limit for all reasons in a report why units are blocked. If there are many, each is
+ * truncated.
+ */
 const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;
 
 /**
- * The length limit for each of `count` reasons. Receivers reject more than `MAX_REASON` characters.
+ * Returns the length limit for each of `count` reasons why units are blocked. Receivers reject a
+ * reason that is longer than `MAX_REASON_LENGTH`.
  */
 const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));

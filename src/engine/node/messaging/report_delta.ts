@@ -18,7 +18,7 @@ export interface ReportDelta
     Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
     Pick<ReportMessage, "settings"> {
   readonly base: number;
-  /** The executor's version at `base`. */
+  /** The executor's change counter at the time of the report version `base`. */
   readonly executor: number;
 }
 
@@ -47,8 +47,8 @@ export const withoutHistories = (report: SentReport): SentReport => ({
 });
 
 /**
- * Compares by identity, because each field is the same object until it changes. `unsaved` is less
- * urgent and is not compared.
+ * True if no field of the report has changed. Fields are compared by identity, because each is the
+ * same object until it changes. `unsaved` is less urgent and is not compared.
  */
 export const areReportedFieldsSame = (one: ReportedFields, other: ReportedFields): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&

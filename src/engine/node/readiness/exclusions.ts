@@ -1,4 +1,7 @@
-/** Finds the resources that a node is not expected to run. Their readiness there is irrelevant. */
+/**
+ * Finds the resources that a node is not expected to run, so that the node need not be ready to
+ * start them.
+ */
 import {
   bansNode,
   type ClusterNodeState,
@@ -12,7 +15,11 @@ import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
 import { bansIn, overridesIn } from "../../settings/mod.ts";
 
-/** @param now seconds since 1970, for rules with dates. */
+/**
+ * Returns the resources that constraints, bans or a stopped target role keep off the node.
+ *
+ * @param now seconds since 1970, for rules with dates.
+ */
 export function excludedResources(
   { name: node, attributes }: Pick<ClusterNodeState, "name" | "attributes">,
   { config, units, settings }: ClusterView,

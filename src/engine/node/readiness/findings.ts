@@ -8,7 +8,9 @@ import {
 } from "../../../model/mod.ts";
 import { colocationClosureOf } from "../../scheduler/mod.ts";
 
-/** A verification that did not pass. `path` has its symbolic links resolved. */
+/**
+ * A reason why this host may be unable to start a resource. `path` has its symbolic links resolved.
+ */
 export type ReadinessProblem =
   & { readonly reason: string }
   & (
@@ -22,7 +24,9 @@ const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
 const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
 const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 
-/** The character limits for one reason, and for all reasons in a report. */
+/**
+ * The character limits for the text of one readiness problem, and for all such texts in a report.
+ */
 const REASON_LIMIT = 400;
 const TOTAL_LIMIT = 32 * 1024;
 
@@ -32,7 +36,12 @@ interface Provider {
   readonly related: ReadonlySet<string>;
 }
 
-/** @param active the resources that ran on this node throughout the verification. */
+/**
+ * Sorts readiness problems into failed and inconclusive. A problem is inconclusive if an inactive
+ * resource, such as an unmounted file system, could explain it.
+ *
+ * @param active the resources that ran on this node throughout the verification.
+ */
 export function classifyReadinessFindings(
   findings: readonly ReadinessFinding[],
   config: ClusterConfig,
@@ -76,7 +85,8 @@ function explains({ resource, related }: Provider, finding: ReadinessFinding): b
     }
     case "interface":
       return isRelated && INTERFACE.test(resource.agent.type);
-    // hb cannot know which files a command reads.
+    // hb cannot know which files a preflight command reads, so any related inactive resource could
+    // explain its failure.
     case "preflight":
       return isRelated;
     case "inconclusive":
@@ -84,7 +94,10 @@ function explains({ resource, related }: Provider, finding: ReadinessFinding): b
   }
 }
 
-/** A mount unit is named after its mount point; see systemd.mount(5). */
+/**
+ * Returns the path that a file system resource provides, if it is known. A systemd mount unit is
+ * named after its mount point; see systemd.mount(5).
+ */
 function mountPoint({ agent, params }: ResourceConfig): string | undefined {
   if (agent.class === "heartbeat") return agent.args[1];
   if (agent.class !== "systemd") return params["directory"] ?? params["link"];

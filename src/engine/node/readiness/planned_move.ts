@@ -5,19 +5,26 @@ import { activeNodesOf, initialScheduleInput, schedule } from "../../scheduler/m
 import type { Request } from "../input.ts";
 import { viewReadiness } from "./view.ts";
 
-/** A ban with its own ID comes from a program such as DRBD's fence handler, and must take effect. */
+/**
+ * True for a move, standby or ban that hb may refuse if the target node is not ready. A ban with
+ * its own ID is never refused, because it comes from a program such as DRBD's fence handler.
+ */
 export const isPlannedMove = (request: Request): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
-/** Besides planned moves, these are the commands that can cause a failback. */
+/**
+ * True if the nodes must verify their readiness again before the request runs: for an explicit
+ * verification, a planned move, or a command that can cause a failback.
+ */
 export const needsFreshReadiness = (request: Request): boolean =>
   isPlannedMove(request) || request.kind === "verifyReadiness" || request.kind === "cleanup" ||
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
 
 /**
- * Compares the plans without and with the command, so colocated resources count too. Returns the
- * reason for the refusal, or null.
+ * Returns the reason to refuse a command that would move a running resource to a node that is not
+ * ready, or null. It compares the plans without and with the command, so colocated resources count
+ * too.
  */
 export function unreadyTargetRefusal(
   { kind }: Request,
