@@ -33,7 +33,7 @@ export interface BatchFile {
  */
 export interface BatchReference {
   /**
-   * `shown` is the digest of the configuration text from which the CIB was printed. `view` is the
+   * `shown` is the digest of the `ClusterConfig` from which the CIB was printed. `view` is the
    * digest of the CIB's `<configuration>` element.
    */
   readonly shown: string;

@@ -1,20 +1,20 @@
 /**
  * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
  *
- *     files ─ parser ─► statements ─ rules ─► draft ─► cluster.toml, annotated with source lines
+ *     files ─ parser ─► statements ─ rules ─► ConfigDraft ─► cluster.toml, citing its sources
  *                           └─► outcomes: carried · changed · needless · left · refused
  *
  * `heartbeat/`, `keepalived/` and `pacemaker/` convert one source format each. `pcs/` parses pcs
  * commands, and `edit/` applies the changes of `crm` and `pcs` to an existing cluster.toml.
  *
  * Invariants
- * - Every source statement has at least one outcome. A statement that no rule handles is reported
- *   as `left` (not converted).
+ * - Every statement in the input has at least one outcome. A statement that no rule handles is
+ *   reported as `left` (not converted).
  * - A comment marks each value that is missing from the source or that the converter changed.
  * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
  *
- * The output is built from a draft instead of a `ClusterConfig`, because administrators will edit
- * it. The draft keeps only their own settings, in their order, with the origin of each key.
+ * The output is built in a `ConfigDraft` instead of a `ClusterConfig`, because administrators will
+ * edit it. It keeps only their own settings, in their order, and records the source of each key.
  */
 export { type Conversion, convertConfigFiles, convertibleFileNames } from "./convert.ts";
 export type { ConversionRemark } from "./statement.ts";

@@ -64,7 +64,10 @@ export class EditedFile {
     return this.#root ??= parseTomlRoot(this.#text);
   }
 
-  /** Records a difference from Pacemaker that the administrator should see. */
+  /**
+   * Adds a message for the administrator, such as a way in which hb behaves differently from
+   * Pacemaker.
+   */
   note(text: string): void {
     this.notes.add(text);
   }

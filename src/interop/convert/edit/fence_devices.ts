@@ -28,7 +28,7 @@ import { attributeSet, convertCibFragment, xmlElement } from "./translate.ts";
 
 export interface FenceDeviceEntry {
   readonly id: string;
-  /** All keys except `nodes` and `level`. */
+  /** The keys of the device's [[fence]] table, except `nodes` and `level`. */
   readonly keys: TomlTable;
   /** The plug of each target node. `levels` has each target's fencing level. */
   readonly plugs: ReadonlyMap<string, string>;
@@ -88,9 +88,9 @@ export function writeFenceDevice(file: EditedFile, device: FenceDeviceEntry): vo
 }
 
 /**
- * Writes a device and assigns levels to its new targets. In hb, all devices on a level must
- * succeed, whereas Pacemaker without a topology needs only one. A new target therefore gets a level
- * after those of the other devices. Existing targets keep their levels.
+ * Writes a fence device and assigns a fencing level for each node that it newly fences. In hb, all
+ * devices on a level must succeed, whereas Pacemaker without a topology needs only one device. The
+ * device therefore goes on a new level after the node's other devices. Existing levels are kept.
  */
 function writeWithLevels(file: EditedFile, device: FenceDeviceEntry): void {
   const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
@@ -177,8 +177,8 @@ export function updateFenceDevice(
 }
 
 /**
- * Returns the current targets as `pcmk_host_list` or `pcmk_host_map`, unless `values` names new
- * targets.
+ * Returns the nodes that a fence device currently fences, as a `pcmk_host_list` or `pcmk_host_map`
+ * parameter. Empty if the device fences all nodes or `values` names new nodes.
  */
 function targetParams(
   file: EditedFile,

@@ -45,8 +45,8 @@ export function addFencingLevel(file: EditedFile, element: Element): void {
     const before = topologyOf(file, node);
     for (const [other, devices] of before) {
       const moved = devices.filter((id) => ids.includes(id));
-      // If a level were split, its remaining devices would report successful fencing with one power
-      // supply still on.
+      // Refuse to move only some devices of a fencing level. With redundant power supplies, the
+      // remaining devices would report success while one supply is still on.
       if (moved.length > 0 && moved.length < devices.length) {
         throw new CibChangeError(
           `${moved[0]} is already part of level ${other} of ${node} (${devices.join(",")}); hb ` +
@@ -64,8 +64,8 @@ export function addFencingLevel(file: EditedFile, element: Element): void {
 }
 
 /**
- * Removes the matching fencing levels. Without a topology any one device suffices, so each device
- * then gets its own level.
+ * Removes the matching fencing levels. In Pacemaker without a topology, any one device suffices to
+ * fence a node. To get the same effect in hb, each device is put on its own level.
  */
 export function removeFencingLevels(
   file: EditedFile,

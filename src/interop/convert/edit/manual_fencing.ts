@@ -8,8 +8,8 @@ import { addManualFencing, missingFenceDevice } from "../../../config/mod.ts";
 import { asNameList, asTomlTable, asTomlTables, type EditedFile, isTable } from "./edited_file.ts";
 
 /**
- * Returns the placeholder device of each node. It recognizes the tables of `addManualFencing`,
- * which `hb node add` also writes.
+ * Returns the name of each node's placeholder: the manual fence device that `addManualFencing`
+ * writes for a node without a real one. `hb node add` writes such devices too.
  */
 const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
   new Map(
@@ -49,7 +49,10 @@ export function removeFencePlaceholders(file: EditedFile, nodes: readonly string
   }
 }
 
-/** Removes the placeholders after the last real fence device has been deleted. */
+/**
+ * Removes the manual fence devices that served as placeholders, once the last real fence device has
+ * been deleted.
+ */
 export function removeOrphanedPlaceholders(file: EditedFile): void {
   const placeholders = placeholdersIn(file);
   if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {

@@ -43,7 +43,8 @@ export function operationKeys(file: EditedFile, operations: readonly Element[]):
   operations.forEach(checkNames);
   const all = xmlElement("operations", {}, operations);
   const tables = convertCibFragment(file, "resources", all, (configuration, copy) => {
-    // A later change may add the promotable clone, so roles are kept for the final validation.
+    // Treat the resource as promotable, so that its operations keep their roles: a later change may
+    // put it in a promotable clone. The finished file is validated afterwards.
     const table = configuration.task.draft.table("[[resource]]");
     new OperationConverter(configuration, table, true).convert([copy]);
   });

@@ -20,7 +20,10 @@ function checkMetaNames(names: Iterable<string>): void {
   }
 }
 
-/** Converts the meta attributes of `element`. `current` holds the keys that remain set. */
+/**
+ * Converts the meta attributes of `element` to cluster.toml keys. `current` holds the object's
+ * existing keys that this change does not replace.
+ */
 export function metaKeys(
   file: EditedFile,
   kind: "resource" | "group" | "clone",
@@ -41,7 +44,8 @@ export function metaKeys(
       const fitting = kind === "clone" && current["unique"] !== true
         ? dropInapplicableCloneLimits(configuration, pairs, promotable)
         : pairs;
-      // A later change may add the promotable clone, so roles are kept for the final validation.
+      // Treat the resource as promotable, so that a promoted `target-role` is kept: a later change
+      // may put it in a promotable clone. The finished file is validated afterwards.
       const table = configuration.task.draft.table(`[[${kind}]]`);
       setMeta(configuration, table, fitting, { kind, promotable: true });
     },

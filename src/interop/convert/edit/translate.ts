@@ -33,8 +33,9 @@ export const removedNames = (values: NvPairUpdates): readonly string[] =>
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
 /**
- * Returns the tables that `rules` writes. Settings that hb adjusts or does not need become notes,
- * unless `refuseNotes` is set. `rules` receives the converter's copy of `element`.
+ * Converts one CIB element by calling `rules` with a copy of it, and returns the resulting TOML
+ * tables. A setting that hb adjusts or does not need adds a note for the administrator, or is an
+ * error if `refuseNotes` is set.
  */
 export function convertCibFragment(
   file: EditedFile,

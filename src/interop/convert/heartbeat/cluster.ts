@@ -4,7 +4,10 @@ import { LOG_FACILITIES } from "../../../config/mod.ts";
 import type { ConfigDraft } from "../draft.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
 
-/** @returns the node names, each spelled as in its first occurrence in ha.cf. */
+/**
+ * Writes a [[node]] table for each node in ha.cf. Returns the node names, each spelled as in its
+ * first occurrence.
+ */
 export function convertNodes(settings: HaCfSettings, draft: ConfigDraft): readonly string[] {
   const { account } = settings;
   const names: string[] = [];

@@ -8,7 +8,7 @@ import type { InputFile } from "../task.ts";
 export interface HaresourcesLine {
   /** The preferred node. Heartbeat ignores its case. */
   readonly node: string;
-  /** The statement for the whole line. */
+  /** The text and source position of the whole haresources line. */
   readonly statement: SourceStatement;
   /** One statement for each resource on the line, such as `IPaddr::10.0.0.1/24`. */
   readonly resources: readonly SourceStatement[];

@@ -28,7 +28,11 @@ import { convertTimes } from "./times.ts";
 /** The path from which Heartbeat on this host reads its configuration. */
 const ACTIVE_HA_CF = "/etc/ha.d/ha.cf";
 
-/** @param host facts about the local host, or null if they are unavailable. */
+/**
+ * Converts ha.cf and haresources, if they are among the input files.
+ *
+ * @param host facts about the local host, or null if they are unavailable.
+ */
 export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | null): void {
   const { draft, account } = task;
   const [config, resources] = [findInputFile(task, "ha.cf"), findInputFile(task, "haresources")];

@@ -10,7 +10,10 @@ import { stripInterfaceAlias } from "./media.ts";
 
 export interface IpaddrArgument {
   readonly address: string;
-  /** The prefix length. If null, that of the address's subnet applies. */
+  /**
+   * The prefix length. Null if the argument has no netmask, so that the prefix length of the host's
+   * subnet applies.
+   */
   readonly prefix: number | null;
   readonly interface: string | null;
   /**
@@ -18,7 +21,10 @@ export interface IpaddrArgument {
    * intended.
    */
   readonly mistake: string | null;
-  /** A remark if hb behaves differently from Heartbeat. */
+  /**
+   * A message for the administrator if hb treats this address differently from Heartbeat, otherwise
+   * null.
+   */
   readonly change: string | null;
 }
 

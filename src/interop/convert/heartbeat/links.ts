@@ -28,7 +28,8 @@ export function convertLinks(
 ): void {
   const { account } = settings;
   const { media, ports } = readMedia(settings);
-  // Skip mcast lines, which specify their own port.
+  // Take the cluster's UDP port from the first link that is not mcast, because mcast lines specify
+  // their own port.
   const first = media.find(({ kind }) => kind !== "mcast");
   const port = (first ?? ports.at(-1))?.port ?? DEFAULT_UDP_PORT;
   convertPort(draft.table("[cluster]"), port, ports, first?.statement.line ?? Infinity);
@@ -125,7 +126,10 @@ function write(
 interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
-  /** The kind of remark to report for this choice, if any. */
+  /**
+   * How the choice is reported: `changed` if it differs from ha.cf, `left` if the administrator
+   * must review it. Unset if there is nothing to report.
+   */
   readonly fate?: "changed" | "left";
   readonly text?: string;
 }
@@ -179,7 +183,8 @@ function choose(
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
     return { kind: "bcast", fate: "left", text };
   }
-  // With three or more nodes, running on a node would identify only that node's address.
+  // Suggest running hb convert on a node only for two-node clusters. With more nodes, that would
+  // identify only the local node's address.
   const finder = nodes.length > 2
     ? ""
     : ", or run hb convert on one of the nodes to detect the addresses";
@@ -193,8 +198,9 @@ const wanted = (nodes: readonly string[]): string =>
 const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 
 /**
- * Maps addresses to nodes if this host is one of two nodes: the local interface has one address,
- * and ha.cf has the other.
+ * Determines both nodes' addresses on a ucast link if the local host is one of exactly two nodes:
+ * its own address comes from the local interface, and the peer's from ha.cf. Null if that is not
+ * possible.
  */
 function addressesHere(
   interfaceName: string,

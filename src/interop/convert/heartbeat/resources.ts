@@ -15,7 +15,10 @@ interface Resource {
   readonly script: HaresourcesScript | null;
 }
 
-/** The nodes, host facts and output that the conversion of haresources needs. */
+/**
+ * The inputs for converting haresources, and the objects that collect the generated cluster.toml
+ * and the remarks.
+ */
 export interface HaresourcesContext {
   readonly nodes: readonly string[];
   /** Facts about the local host, or null if it is not a cluster node. */
@@ -24,7 +27,10 @@ export interface HaresourcesContext {
   readonly account: OutcomeLedger;
 }
 
-/** @returns the virtual IPs among the converted resources. */
+/**
+ * Writes the [[resource]] and [[group]] tables for haresources. Returns the virtual IPs among the
+ * resources.
+ */
 export function convertHaresources(
   lines: readonly HaresourcesLine[],
   place: HaresourcesContext,
@@ -39,7 +45,7 @@ export function convertHaresources(
   return all.flatMap(({ address }) => address ?? []);
 }
 
-/** The first statement that used each address or script. */
+/** Maps each address or resource script to its first occurrence in haresources. */
 type Seen = Map<string, SourceStatement>;
 
 /** Records a use of an address or script, and returns the statement that used it first, if any. */
@@ -54,8 +60,8 @@ const ON_HOST =
   "status every 10 seconds. If the service is a systemd unit, use systemd:NAME instead.";
 
 /**
- * Writes a line's group, named after its main service, and the preferred node. A single resource
- * needs no group.
+ * Writes the [[group]] and the preferred node for one line of haresources. The group is named after
+ * its main service. A line with a single resource gets no group.
  */
 function group(
   { node, statement }: HaresourcesLine,

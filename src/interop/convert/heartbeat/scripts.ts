@@ -8,7 +8,8 @@ import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
 import type { LocalHostFacts } from "../task.ts";
 
 /**
- * The OCF parameter names for each wrapper's positional arguments. Those after `?` are optional.
+ * Heartbeat's scripts that only wrap an OCF agent, each with the OCF parameter names for its
+ * positional arguments. Names after `?` are optional.
  */
 const WRAPPERS: Readonly<Record<string, string>> = {
   Delay: "? startdelay stopdelay",

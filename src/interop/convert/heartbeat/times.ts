@@ -24,11 +24,14 @@ interface Time {
 /** Heartbeat's defaults, as printed by `heartbeat -D` in version 3.0.6. */
 const HEARTBEAT_KEEPALIVE: Time = { value: 1000, statement: null };
 const HEARTBEAT_DEADTIME: Time = { value: 30_000, statement: null };
-/** hb's defaults. */
+/** hb's default keepalive and deadtime. */
 const KEEPALIVE: Millis = 1000;
 const DEADTIME: Millis = 10_000;
 
-/** @returns the keepalive and deadtime of the converted cluster. */
+/**
+ * Writes keepalive, deadtime, warntime and initdead to [cluster]. Returns the resulting keepalive
+ * and deadtime.
+ */
 export function convertTimes(settings: HaCfSettings, cluster: DraftTable) {
   const { account } = settings;
   const read = (name: TimeName) => {

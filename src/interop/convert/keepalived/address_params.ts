@@ -12,8 +12,8 @@ export interface HostAddress {
 }
 
 /**
- * Returns the interface of a virtual IP. Null if the subnet selects the interface, which hb
- * supports only for IPv4.
+ * Returns the interface of a virtual IP. If none is configured, returns null for IPv4, for which hb
+ * selects the interface by subnet, and a placeholder for IPv6.
  */
 export const interfaceOf = ({ address, instance }: HostAddress): string | null =>
   address.interface ?? instance.directives.get("interface")?.args[0] ??
@@ -46,7 +46,8 @@ export function addressParams(
   }
   const garp = (keyword: string) =>
     common(keyword, ({ instance }) => garpTime(instance, keyword, reporter));
-  // The last address of an instance gets the routes, so that they are added after all addresses.
+  // Attach a VRRP instance's routes to its last virtual IP, so that they are added after all its
+  // addresses.
   const isLast = definitions[0]?.address === definitions[0]?.instance.addresses.at(-1);
   const params = {
     address: common("prefix length", ({ address }) => address.address),

@@ -27,17 +27,21 @@ interface Use {
 type Uses = readonly [Use, ...Use[]];
 
 export class TrackingChecks {
-  /** The names of the check resources already written, keyed by definition and hosts. */
+  /**
+   * The names of the `ocf:hb:check` resources generated so far, keyed by the check's definition and
+   * its hosts.
+   */
   readonly #names = new Map<string, string>();
 
   constructor(readonly reporter: KeepalivedReporter) {}
 
   /**
-   * Writes the check resources, and returns their effects on the placement of one unit.
+   * Writes an `ocf:hb:check` resource for each tracked check. Returns how the checks affect the
+   * placement of one VRRP instance or sync group.
    *
-   * @param tracked the checks that the unit's instances track.
+   * @param tracked the checks that the instance or sync group tracks.
    *
-   * @param hosts the hosts that define those instances.
+   * @param hosts the hosts that define the instance or sync group.
    */
   effectsOf(
     tracked: readonly TrackedCheck[],
@@ -166,8 +170,8 @@ const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly U
     .flatMap(([first, ...rest]): readonly Uses[] => first ? [[first, ...rest]] : []);
 
 /**
- * Returns the location rules and scores for one use of a check. The operator `ne` also matches a
- * node that has no result yet.
+ * Returns the location rules and scores that express one tracked keepalived check. The rules use
+ * `ne` so that a node without a check result counts as failing.
  */
 function conditionsOf(
   check: string,

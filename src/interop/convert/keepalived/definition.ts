@@ -157,7 +157,10 @@ function scriptParams(directives: Directives, reporter: KeepalivedReporter): Par
   };
 }
 
-/** Converts a process check. hb polls every second, so a delay of N seconds spans N + 1 results. */
+/**
+ * Converts `vrrp_track_process` to parameters of `ocf:hb:check`. hb polls every second, so a delay
+ * of N seconds becomes a `fall` or `rise` count of N + 1.
+ */
 function processParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
   const command = processCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {

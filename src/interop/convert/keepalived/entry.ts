@@ -60,8 +60,8 @@ const OUTERMOST: ReadonlySet<string> = new Set([
 const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
 
 /**
- * Parses a file once for each host, and registers its statements in the account. A line that
- * applies to several hosts is still one statement.
+ * Parses a keepalived.conf once for each host, and registers its statements so that the conversion
+ * can record their outcomes. A line that applies to several hosts is registered once.
  */
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();
@@ -165,8 +165,8 @@ export class KeepalivedParser {
     text: string,
     block: readonly KeepalivedEntry[] | null,
   ): KeepalivedEntry {
-    // A block header without arguments is not registered as a statement, because only the block's
-    // lines carry settings.
+    // Do not register a block header without arguments, such as `global_defs {`, as a statement to
+    // convert. Only the lines in the block carry settings.
     const isBareHeader = block !== null && block.length > 0 && words.length === 1;
     const statement = isBareHeader
       ? { file: this.file.name, ...placeOf(first), text }

@@ -12,7 +12,7 @@ import { hostsNamedIn } from "./source_lines.ts";
 export interface KeepalivedHost {
   /** The node name for cluster.toml, or a placeholder if it is unknown. */
   readonly name: string;
-  /** A comment that explains where the name comes from. */
+  /** The comment for cluster.toml that explains how the node name was determined. */
   readonly nameFrom: string;
   /** The host's parsed configuration, or null if its file was not given. */
   readonly entries: readonly KeepalivedEntry[] | null;
@@ -69,7 +69,10 @@ function isFileOf({ name, text }: InputFile, { interfaces }: HostFacts): boolean
   return source === undefined ? name.startsWith("/etc/keepalived/") : held.includes(source);
 }
 
-/** Creates a placeholder for a peer whose own file was not given. */
+/**
+ * Creates a host with a placeholder name, for a VRRP peer whose keepalived.conf was not passed to
+ * `hb convert`.
+ */
 export const placeholderHost = (number: number, isOnly: boolean): KeepalivedHost => ({
   name: placeholderFor(isOnly ? "other host" : `other host ${number}`),
   nameFrom: UNKNOWN,

@@ -96,8 +96,8 @@ function reportRemainingEntries(
           ...GLOBAL_DEFS_OMISSIONS.keys(),
         ]);}
     }
-    // A line is harmless to drop only if its block has no effect, such as a check that nothing
-    // tracks.
+    // The remaining lines of a block are reported as unnecessary only if the whole block has no
+    // effect, such as a `vrrp_script` that no instance tracks. Otherwise they need review.
     const isUnused = TOP_LEVEL_OMISSIONS.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
@@ -107,7 +107,10 @@ function reportRemainingEntries(
   }
 }
 
-/** Flattens an entry to its statements. A block header without arguments is not a statement. */
+/**
+ * Returns a keepalived.conf entry and all entries nested in it. Block headers without arguments are
+ * omitted, because they carry no setting.
+ */
 const linesWithin = (entry: KeepalivedEntry): readonly KeepalivedEntry[] => {
   const lines = entry.block ?? [];
   return [

@@ -5,7 +5,8 @@ import type { KeepalivedReporter } from "./reporter.ts";
 import type { VirtualRouter } from "./unit.ts";
 
 /**
- * Writes the nodes and their links. Returns all hosts, including peers whose files were not given.
+ * Writes the [[node]] and [[link]] tables. Returns all hosts, including placeholders for peers
+ * whose keepalived.conf is not among the input.
  */
 export function writeNodes(
   hosts: readonly KeepalivedHost[],
@@ -39,7 +40,7 @@ const NO_QUORUM = "(*) As in VRRP, the last surviving node runs the virtual IPs,
 /** The unicast address of each host in one virtual router. */
 interface Unicast {
   readonly addresses: ReadonlyMap<KeepalivedHost, string>;
-  /** The addresses of peers whose own files were not given. */
+  /** The addresses of VRRP peers whose keepalived.conf is not among the input. */
   readonly strangers: readonly string[];
   readonly entries: readonly KeepalivedEntry[];
 }
@@ -55,8 +56,8 @@ function unicastOf(router: VirtualRouter): Unicast | null {
     const source = directives.get("unicast_src_ip");
     if (source !== undefined) addresses.set(host, addressIn(source));
   }
-  // A host without `unicast_src_ip` has the one address that the others list as a peer and it does
-  // not.
+  // Infer the address of a host without `unicast_src_ip`: it is the one address that appears in
+  // other hosts' `unicast_peer` lists but not in this host's list.
   for (const { host, peers } of router) {
     if (addresses.has(host)) continue;
     const others = new Set([...addresses.values(), ...peers.map(addressIn)]);
@@ -119,7 +120,10 @@ function writeLink(
   table.set("addresses", Object.fromEntries(addresses), reporter.cite(unicast.entries));
 }
 
-/** The TTL limits protect against forged advertisements. hb signs its messages instead. */
+/**
+ * Matches the TTL options of a `unicast_peer` line. They protect against forged VRRP
+ * advertisements, and can be dropped because hb signs its messages.
+ */
 const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
 
 /**

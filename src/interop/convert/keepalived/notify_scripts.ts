@@ -16,7 +16,10 @@ interface Script {
 
 interface Target {
   readonly resource: string;
-  /** Lines that start or stop a service which hb now manages. */
+  /**
+   * The notify lines that only start or stop a service. They are not converted, because the service
+   * becomes a resource.
+   */
   readonly replaced: ReadonlySet<KeepalivedEntry>;
   /** Returns an instance's base priority, which applies while no location rule matches. */
   readonly priorityOf: (instance: VrrpInstance) => number;

@@ -1,8 +1,10 @@
 /**
- * Directives that have no key in cluster.toml. Source: keepalived.conf(5).
+ * Lists the keepalived directives that have no key in cluster.toml, with the reason for each.
+ * Source: keepalived.conf(5).
  *
- * The first half of each table has no effect on the converted cluster. The second half changes
- * behaviour, so it makes `hb convert` exit with status 1. A keyword in neither half is an error.
+ * Each table is built from two lists. Omitting a directive of the first list has no effect on the
+ * cluster. Omitting one of the second changes behaviour, so `hb convert` exits with status 1. A
+ * keyword in neither list is an error.
  */
 import { omissionReasonsByKeyword } from "../reason.ts";
 import type { KeepalivedEntry } from "./entry.ts";

@@ -19,10 +19,14 @@ const SCALE = 10;
 export const priorityToScore = (priority: number): number => priority * SCALE;
 
 export interface VrrpPlacement {
-  /** The hosts by descending priority. Hosts whose files were not given are omitted. */
+  /**
+   * The hosts by descending VRRP priority. Hosts whose keepalived.conf is not among the input are
+   * omitted.
+   */
   readonly ranks: readonly Rank[];
   /**
-   * The `nopreempt` line that prevents failback, or null if the unit returns to its preferred node.
+   * The `nopreempt` line that prevents failback, or null if the virtual IPs return to their
+   * preferred node.
    */
   readonly nopreemptLine: KeepalivedEntry | null;
 }
@@ -99,8 +103,8 @@ export function writeNodePreferences(
 }
 
 /**
- * Reports invalid states, and the `state` and `priority` lines of all but the first instance in a
- * sync group.
+ * Reports invalid `state` values. In a sync group, also reports that `state` and `priority` are
+ * unused in all instances but the first.
  */
 function reportUnusedPriorities(
   { routers }: VrrpUnit,
@@ -172,8 +176,8 @@ function writeOrder(ranks: readonly Rank[], unit: DraftTable, reporter: Keepaliv
 }
 
 /**
- * Derives the preferred node from `state` if the peer's file is missing. With `nopreempt` that is
- * impossible, because both hosts are BACKUP.
+ * Derives the preferred node from `state MASTER` or `state BACKUP` if the peer's keepalived.conf is
+ * missing. With `nopreempt` that is impossible, because both hosts are BACKUP.
  */
 function writeByState(
   ranks: readonly Rank[],
@@ -202,10 +206,10 @@ function writeByState(
 }
 
 /**
- * Writes `auto_failback`, which applies to the whole cluster. If only some units have `nopreempt`,
- * they get infinite stickiness instead.
+ * Writes `auto_failback`, which applies to the whole cluster. If only some VRRP instances have
+ * `nopreempt`, failback stays on and their resources get infinite stickiness.
  *
- * @param tables the table of each unit, in the same order as `places`.
+ * @param tables the [[resource]] or [[group]] table for each element of `places`.
  */
 export function writeFailback(
   places: readonly VrrpPlacement[],

@@ -1,4 +1,4 @@
-/** The effective priorities that result from the weights of checks. */
+/** Models how the weights of keepalived's checks change the VRRP priority of each host. */
 import type { ConfigDraft, DraftTable } from "../draft.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, toNodeName } from "./host.ts";
@@ -6,7 +6,10 @@ import type { KeepalivedReporter } from "./reporter.ts";
 import { priorityToScore, type VrrpPlacement } from "./placement.ts";
 import type { TrackedCheck } from "./tracked.ts";
 
-/** The effect of one check on one unit. */
+/**
+ * The effect of one keepalived check on the placement of a VRRP instance or sync group, as a
+ * location rule and a score.
+ */
 export interface CheckEffect {
   readonly check: string;
   readonly rule: string;
@@ -20,7 +23,7 @@ export interface CheckEffect {
   /** The hosts that use the check, or null for all hosts. */
   readonly hosts: readonly KeepalivedHost[] | null;
   readonly tracked: readonly TrackedCheck[];
-  /** The weight lines of the check's definition. */
+  /** The `weight` lines in keepalived.conf that define the check's weight. */
   readonly weighedBy: readonly KeepalivedEntry[];
 }
 
@@ -74,14 +77,16 @@ function rangesOf(effects: readonly CheckEffect[], { ranks }: VrrpPlacement): re
 }
 
 /**
- * The maximum number of weights whose combinations are enumerated. Each weight doubles the number
- * of combinations.
+ * The maximum number of weighted checks for which every combination of results is enumerated. Each
+ * check doubles the number of combinations.
  */
 const MAX_COMBINED = 4;
 
 /**
- * keepalived keeps a priority between 1 and 254, whereas a negative score bans a node in hb. Each
- * combination of results that leaves the range therefore gets a rule that restores the limit.
+ * Writes location rules that imitate keepalived's limits of 1 to 254 on a priority; without them, a
+ * negative total would ban the node in hb. Each combination of check results that exceeds a limit
+ * gets a correcting rule. If the combinations cannot be enumerated, one offset keeps all totals
+ * positive.
  */
 export function limitPriorities(
   resource: string,
@@ -125,8 +130,8 @@ const OFFSET =
   "(*) keeps totals positive; unlike keepalived, hb also ranks priorities outside 1 to 254";
 
 /**
- * Reports weights that are too small to cause a failover. Such a script usually stops keepalived
- * instead, which has no effect on hb.
+ * Reports checks whose weights are too small to ever cause a failover. The script of such a check
+ * usually forces the failover by stopping keepalived, which has no effect on hb.
  */
 export function reportUselessWeights(
   effects: readonly CheckEffect[],

@@ -33,7 +33,10 @@ export function processCommand(
   return `${count} -ge ${min}${max === null ? "" : ` && ${count} -le ${max}`}`;
 }
 
-/** The pattern for the text that may follow the configured arguments. */
+/**
+ * Returns the end of the pgrep pattern, which matches any text that `param_match` allows after the
+ * process's configured arguments.
+ */
 function suffix(
   directives: Directives,
   hasArguments: boolean,

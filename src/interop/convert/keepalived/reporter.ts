@@ -1,4 +1,7 @@
-/** Records the outcome of each line of keepalived.conf: a key in the draft, or a remark. */
+/**
+ * Records what became of each line of keepalived.conf: a key in the generated cluster.toml, or a
+ * remark for the administrator.
+ */
 import { closestMatch } from "../../../base/mod.ts";
 import type { ConfigDraft } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
@@ -25,8 +28,8 @@ export class KeepalivedReporter {
   }
 
   /**
-   * Marks the entries as converted, and returns their statements as the origin of a key. Lines that
-   * are identical on several hosts are returned once.
+   * Marks keepalived.conf entries as converted, and returns their statements for the comment on the
+   * generated key. Lines that are identical on several hosts are returned once.
    */
   cite(entries: readonly Pick<KeepalivedEntry, "statement">[]): readonly SourceStatement[] {
     const statements = entries.map(({ statement }) => statement);
@@ -43,7 +46,8 @@ export class KeepalivedReporter {
   }
 
   /**
-   * Reports the remark that `table` has for the entry's keyword. An unlisted keyword is an error.
+   * Reports why a directive is not converted, using the reason that `table` lists for its keyword.
+   * A keyword that is not in `table` is reported as an error.
    */
   reportFromTable(
     entry: KeepalivedEntry,

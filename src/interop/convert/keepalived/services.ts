@@ -1,6 +1,6 @@
 /**
- * Writes the virtual IPs. A unit with one address becomes a resource; a sync group, or a unit with
- * more addresses or services, becomes a group.
+ * Writes the virtual IPs to cluster.toml. A VRRP instance with one address becomes a resource. A
+ * sync group, or an instance with more addresses or with services, becomes a group.
  */
 import { isLinkLocalIpv6 } from "../../../config/mod.ts";
 import type { DraftTable } from "../draft.ts";
@@ -25,10 +25,10 @@ export interface KeepalivedContext {
 }
 
 /**
- * Writes a unit with its checks and notify scripts. Returns its table, or null if it has no address
- * or service.
+ * Writes the resource or group for one VRRP instance or sync group, with its checks and notify
+ * scripts. Returns its table, or null if it has no address or service.
  *
- * @param interfaceNames the interfaces of all instances and addresses.
+ * @param interfaceNames the network interfaces of all VRRP instances and virtual IPs.
  */
 export function writeUnit(
   unit: VrrpUnit,

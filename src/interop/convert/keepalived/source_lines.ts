@@ -20,7 +20,10 @@ export interface PreprocessedSource {
   readonly elsewhere: readonly SourceLine[];
 }
 
-/** Limits that stop recursive definitions. No real file comes close to them. */
+/**
+ * Limits that stop the endless expansion of recursive `$NAME=…` definitions in keepalived.conf. No
+ * real file comes close to them.
+ */
 const MAX_LINES = 50_000;
 const MAX_DEPTH = 10;
 const MAX_LINE_LENGTH = 10_000;
@@ -87,7 +90,8 @@ class SourceReader implements PreprocessedSource {
     }
     const column = joined.search(/\S|$/) + shift + 1;
     const columnOf = () => column;
-    // An expanded definition may itself start with a condition or another definition.
+    // The expansion of a `$NAME` may itself start with an `@host` condition or define another
+    // `$NAME`.
     for (const each of filled.split("\n")) {
       if (/^\s*[@$]/.test(each) && depth < MAX_DEPTH) this.read(each, line, depth + 1);
       else this.#add({ line, text: each, columnOf });

@@ -13,15 +13,15 @@ export interface TrackedCheck {
   readonly name: string;
   /** The weight on the tracking line. If null, the weight in the check's definition applies. */
   readonly weight: CheckWeight | null;
-  /** The reason why keepalived does not apply a weight here. */
+  /** The setting that makes keepalived ignore this check's weight, if there is one. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
   readonly entry: KeepalivedEntry;
 }
 
 export interface CheckWeight {
   /**
-   * The priority adjustment. With 0, a failure puts the instance into the FAULT state, so that it
-   * leaves the host.
+   * The amount by which the check changes the VRRP priority. With 0, a failed check puts the
+   * instance into the FAULT state, so that the host gives up its virtual IPs.
    */
   readonly value: number;
   /** True for `reverse`: a successful check counts against the host. */

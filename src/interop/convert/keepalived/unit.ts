@@ -1,6 +1,6 @@
 /**
- * Merges the hosts' files into units. A unit fails over as a whole: one `vrrp_instance`, or all
- * instances of a `vrrp_sync_group`.
+ * Merges the hosts' keepalived.conf files into `VrrpUnit`s. Each is one `vrrp_instance`, or all
+ * instances of a `vrrp_sync_group`, and fails over as a whole.
  */
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";

@@ -9,8 +9,9 @@ import type { TrackedCheck } from "./tracked.ts";
 import type { SyncGroup, VrrpUnit } from "./unit.ts";
 
 /**
- * Returns all checks of a unit. Implicit interface checks are included only if there are several
- * interfaces; otherwise `requireCarrier` replaces them.
+ * Returns all checks that a VRRP instance or sync group tracks. keepalived's implicit checks of the
+ * interfaces are included only if several interfaces are in use. With one interface, the rule that
+ * `writeCarrierRule` writes replaces them.
  */
 export function checksTrackedBy(
   { routers, groups }: VrrpUnit,
@@ -27,7 +28,10 @@ export function checksTrackedBy(
   ];
 }
 
-/** keepalived tracks the interfaces of an instance and of its addresses. */
+/**
+ * Returns the checks that keepalived applies without a `track_interface` line: those of the
+ * instance's interface and of its addresses' interfaces.
+ */
 function implicitlyTracked(instance: VrrpInstance): readonly TrackedCheck[] {
   const { host, directives, addresses } = instance;
   const primary = directives.get("interface");
@@ -44,8 +48,8 @@ const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
     ?.some(({ keyword }) => keyword === "dont_track_primary");
 
 /**
- * Bans nodes that have no carrier. Otherwise an unplugged node would start the virtual IP, because
- * it has lost its peers.
+ * Writes a location rule that bans nodes whose interface has no carrier. Otherwise an unplugged
+ * node would consider its peers dead and start the virtual IP.
  */
 export function requireCarrier(
   { routers }: VrrpUnit,

@@ -20,11 +20,14 @@ ExecStart=/usr/sbin/keepalived --check --use-file=${CONFIG_PATH} --pid=/run/keep
 ExecReload=/bin/kill -HUP $MAINPID
 `;
 
-/** Global settings that only the checker uses. */
+/** The `global_defs` settings that only keepalived's LVS health checker uses. */
 const CHECKER_ONLY =
   /^(lvs_(?!sync_daemon)|checker_|nftables_ipvs|smtp_alert_checker$|no_checker_emails$|rs_init_notifies$)/;
 
-/** Global settings that VRRP uses too, so copying them does not complete their conversion. */
+/**
+ * The `global_defs` settings that both the LVS health checker and VRRP use. They are copied to the
+ * checker's file, but must still be converted or reported for VRRP.
+ */
 const SHARED =
   /^(notification_email|smtp_(?!alert_vrrp)|(router_id|script_user|enable_script_security|umask)$)/;
 

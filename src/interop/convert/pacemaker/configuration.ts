@@ -1,6 +1,6 @@
 /**
- * Wraps a CIB's `<configuration>` for conversion. Each XML attribute is a statement, whose outcome
- * the conversion rules record here.
+ * Wraps a CIB's `<configuration>` and records what the conversion does with each XML attribute, so
+ * that no setting is dropped silently. Each attribute is tracked as one `SourceStatement`.
  */
 import {
   childOf,
@@ -25,7 +25,7 @@ export interface EffectiveNvPair {
   readonly element: Element;
 }
 
-/** The statements of one element, by attribute name. */
+/** The text and source position of each attribute of one XML element, by attribute name. */
 type Attributes = ReadonlyMap<string, SourceStatement>;
 
 /** A CIB as read from a file, with a function that quotes an element as it is written there. */
@@ -38,10 +38,16 @@ export interface CibSource {
 export class TrackedCib {
   readonly #statements: ReadonlyMap<XmlPosition, Attributes>;
   readonly reading: CibReadContext;
-  /** The statements of `id` and `id-ref` attributes, which only link the elements of a CIB. */
+  /**
+   * The `id` and `id-ref` attributes of the CIB. They only link its elements, so they need no
+   * conversion.
+   */
   readonly #ids = new Set<SourceStatement>();
   readonly #needless = new Map<string, SourceStatement[]>();
-  /** All statements in `#needless`, whose remarks are deferred until the end. */
+  /**
+   * The attributes found to be unnecessary in hb, as a set. They are reported together when the
+   * conversion ends.
+   */
   readonly #waiting = new Set<SourceStatement>();
 
   /**
@@ -77,8 +83,8 @@ export class TrackedCib {
   }
 
   /**
-   * Returns the statements of the named attributes of an element, or of all its attributes if none
-   * is named.
+   * Returns the text and source position of the named XML attributes of an element, or of all its
+   * attributes if no name is given.
    */
   of(element: Element, ...names: readonly string[]): readonly SourceStatement[] {
     const all: Attributes = (element.at && this.#statements.get(element.at)) ?? new Map();
@@ -88,7 +94,10 @@ export class TrackedCib {
     return [...new Set(named)];
   }
 
-  /** Sets a key, with the named attributes of `element` as its origin. */
+  /**
+   * Sets a key in the generated cluster.toml, and cites the named attributes of `element` as its
+   * source.
+   */
   set(
     table: DraftTable,
     key: string,
@@ -100,7 +109,8 @@ export class TrackedCib {
   }
 
   /**
-   * Sets a key from the given statements. Overlapping statements on one line are quoted only once.
+   * Sets a key in the generated cluster.toml, and cites `sources` in its comment. A source whose
+   * text is part of another on the same line is not quoted again.
    */
   setBy(
     table: DraftTable,
@@ -119,8 +129,8 @@ export class TrackedCib {
   }
 
   /**
-   * Marks the named attributes of an element and its descendants as converted, because the new file
-   * implies them.
+   * Marks the named attributes of an element and its descendants as converted, because the
+   * generated cluster.toml has the same meaning without a key for them.
    */
   markImplied(element: Element, ...names: readonly string[]): void {
     for (const part of [element, ...descendantsOf(element)]) {
@@ -130,8 +140,8 @@ export class TrackedCib {
   }
 
   /**
-   * Adds a remark on an element and its descendants. Statements that already have an outcome keep
-   * it.
+   * Reports a remark for the administrator on the attributes of an element and its descendants.
+   * Attributes that are already converted or reported are skipped.
    */
   report(fate: ConversionRemark["fate"], element: Element, text: string): void {
     this.reportStatements(
@@ -159,14 +169,14 @@ export class TrackedCib {
     }
   }
 
-  /** True if the statement has no outcome yet. */
+  /** True if the CIB attribute has been neither converted nor reported yet. */
   isUnhandled(statement: SourceStatement): boolean {
     return this.task.account.outcomesOf(statement).size === 0 && !this.#waiting.has(statement);
   }
 
   /**
-   * Reports the needless statements at the end, with one remark per reason, so that they do not
-   * bury the important remarks.
+   * Reports the CIB settings that hb does not need, at the end of the conversion. There is only one
+   * remark per reason, so that they do not bury the important remarks.
    */
   reportNeedless(): void {
     const ids = [...this.#ids].filter((one) => this.isUnhandled(one));
@@ -178,7 +188,10 @@ export class TrackedCib {
     }
   }
 
-  /** Like `reportNeedless`, but adds a remark for every statement except the ids. */
+  /**
+   * Reports each CIB setting that hb does not need in its own remark, whereas `reportNeedless`
+   * groups them. Element ids are not reported.
+   */
   listNeedless(): void {
     const { account } = this.task;
     for (const id of this.#ids) account.carried(id);
@@ -205,8 +218,9 @@ export class TrackedCib {
   }
 
   /**
-   * Returns the effective pairs of an element's sets. Sets with rules are reported as not
-   * converted, because cluster.toml cannot express a value that depends on the time or the node.
+   * Returns the name-value pairs that apply among an element's attribute sets, such as
+   * `meta_attributes`. Sets with rules are reported as not converted, because cluster.toml cannot
+   * express a value that depends on the time or the node.
    */
   pairsIn(element: Element | null, sets: string): readonly EffectiveNvPair[] {
     for (const set of childrenOf(element, sets)) this.resolve(set);
@@ -240,7 +254,10 @@ export class TrackedCib {
 const inFile = ({ at: one }: Element, { at: other }: Element): number =>
   one === undefined || other === undefined ? 0 : one.line - other.line || one.column - other.column;
 
-/** Creates one statement per attribute, except that an `nvpair` is a single statement. */
+/**
+ * Creates a `SourceStatement` (text and position) for each XML attribute of an element. All
+ * attributes of an `nvpair` share one.
+ */
 function attributesOf(
   element: Element,
   { file, textOf }: CibSource,

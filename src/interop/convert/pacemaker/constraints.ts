@@ -234,7 +234,8 @@ function setSets(
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),
     ...element.children.flatMap((reference) => configuration.of(reference)),
   ]);
-  // Quote only the first statement, because a line for each member would bury the other comments.
+  // Cite only the first source attribute in the TOML comment, because a line for each set member
+  // would bury the other comments.
   configuration.setBy(table, "sets", value, said.slice(0, 1));
   for (const statement of said) configuration.task.account.carried(statement);
 }

@@ -1,6 +1,7 @@
 /**
- * Reports the corosync.conf settings that have no key in cluster.toml. A setting is harmless only
- * if a rule here declares it so; `hb convert` reports every setting without a rule as unrecognized.
+ * Reports the corosync.conf settings that have no key in cluster.toml. A setting counts as safe to
+ * omit only if an entry in `RULES` says so. `hb convert` reports a setting without an entry as
+ * unrecognized.
  */
 import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
 import type { ConversionTask } from "../task.ts";
@@ -19,7 +20,9 @@ const NETWORK = notConverted(
   "hb convert did not create a link from this setting; add or edit a [[link]]",
 );
 
-/** The first matching rule applies. */
+/**
+ * The reasons for omitting corosync.conf settings. The first rule that matches a setting applies.
+ */
 const RULES: readonly Rule[] = [
   [
     "totem",

@@ -30,8 +30,8 @@ export function parseCrmCommand({ words: all, source }: CrmCommand): readonly El
   const name = words.take("a command").toLowerCase();
   const read = name === "xml" ? [xml(source, at.line)] : readRest(name, words);
   const [only, ...others] = read ?? [];
-  // A single element takes the position of the command. XML and fencing levels keep their own
-  // positions.
+  // If a crm command yields one element, give it the command's line and column. Elements from `xml`
+  // and `fencing_topology` keep their own positions.
   return only === undefined || others.length > 0 || name === "xml" || name.startsWith("fencing")
     ? read
     : [{ ...only, at }];
