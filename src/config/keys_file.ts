@@ -23,12 +23,15 @@ const HEADER = `\
  */
 const MIN_BYTES = 16;
 const MAX_BYTES = 64;
-/** Matches an ID that is probably a misplaced secret, which an error message must not quote. */
+/**
+ * Matches a key ID that is probably a secret in the wrong column, which an error message must not
+ * quote.
+ */
 const SECRET_LIKE = /^[0-9A-Fa-f]{16,}$/;
 const ID = /^[A-Za-z0-9._-]{1,32}$/;
 
 export interface ParsedKeys {
-  /** Null if the file has any error. */
+  /** The parsed keys, or null if the keys file has any error. */
   readonly keys: ClusterKeys | null;
   readonly problems: readonly Problem[];
 }

@@ -5,6 +5,8 @@
  *              │ syntax     │ keys, values    │ conflicts            └─► guarantees, host, change
  *              └────────────┴─────────────────┴─► Problem[] (file:line:column)
  *
+ * The draft (`ConfigDraft`) holds the file's values after each key has been validated on its own.
+ *
  * - `toml/`: converts between text and a tree with source positions.
  * - `rule/`: the expression language of `rule` in a [[location]].
  * - `schema/`: the range, default, parser and printer of every key.

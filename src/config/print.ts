@@ -11,8 +11,9 @@ import { writeFileTables } from "./schema/cluster_schema.ts";
 import { tomlFile } from "./toml/toml_text.ts";
 
 /**
- * Returns TOML that `parseConfig` parses to the same configuration. The schema writes each key;
- * this function only rearranges values whose location differs between the model and the file.
+ * Returns TOML that `parseConfig` parses to the same configuration. The schema encodes each key;
+ * this function only moves values that `ClusterConfig` stores in a different place than the file
+ * does.
  */
 export const printConfig = (config: ClusterConfig): string =>
   tomlFile(writeFileTables({
@@ -35,8 +36,8 @@ export const printConfig = (config: ClusterConfig): string =>
     fence: config.fencing.devices.map(fenceTable),
     watchdog: config.watchdog,
     arbiter: config.arbiter,
-    // Omit a default name, which is the first address, because an IPv6 address is not valid as an
-    // explicit name.
+    // Omit a ping node's name if it is the default (its first address), because an IPv6 address
+    // would be rejected as an explicit name.
     ping: config.pings.map((ping) =>
       ping.name as string === ping.addresses[0] ? { ...ping, name: null } : ping
     ),
@@ -92,6 +93,7 @@ function resourceTable(resource: ResourceConfig) {
 }
 
 /**
- * Returns true for the plain monitor, whose interval is printed as the resource's `monitor` key.
+ * Returns true for the monitor with depth 0 and no role, whose interval is printed as the
+ * resource's `monitor` key.
  */
 const isPlain = ({ depth, role }: MonitorConfig): boolean => depth === 0 && role === null;

@@ -22,7 +22,8 @@ export interface KeyReference {
   /** A noun phrase that describes the valid values. */
   readonly form: string;
   /**
-   * The default, as a TOML value (`isValue`) or as a description. Null if the key has no default.
+   * The key's default. `text` is a TOML value if `isValue` is true, and otherwise a description.
+   * Null if the key has no default.
    */
   readonly usual: { readonly text: string; readonly isValue: boolean } | null;
   /** For a required key, the line to add if it is missing. Null if the key is optional. */
@@ -30,7 +31,8 @@ export interface KeyReference {
   /** An example value. A test fails if the schema provides none. */
   readonly example: TomlValue | undefined;
   /**
-   * The header of an earlier table that has the identical key, or null if this table is the first.
+   * The header of an earlier table in the reference that documents the same key. Null if this is
+   * the key's first occurrence.
    */
   readonly like: string | null;
 }
@@ -43,8 +45,8 @@ export function configReference(): readonly TableReference[] {
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
       const { is } = field.read.form ?? {};
-      // Skip a nested table, which gets its own section. A reader without a form is listed with an
-      // empty description.
+      // Skip a nested table, which gets its own section in the reference. Any other key is listed,
+      // even if its value has no description.
       if (is === undefined && field.read.form?.keys !== undefined) return [];
       const like = first.get(field) ?? null;
       if (like === null) first.set(field, header);

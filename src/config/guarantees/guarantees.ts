@@ -14,8 +14,8 @@ import { type FenceConfirmationMethod, type SafetyFacts, safetyFactsOf } from ".
 import { timelyStopCondition } from "./slow_stops.ts";
 
 /**
- * Descriptions of the node and network faults, in display order. "Resumes" means after more than
- * deadtime.
+ * Descriptions of the node and network faults, in display order. A node that "resumes" does so
+ * after a pause longer than deadtime.
  */
 export const FAULT_DESCRIPTIONS = {
   crash: "a node crashes",
@@ -41,9 +41,9 @@ interface ActiveNodeBounds {
   /** True if the resource keeps running or fails over automatically. */
   readonly atLeastOne: boolean;
   /**
-   * The condition for the guarantee, as a clause that follows "if". Null if the guarantee is
-   * unconditional. A violated condition usually causes an outage. It can cause a split brain only
-   * with an unarmed watchdog, a slow stop, or one-way links between two nodes.
+   * The precondition of the guarantee, as a clause that follows "if"; null if there is none. If it
+   * is not met, the result is usually an outage. A split brain results only from an unarmed
+   * watchdog, a slow stop, or one-way links between two nodes.
    */
   readonly provided: string | null;
   /** The reason for the guarantee, as a clause that follows "because". */
@@ -69,8 +69,8 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
 }
 
 /**
- * Derives the guarantee for one fault. Storage fencing protects only the disks, so the node's
- * running services get the guarantee that applies without fencing.
+ * Derives the guarantee for one fault. Storage fencing only revokes disk access and leaves the node
+ * running, so with it the guarantee can drop to that of a cluster without fencing.
  */
 function judge(fault: Fault, grounds: SafetyFacts, { fencing }: ClusterConfig): ActiveNodeBounds {
   const fenced = JUDGES[fault](grounds);
@@ -155,8 +155,8 @@ function crash(grounds: SafetyFacts): ActiveNodeBounds {
 }
 
 /**
- * The state of a hung node's resources is unknown. If only the daemon is stopped, they keep
- * running.
+ * Returns the guarantee if a node hangs. Its resources may still be active: they keep running if
+ * only the daemon has stalled.
  */
 function hang(grounds: SafetyFacts): ActiveNodeBounds {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
@@ -176,7 +176,10 @@ function hang(grounds: SafetyFacts): ActiveNodeBounds {
   return asleep(grounds, [...fencingFor(grounds), watchdog]);
 }
 
-/** A paused virtual machine is like a hung node, except that its watchdog and sbd pause too. */
+/**
+ * Returns the guarantee if a virtual machine pauses. This is like a hung node, except that its
+ * watchdog and sbd pause too.
+ */
 function vmPause(grounds: SafetyFacts): ActiveNodeBounds {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
@@ -326,8 +329,8 @@ const quorumCondition = ({ votes, nodes, arbiter }: SafetyFacts): string | null 
     : `one partition has ${Math.floor(votes / 2) + 1} of ${votes} votes`;
 
 /**
- * The guarantee for one-way links. A node whose heartbeats are lost detects this because its peers
- * stop echoing them.
+ * Returns the guarantee if links work in one direction only. A node whose outgoing heartbeats are
+ * lost detects this because its peers stop acknowledging them.
  */
 function oneWayCut(grounds: SafetyFacts): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
@@ -345,8 +348,8 @@ function oneWayCut(grounds: SafetyFacts): ActiveNodeBounds {
 }
 
 /**
- * With two nodes, one that receives no heartbeats cannot distinguish a one-way link from a crash of
- * its peer, except through ping nodes.
+ * Returns the guarantee for one-way links in a two-node cluster. A node that receives no heartbeats
+ * needs ping nodes to distinguish this fault from a crash of its peer.
  */
 function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
   const { detectsIsolation, waitForAll } = grounds;
@@ -360,7 +363,8 @@ function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
       "isolated (otherwise split brain is possible)"
     : "ARP keeps working and the node that receives no heartbeats does not boot during the " +
       "fault (otherwise split brain is possible)";
-  // A node that receives no ARP replies soon cannot send either, which is a full partition.
+  // The guarantee depends on ARP: a node that receives no ARP replies soon cannot send either, so
+  // the one-way fault becomes a full partition.
   const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
     "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${
@@ -483,7 +487,10 @@ function heartbeat3Guarantees(
   };
 }
 
-/** The change that strengthens the guarantees of Heartbeat 3 mode. */
+/**
+ * The advice for stronger guarantees in Heartbeat 3 compatibility mode, which is to leave that
+ * mode.
+ */
 const HB = "hb on both nodes, without heartbeat3 in [compat]";
 
 const exactlyOne = (because: string, provided: string | null): ActiveNodeBounds => (
@@ -507,7 +514,10 @@ const splitBrainPossible = (
 const both = (one: string | null, other: string | null): string | null =>
   [one, other].filter((clause) => clause !== null).join(", and ") || null;
 
-/** Returns the change that would make fencing effective, or an empty list if it already is. */
+/**
+ * Returns the configuration change that would give the cluster effective fencing, or an empty list
+ * if it already has it.
+ */
 const fencingFor = ({ fencing }: SafetyFacts): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 

@@ -47,8 +47,8 @@ export interface SafetyFacts {
    */
   readonly indispensable: { readonly node: NodeName; readonly left: number } | null;
   /**
-   * True if a two-way partition can leave neither side with both quorum and a node that runs
-   * resources.
+   * True if the nodes can split into two partitions so that neither can run resources, because it
+   * lacks quorum or contains only witnesses.
    */
   readonly halvable: boolean;
   readonly fencing: FencingCoverage;
@@ -57,8 +57,8 @@ export interface SafetyFacts {
   /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
   readonly watchdogInTimeAfterKill: boolean;
   /**
-   * The exclusive upper bound for the watchdog timeout: deadtime minus keepalive, because the last
-   * heartbeat can be one interval old.
+   * The watchdog timeout must be less than this to reset a hung node before its peers take over. It
+   * is deadtime minus keepalive, because the last heartbeat can be one interval old.
    */
   readonly latestWatchdog: Millis;
   readonly waitForAll: boolean;
@@ -68,8 +68,8 @@ export interface SafetyFacts {
 }
 
 /**
- * How effective fencing is. With `covers`, a lost node's resources fail over only after its fencing
- * is confirmed.
+ * Whether fencing protects every failover. With the kind `covers`, a lost node's resources fail
+ * over only after its fencing is confirmed; with `none`, they may fail over without it.
  */
 export type FencingCoverage =
   | {
@@ -197,8 +197,8 @@ function startedUnfenced(config: ClusterConfig): string | null {
 }
 
 /**
- * Returns the confirmation method of each fencing level of the node. All devices on a level must
- * succeed, so the strongest one rates the level.
+ * Returns how fencing is confirmed on each of the node's fencing levels. All devices on a level
+ * must succeed, so the level counts as having the most reliable method among its devices.
  */
 function proofsOf(
   node: NodeName,

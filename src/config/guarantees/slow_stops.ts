@@ -23,7 +23,10 @@ const STORAGE =
 const DATABASES =
   "db|database|mysqld?|mariadb|galera|pgsql(ms)?|postgres(ql)?|oracle|oraasm|mssql|" +
   "sybasease|sapdatabase|saphana|mongo(db?)?|redis|valkey|slapd";
-/** Matches a whole word, as in `postgresql@15-main`, `LVM-activate` and `srv-data.mount`. */
+/**
+ * Matches a storage or database term as a whole word in an agent or resource name, as in
+ * `postgresql@15-main`, `LVM-activate` and `srv-data.mount`.
+ */
 const STATEFUL = new RegExp(`(?<![a-z])(${STORAGE}|${DATABASES})(?![a-z])`, "i");
 
 /**
@@ -34,15 +37,17 @@ export const timeToStop = ({ deadtime }: ClusterConfig): Millis =>
   Math.floor(deadtime * (1 - LEASE_FRACTION));
 
 /**
- * Returns the resources whose data a slow stop puts at risk. The list is empty if the takeover does
- * not rely on a timely stop.
+ * Returns the storage and database resources that may still be stopping when another node takes
+ * over after a quorum loss. The list is empty if fencing prevents this, or if nodes do not stop
+ * resources on quorum loss.
  */
 export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly ResourceId[] {
   const { fencing, panics, releases, runners } = grounds;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
   const units = unitsOf(config);
-  // With order constraints, the sum of all stops is an upper bound for any chain.
+  // Order constraints can make units stop one after another, so use the sum of all stop timeouts as
+  // the upper bound for each unit.
   const ofAll = config.orders.length + config.orderSets.length > 0 ? longestStop(units) : null;
   return units.filter((unit) => (ofAll ?? longestStop([unit])) > timeToStop(config))
     .flatMap((unit) => unit.members.filter((member) => isExclusiveData(member, unit)))
@@ -50,8 +55,8 @@ export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly
 }
 
 /**
- * Returns the condition that slow stops add to the guarantee for a network partition, or null if
- * there are none.
+ * Returns the precondition "the isolated node stops … within …" for the network partition
+ * guarantee. Null if no resource is at risk from a slow stop.
  */
 export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts): string | null {
   const slow = slowStops(config, grounds);
@@ -62,7 +67,8 @@ export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts)
 
 function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit): boolean {
   if (isIpAddressAgent(agent) || overlap) return false;
-  // An ordinary clone is meant to run on several nodes.
+  // A clone that is not promotable is meant to run on several nodes, so only a promotable clone
+  // needs exclusive access to its data.
   if (clone !== null) return clone.meta.promotable === true;
   return STATEFUL.test(agent.type) || STATEFUL.test(id);
 }

@@ -1,10 +1,13 @@
 /** Locates resource agents on this host, and explains why a missing one cannot run. */
 import { type AgentRef, fullSystemdUnitName, isBuiltIn } from "../../model/mod.ts";
 
-/** The unit search path, in the order of systemd.unit(5). */
+/** The directories in which systemd searches for unit files, in the order of systemd.unit(5). */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
 
-/** Old distributions have their units below /lib. */
+/**
+ * Further directories for systemd unit files: old distributions use /lib, and generators write to
+ * /run.
+ */
 const MORE_UNIT_FOLDERS = ["/lib/systemd/system", "/run/systemd/generator.late"];
 
 /** Functions that look up files and commands on the local host. */

@@ -40,9 +40,8 @@ export interface AgentDescription {
 }
 
 /**
- * The meta-data of each queried agent, keyed by its name in the configuration:
- * `ocf:heartbeat:IPaddr2`, `fence_ipmilan`. A failed entry explains why the agent could not be run
- * or its output not parsed.
+ * Maps each queried agent's name (`ocf:heartbeat:IPaddr2`, `fence_ipmilan`) to its meta-data, or to
+ * the reason why the agent could not be run or its output could not be parsed.
  */
 export type AgentDescriptions = ReadonlyMap<string, Result<AgentDescription, string>>;
 
@@ -157,7 +156,8 @@ function checkTimes(
       ...timeout === undefined && depth === 0
         ? []
         : shorter(`timeout of ${name}`, given, minRecommended(advised, "timeout")),
-      // The monitor of a role also updates the promotion scores, so a short interval is intended.
+      // Do not warn of a short interval for a role-specific monitor: it also updates the promotion
+      // scores, so it is meant to run often.
       ...depth === 0 && (isDefaultInterval(interval) || role !== null)
         ? []
         : shorter(`interval of ${name}`, interval, minRecommended(advised, "interval")),
@@ -191,8 +191,8 @@ function checkUnitTimeouts(
 }
 
 /**
- * Returns the smallest recommendation among the actions, of which there may be one for each role.
- * Returns 0 if there is none.
+ * Returns the smallest timeout or interval that the agent's meta-data recommends in these actions,
+ * or 0 if it recommends none. An agent may list an action once for each role.
  */
 const minRecommended = (
   actions: AgentDescription["actions"],

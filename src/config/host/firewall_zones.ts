@@ -5,7 +5,10 @@ import type { HostFacts } from "./host.ts";
 
 export type FirewallProtocol = "tcp" | "udp";
 
-/** A reload or a reboot replaces the runtime rules with the permanent rules. */
+/**
+ * firewalld's two rule sets. A reload or a reboot replaces the runtime rules with the permanent
+ * rules.
+ */
 export const FIREWALL_SCOPES = ["runtime", "permanent"] as const;
 export type FirewallScope = typeof FIREWALL_SCOPES[number];
 
@@ -82,9 +85,9 @@ export function linkPorts(
 }
 
 /**
- * Returns the zone that receives a link's traffic. firewalld selects a zone by source address, then
- * by interface. A source that might match the sender (an ipset, or part of a broadcast subnet)
- * counts if its zone accepts the port.
+ * Returns the firewalld zone that receives a link's traffic. firewalld selects a zone by source
+ * address, then by interface. If it is uncertain whether a zone's source matches the sender (an
+ * ipset, or part of a broadcast subnet), that zone is chosen only if it accepts the link's port.
  */
 function zoneOf(
   firewall: Firewall,
@@ -101,8 +104,9 @@ function zoneOf(
 }
 
 /**
- * Returns the zones through which clients reach a service: the interface's zone, and a zone whose
- * source covers the whole subnet. A zone for single hosts, such as the peers, admits no clients.
+ * Returns the firewalld zones through which clients reach a service: the interface's zone, and a
+ * zone whose source covers the whole subnet. A zone whose sources are single hosts, such as the
+ * cluster's nodes, is omitted.
  */
 export function clientZones(firewall: Firewall, name: string, subnet: string): readonly string[] {
   const local = firewall.runtime.find(({ sources }) =>

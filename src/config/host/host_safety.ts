@@ -21,11 +21,11 @@ import {
 } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-/** The host facts for checking file permissions, here and in `host_trust.ts`. */
+/** The information about the local host that the checks of file permissions need. */
 export interface HostPermissionFacts extends HostFileLookup {
   /**
-   * Returns each component of a path, from the root directory to the file. The list is empty if the
-   * file is missing or was not examined.
+   * Returns the owner and permissions of each component of a path, from the root directory to the
+   * file. The list is empty if the file is missing or was not examined.
    */
   readonly wayTo: (path: string) => readonly PathFacts[];
   /** The user that hb runs as. */

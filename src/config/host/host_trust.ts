@@ -19,7 +19,10 @@ import {
 import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-/** @param file the path of the configuration file. */
+/**
+ * Warns of programs and files that non-root users can modify, and of secrets that they can read.
+ * @param file the path of the configuration file.
+ */
 export function checkHostPermissions(
   config: ClusterConfig,
   node: NodeName,
@@ -103,7 +106,10 @@ const FILES = [
   ["key_file", "keyFile"],
 ] as const;
 
-/** Checks each agent once, and reports at the first resource that uses it. */
+/**
+ * Warns of resource agents that non-root users can modify. Each agent is reported once, at the
+ * first resource that uses it.
+ */
 function checkAgents(
   resources: readonly ResourceConfig[],
   host: HostPermissionFacts,
@@ -155,8 +161,8 @@ function warnIfModifiable(
 const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
 
 /**
- * Warns if non-root users can read secret parameters in the file. It checks every resource, but a
- * fence device only if this node is in its `from`.
+ * Warns if non-root users can read secret parameters in cluster.toml. It checks every resource, but
+ * only the fence devices that this node may use.
  */
 function openSecrets(
   { resources, fencing: { devices } }: ClusterConfig,

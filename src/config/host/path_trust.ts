@@ -47,7 +47,10 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: ProcessUser): str
     : null;
 }
 
-/** Returns true if a user other than root or hb's own can read the file at the end of `way`. */
+/**
+ * Returns true if a user other than root or the user that hb runs as can read the file, which is
+ * the last of the given path components.
+ */
 export function isReadableByOthers(way: readonly PathFacts[], self: ProcessUser): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };
   return (mode & 0o004) !== 0 || ((mode & 0o040) !== 0 && isForeignGroup(gid, self));

@@ -476,7 +476,7 @@ const FILE = {
   status: withDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
 };
 
-/** The schema of the whole file, for generating the reference and resolving key paths. */
+/** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
 export const FILE_FORM: ValueForm = { keys: FILE };
 
 export const readDraft = table(FILE, "this file");
@@ -484,8 +484,8 @@ export const writeFileTables = (tables: Readonly<Partial<Record<keyof typeof FIL
   writeTable(FILE, tables) ?? {};
 
 /**
- * The decoded file, before the checks between keys. An invalid value is undefined; an absent key
- * without a default is null.
+ * The values of cluster.toml after each key has been validated on its own, but before the checks
+ * that relate several keys. An invalid value is undefined; an absent key without a default is null.
  */
 export type ConfigDraft = Decoded<typeof FILE>;
 export type LinkDraft = Decoded<typeof LINK>;

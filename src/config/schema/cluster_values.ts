@@ -17,7 +17,8 @@ import { parseNetwork } from "./address.ts";
 import { text } from "./values.ts";
 
 /**
- * Names appear in file paths, URLs and environment variables, so only safe characters are allowed.
+ * Matches a valid name for a node, resource or other object. Names appear in file paths, URLs and
+ * environment variables, so only safe characters are allowed.
  */
 const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
 
@@ -27,7 +28,7 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
  */
 export const objectName = text(explainInvalidName, "name", "web");
 
-/** Readers for references to objects that the file defines. */
+/** Value readers for keys that refer by name to a node, resource, group or clone. */
 export const nodeReference = withForm(objectName, { is: "node name", example: "node1" });
 export const unitReference = withForm(objectName, { is: "name of a resource, group or clone" });
 export const resourceReference = withForm(objectName, { is: "resource name", example: "vip" });
@@ -78,7 +79,7 @@ export const hostName = text(
   "status.example.org",
 );
 
-/** A network or a single address: `10.0.0.0/24`, `fd00::/8`. */
+/** Reads a network or a single address, such as `10.0.0.0/24` or `fd00::/8`. */
 export const networkAddress = text(
   (value) =>
     parseNetwork(value) === null

@@ -1,4 +1,7 @@
-/** Readers of the values that only constraints have: targets, sets, rules. */
+/**
+ * Parsers for the values that occur only in constraints: resource references, resource sets and
+ * rules.
+ */
 import { isPrototypeKey } from "../../base/mod.ts";
 import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
@@ -27,7 +30,10 @@ export interface ConstraintTarget<Word extends string> {
   readonly word: Word | null;
 }
 
-/** @param word reads the role or action after the colon. */
+/**
+ * Returns a parser for a constraint's reference to a resource, such as `db` or `db:promoted`.
+ * @param word parses the role or action after the colon.
+ */
 export function constraintTarget<Word extends string>(
   word: ValueReader<Word>,
 ): ValueReader<ConstraintTarget<Word>> {
@@ -104,7 +110,10 @@ export function resourceSets(
   };
   const asTable = table(schema, "a set");
   const names = list(objectName);
-  /** Omits default options, and writes a set without any other option as a plain list. */
+  /**
+   * Encodes a resource set for the file. It omits options that have their default, and writes a
+   * plain list of names if no option remains.
+   */
   const write = ({ sequential, requireAll, ...set }: ResourceSet) => {
     const written = writeTable(schema, {
       ...set,

@@ -1,6 +1,6 @@
 /**
  * Combinators for the schema of cluster.toml. A table's schema is a record of fields. It works in
- * both directions: it decodes the parsed TOML into a draft, and encodes a configuration as TOML
+ * both directions: it validates and decodes the parsed TOML, and encodes a `ClusterConfig` as TOML
  * tables.
  */
 import { closestMatch, didYouMean } from "../../base/mod.ts";
@@ -16,7 +16,7 @@ export interface ValueReader<Value> {
   (tree: TomlTree, reading: ReadContext): Value | undefined;
   /**
    * Encodes the value for the file. Absent if the value has the same representation in the file and
-   * in the model.
+   * in `ClusterConfig`.
    */
   readonly write?: Writer;
   readonly form?: ValueForm;
@@ -24,7 +24,9 @@ export interface ValueReader<Value> {
 
 /** Describes the valid values of a key, for `hb help config`. */
 export interface ValueForm {
-  /** A noun phrase, such as `time from 10ms to 1m`. Absent for a nested table. */
+  /**
+   * A description of the valid values, such as `time from 10ms to 1m`. Absent for a nested table.
+   */
   readonly is?: string;
   /** A valid example value. */
   readonly example?: TomlValue;
@@ -33,13 +35,13 @@ export interface ValueForm {
   readonly isMany?: boolean;
 }
 
-/** Converts a value of the model to its TOML value. A result of undefined omits the key. */
+/** Converts a value from `ClusterConfig` to its TOML value. A result of undefined omits the key. */
 // deno-lint-ignore no-explicit-any -- each key's value has a type of its own
 type Writer = (value: any) => TomlValue | undefined;
 
 /**
- * Attaches a writer to a reader, for a value whose representation differs between the model and the
- * file.
+ * Attaches an encoder to a `ValueReader`, for a value whose representation differs between
+ * `ClusterConfig` and the file.
  */
 export const withWriter = <Value>(
   write: Writer,
@@ -48,8 +50,8 @@ export const withWriter = <Value>(
 ): ValueReader<Value> => Object.assign(read, { write, form });
 
 /**
- * Copies a reader with a more specific description or example, such as "node name" in place of
- * "name".
+ * Copies a `ValueReader` and gives it a more specific description or example for the help, such as
+ * "node name" in place of "name".
  */
 export const withForm = <Value>(read: ValueReader<Value>, form: ValueForm): ValueReader<Value> =>
   Object.assign(
@@ -59,8 +61,8 @@ export const withForm = <Value>(read: ValueReader<Value>, form: ValueForm): Valu
   );
 
 /**
- * The context of a reader: the key that an error message names, and the list that collects the
- * problems.
+ * The context that a `ValueReader` receives: the key to name in error messages, and the list that
+ * collects the problems.
  */
 export interface ReadContext {
   /** The key or table header that is being read. */
@@ -84,7 +86,8 @@ export interface SchemaField<Value> {
 }
 
 /**
- * The part of a value that is redacted. In a table, the mark applies to each entry.
+ * Selects which part of a key's value is redacted. If the value is a table, the rule applies to
+ * each entry.
  *
  * - `secret`: the whole value.
  * - `params`: the whole value if its name denotes a secret, otherwise as for `command`.
@@ -148,13 +151,17 @@ export function rejectValue(
   reason: string,
 ): undefined {
   if (tree.kind === "unreadable") return;
-  // `hb convert` writes `<…>` for values that the old files do not have.
+  // Recognize a `<…>` placeholder, which `hb convert` writes for a value that it could not find in
+  // the files that it converted.
   const isOpen = tree.kind === "string" && /^<.*>$/.test(tree.value);
   const why = isOpen ? "this is a placeholder; replace it with the real value" : reason;
   problems.error(tree.at, `Cannot use ${what} = ${truncateForMessage(tree.text)}: ${why}`);
 }
 
-/** @param title how messages name the table, e.g. `[cluster]`. */
+/**
+ * Returns a reader for a TOML table, which reports unknown and missing keys.
+ * @param title how messages name the table, e.g. `[cluster]`.
+ */
 export function table<S extends TableSchema>(schema: S, title: string): ValueReader<Decoded<S>> {
   return withWriter((values) => writeTable(schema, values), (tree, { problems }) => {
     if (tree.kind !== "table") return refuseShape(tree, title, problems);
@@ -167,8 +174,9 @@ export function table<S extends TableSchema>(schema: S, title: string): ValueRea
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
       if (entry !== undefined) return [key, field.read(entry.value, { what: key, problems })];
-      // The key is probably misspelled, which was reported above. Treat it as invalid, so that its
-      // default causes no further errors.
+      // The table has an unknown key that is probably a misspelling of this one, and that has
+      // already been reported. Treat this key as invalid, so that its default causes no further
+      // errors.
       if (meant.has(key)) return [key, undefined];
       if ("value" in field.absent) return [key, field.absent.value];
       problems.error(tree.at, `Cannot use ${title}: ${key} is missing; add ${field.absent.add}`);
@@ -179,8 +187,8 @@ export function table<S extends TableSchema>(schema: S, title: string): ValueRea
 }
 
 /**
- * Encodes the keys of `schema` from `values`, which uses the model's field names. Returns undefined
- * if no key has a value.
+ * Encodes the keys of `schema` as a TOML table, from `values`, which uses the field names of
+ * `ClusterConfig`. Returns undefined if no key has a value.
  */
 export function writeTable(schema: TableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));

@@ -97,8 +97,8 @@ const fencedNodes: ValueReader<FencedNodes> = withForm((tree, reading) => {
 const DELAYS = record(DELAY, () => null);
 
 /**
- * Reads either one delay for all targets or a table of delays by node. The model always stores the
- * table.
+ * Reads a fence device's `delay`: either one delay for all target nodes, or a table with a delay
+ * for each node. `ClusterConfig` always stores it as a table.
  */
 const delays = withWriter<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),

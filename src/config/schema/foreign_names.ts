@@ -4,8 +4,8 @@ import { getOwn } from "../../base/mod.ts";
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
 /**
- * hb's equivalent of a foreign key: a key, with its table if that is unambiguous, or a phrase that
- * completes "in hb this is …".
+ * hb's equivalent of a Heartbeat, Pacemaker or keepalived key. It is either an hb key, with its
+ * table if that is unambiguous, or a phrase that completes "in hb this is …".
  */
 type Equivalent = string | readonly [key: string, table?: string];
 
@@ -135,7 +135,7 @@ const EQUIVALENTS: Readonly<Record<string, Equivalent>> = {
   address: 'one of the params of a [[resource]] with agent = "hb:vip"',
 };
 
-/** Maps other programs' values to hb's. */
+/** Maps Pacemaker's values to the values that hb uses instead. */
 const VALUES: Readonly<Record<string, string>> = {
   master: "promoted",
   slave: "unpromoted",
@@ -150,8 +150,8 @@ export function equivalentValueOf(value: string, words: readonly string[]): stri
 }
 
 /**
- * Returns the hint `; in hb this is …` for a foreign or misplaced key, or null if the key is
- * unknown.
+ * Returns the hint `; in hb this is …` for a Heartbeat, Pacemaker or keepalived key, or for an hb
+ * key in the wrong table. Null for any other key.
  */
 export function foreignKeyHint(word: string): string | null {
   const here = equivalentOf(word);

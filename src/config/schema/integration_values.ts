@@ -2,7 +2,7 @@
 import { type ValueReader, withForm } from "./decode.ts";
 import { text } from "./values.ts";
 
-/** Like `text`, but for a secret: error messages never include the value. */
+/** Returns a reader for a secret string. Its error messages never include the value. */
 const secret = (
   refusal: (value: string) => string | null,
   is: string,

@@ -4,7 +4,9 @@
  */
 import { getOwn } from "../../base/mod.ts";
 
-/** The keys whose field name is not simply their camel-case form. */
+/**
+ * The keys of cluster.toml whose field name in `ClusterConfig` is not simply their camel-case form.
+ */
 const IRREGULAR_NAMES = {
   keys: "keysFile",
   max: "cloneMax",
@@ -28,7 +30,7 @@ export const modelName = (key: string): string =>
   getOwn(IRREGULAR_NAMES, key) ??
     key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
-/** The inverse of `modelName`. */
+/** Converts a field name of `ClusterConfig` to its key in cluster.toml. */
 export const fileKey = (name: string): string =>
   Object.entries(IRREGULAR_NAMES).find(([, other]) => other === name)?.[0] ??
     name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -5,7 +5,10 @@
  */
 import { getOwn } from "../../base/mod.ts";
 
-/** The unsupported keys, by the title that messages use for their table. */
+/**
+ * The unsupported keys of each table, indexed by the table's name in error messages. "this file" is
+ * the top level.
+ */
 const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {
   "this file": ["ticket"],
 };

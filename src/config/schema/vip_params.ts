@@ -126,21 +126,30 @@ export const nodeInterfaces = (text: string): ReadonlyMap<string, string> =>
     }),
   );
 
-/** The configured interface of a virtual IP on a node. If undefined, the subnet selects it. */
+/**
+ * Returns the interface that is configured for a virtual IP on a node. If it is undefined, hb uses
+ * the interface in the address's subnet.
+ */
 export const vipInterface = (
   params: Readonly<Record<string, string>>,
   node: string,
 ): string | undefined =>
   nodeInterfaces(params["interfaces"] ?? "").get(node) ?? params["interface"];
 
-/** Returns Infinity for "off", and null for an invalid value. */
+/**
+ * Parses the gratuitous ARP interval into milliseconds. Returns Infinity for "off", and null for an
+ * invalid value.
+ */
 export function parseGarpRefresh(text = "60s"): Millis | null {
   if (text === "off") return Infinity;
   const interval = parseTime(text);
   return interval !== null && interval >= 1000 && interval <= 86_400_000 ? interval : null;
 }
 
-/** Returns seconds, Infinity for "forever", and null for an invalid value. */
+/**
+ * Parses an IPv6 address's preferred lifetime into seconds. Returns Infinity for "forever", and
+ * null for an invalid value.
+ */
 export const parseLifetime = (text = "forever"): number | null =>
   text === "forever" ? Infinity : /^\d{1,9}$/.test(text) ? Number(text) : null;
 

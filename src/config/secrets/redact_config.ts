@@ -1,4 +1,7 @@
-/** Redacts a parsed configuration. The marks in the schema select the values. */
+/**
+ * Redacts the secrets in a parsed configuration. It examines the keys that the schema marks as
+ * sensitive.
+ */
 import {
   type AgentRef,
   type ClusterConfig,
@@ -23,7 +26,8 @@ import {
 /**
  * Replaces every secret with `****`. The result is for display, and must never be applied.
  *
- * @param agents supply the parameters that are private although their names do not show it.
+ * @param agents the agents' meta-data, which can declare a parameter private even if its name does
+ * not suggest a secret.
  */
 export const redactConfig = (
   config: ClusterConfig,
@@ -44,10 +48,16 @@ export function redactAgent(agent: AgentRef): AgentRef {
   return { ...agent, args: redactor(secretsIn([value], []), [])(value) };
 }
 
-/** Chooses the rewrite for one object, such as a resource. `agent` is empty if it has none. */
+/**
+ * Returns the function that rewrites the sensitive values of one object, such as a resource.
+ * `agent` is the name of the object's agent, or empty if it has none.
+ */
 type RewriteFor = (values: readonly MarkedValue[], agent: string) => MarkedValueRewriter;
 
-/** Rewrites the marked values of each object in the configuration. */
+/**
+ * Returns a copy of the configuration in which every value that the schema marks as sensitive has
+ * been rewritten.
+ */
 export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): ClusterConfig {
   const rewrite = <Table extends object>(schema: TableSchema, table: Table, agent = ""): Table => {
     const values: MarkedValue[] = [];
@@ -116,8 +126,8 @@ function rewriteValue(
 }
 
 /**
- * Rewrites one marked string. For an agent, it rewrites the Heartbeat script's arguments, which
- * follow the name and are separated by `::`.
+ * Rewrites one sensitive string. If it is an agent reference, only the Heartbeat script's arguments
+ * are rewritten, which follow the script name and are separated by `::`.
  */
 export function rewriteString(
   mark: Sensitivity,

@@ -20,7 +20,10 @@ export const redactForReport = (config: ClusterConfig, agents: AgentDescriptions
     return value.mark === "command" ? commands.flat() : commands.map((words) => words.join(" "));
   });
 
-/** The strings to redact from the logs in a report: all secrets, and whole command lines. */
+/**
+ * Returns the strings to redact from the logs in a diagnostic report: all secrets, and whole
+ * command lines.
+ */
 export function secretsForReport(
   config: ClusterConfig,
   agents: AgentDescriptions,
@@ -40,7 +43,10 @@ export function secretsForReport(
   return secrets;
 }
 
-/** Agents do not declare which parameters are commands, so any value with several words may be one. */
+/**
+ * Returns the possible command lines in a value, each split into words. Agents do not declare which
+ * parameters are commands, so every parameter is treated as one.
+ */
 const commandsIn = ({ mark, words }: MarkedValue): readonly (readonly string[])[] =>
   mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));
 

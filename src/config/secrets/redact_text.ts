@@ -9,7 +9,7 @@ const SETTING = /(["']?)([\w-]+)\1(\s*[=:]\s*)("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"',
 const IN_ADDRESS = /(:\/\/)[^\s/@"']+@/g;
 const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
 
-/** The path and query of a webhook's URL are its password. */
+/** Matches the path and query of a URL, which for a webhook serve as the password. */
 const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
 export function redactText(text: string, secrets: readonly string[]): string {

@@ -14,7 +14,8 @@ import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts
 export function redactToml(text: string, agents: AgentDescriptions): string {
   const spans = spansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
-  // A template can supply the agent, so the private parameters of all agents apply everywhere.
+  // A resource may get its agent from a template, so treat a parameter as secret in every table if
+  // any agent declares it private.
   const privateNames = privateParams(agents);
   const secrets = secretsIn(markedValues(spans), privateNames);
   const redact = ({ path, value }: Span): string => {
@@ -35,7 +36,10 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
   return result + text.slice(position);
 }
 
-/** Collects the values of marked keys. The items of a list are grouped into one value. */
+/**
+ * Collects the values of the keys that the schema marks as sensitive. The items of a list are
+ * grouped into one value.
+ */
 function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
   const byKey = Map.groupBy(
     spans,

@@ -1,9 +1,12 @@
-/** The redaction rule for each mark of the schema. Every output of the configuration uses these rules. */
+/**
+ * The redaction rule for each kind of sensitive key (`Sensitivity`). Every output of the
+ * configuration uses these rules.
+ */
 import { isSecretName, redact, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import type { Sensitivity } from "../schema/decode.ts";
 
-/** The value of a marked key, or one entry if that value is a table. */
+/** The value of a key that the schema marks as sensitive, or one entry if that value is a table. */
 export interface MarkedValue {
   readonly mark: Sensitivity;
   /** The key, or the name of the table entry. */
@@ -12,7 +15,7 @@ export interface MarkedValue {
   readonly words: readonly string[];
 }
 
-/** A function that returns the replacement for a marked value's `words`. */
+/** A function that returns the replacement strings for a sensitive value. */
 export type MarkedValueRewriter = (value: MarkedValue) => readonly string[];
 
 /**
@@ -37,8 +40,8 @@ export function secretsIn(
 }
 
 /**
- * Returns a function that redacts a value according to its mark, and also redacts any occurrence of
- * `secrets`.
+ * Returns a function that redacts a value according to its `Sensitivity`, and also redacts any
+ * occurrence of `secrets`.
  */
 export const redactor =
   (secrets: readonly string[], privateNames: readonly string[]): MarkedValueRewriter =>

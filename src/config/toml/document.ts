@@ -10,7 +10,10 @@ import { buildTomlTree, keyPartsOf, type TableTree, type TomlPath, type TomlTree
 export interface TomlDefinition {
   readonly path: TomlPath;
   readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
-  /** The length of the path of the section, inline table or array that contains the node. */
+  /**
+   * The number of leading elements of `path` that belong to the enclosing section, inline table or
+   * array.
+   */
   readonly depth: number;
 }
 
@@ -88,15 +91,17 @@ export const isTable = (value: TomlValue | undefined): value is TomlTable =>
  * remainder.
  */
 export interface ResolvedPath {
-  /** The existing prefix, with a numeric index for each step into an array. */
+  /**
+   * The part of the requested path that exists, with array elements identified by numeric index.
+   */
   readonly path: TomlPath;
   readonly value: TomlValue;
   readonly missing: TomlPath;
 }
 
 /**
- * Follows a path as far as it exists. A string step into an array selects the first table with that
- * `name`.
+ * Follows a path into the table as far as it exists. A string that indexes an array selects the
+ * first table with that `name`.
  */
 export function resolveTomlPath(root: TomlTable, wanted: TomlPath): ResolvedPath {
   const path: (string | number)[] = [];

@@ -26,7 +26,9 @@ import type { TomlPath } from "./tree.ts";
 type Edited = Result<string, string>;
 type Edit = (text: string) => Edited;
 
-/** Applies the edits in order, and stops at the first refusal. */
+/**
+ * Combines text edits into one that applies them in order, and stops at the first edit that fails.
+ */
 export const inSequence = (edits: readonly Edit[]): Edit => (text) =>
   edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
 

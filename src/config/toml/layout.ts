@@ -1,15 +1,18 @@
 /**
  * Inserts and removes pieces of TOML text, with their commas, line breaks and comments.
  *
- * A comment belongs to the key or element on its line. A table owns the comment lines directly
- * above and below it, unless they also adjoin another table or begin the file. A comment is removed
- * only with its owner.
+ * A trailing comment belongs to the key or element on its line. Comment lines directly above or
+ * below a table belong to that table, unless they also adjoin another table or begin the file. A
+ * comment is removed only together with the item that it belongs to.
  */
 import type { AST } from "toml-eslint-parser";
 
 type Container = AST.TOMLArray | AST.TOMLInlineTable;
 
-/** Replaces a range. New lines use the file's line ending. */
+/**
+ * Replaces a range of the text. Line breaks in the inserted text are converted to the file's line
+ * ending.
+ */
 export function splice(text: string, start: number, end: number, added: string = ""): string {
   const ending = /\r?\n/.exec(text)?.[0] ?? "\n";
   return text.slice(0, start) + added.replaceAll("\n", ending) + text.slice(end);
@@ -29,18 +32,22 @@ const indentAt = (text: string, at: number): string =>
 const beginsLine = (text: string, at: number): boolean =>
   text.slice(lineStart(text, at), at).trim() === "";
 
-/** @param at the start of a line, or the end of the text. */
+/**
+ * Inserts whole lines into the text.
+ * @param at the offset of the start of a line, or of the end of the text.
+ */
 export const insertLines = (text: string, at: number, lines: string): string =>
   splice(text, at, at, `${at === 0 || text[at - 1] === "\n" ? "" : "\n"}${lines}\n`);
 
 export const insertLineAfter = (text: string, { range }: AST.TOMLNode, line: string): string =>
   insertLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
 
-/** Returns the range of a table's lines, including the comments that it owns. */
+/** Returns the text range of a table, including the adjacent comment lines that belong to it. */
 export function sectionRange(text: string, table: AST.TOMLTable): readonly [number, number] {
   const first = lineStart(text, table.range[0]);
   const last = nextLine(text, (table.body.at(-1) ?? table.key).range[1]);
-  // The last lines of a multi-line string can look like comments.
+  // Do not search for comments inside the previous table or key, because the last lines of a
+  // multi-line string can look like comments.
   const previous = table.parent.body[table.parent.body.indexOf(table) - 1];
   const limit = previous === undefined ? 0 : nextLine(text, previous.range[1]);
   let [start, end] = [first, last];
@@ -81,7 +88,10 @@ const hasOwnLines = (text: string, { range }: AST.TOMLNode): boolean =>
   beginsLine(text, range[0]) &&
   /^[ \t]*,?\s*(#|$)/.test(text.slice(range[1], nextLine(text, range[1])));
 
-/** Inserts an element or a key. An index past the end appends it. */
+/**
+ * Inserts an element into an array, or a key into an inline table. An index past the end appends
+ * it.
+ */
 export function insertMember(
   text: string,
   container: Container,
@@ -117,7 +127,8 @@ export function removeMember(text: string, container: Container, member: AST.TOM
   const comma = commaAfter(text, member);
   const rest = comma === null ? text : splice(text, comma, comma + 1);
   if (hasOwnLines(rest, member)) return removeLines(rest, member);
-  // A comma on an earlier line may stay, because only arrays span lines and they may end with one.
+  // If the last member is removed, a comma before it on an earlier line can stay: only arrays span
+  // lines, and they allow a trailing comma.
   return comma === null
     ? rest.slice(0, start).replace(/,[ \t]*$/, "") + rest.slice(end)
     : rest.slice(0, start) + rest.slice(end).replace(/^[ \t]+/, "");

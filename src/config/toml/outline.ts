@@ -16,8 +16,8 @@ const MAX_DEPTH = 32;
 /** The maximum length of one string or number, in characters. */
 const MAX_TEXT = 65_536;
 /**
- * The maximum number of values. 10,000 resources with one constraint each need about two thirds of
- * it.
+ * The maximum number of values in a file. 10,000 resources with one constraint each need about two
+ * thirds of this limit.
  */
 const MAX_VALUES = 150_000;
 
@@ -26,7 +26,10 @@ export interface TomlOutline {
   readonly values: number;
   /** The first exceeded limit, or null if the text is safe to parse. */
   readonly excess: { readonly at: FilePosition; readonly reason: string } | null;
-  /** The duplicate keys in file order. Only those whose value ends on the same line are listed. */
+  /**
+   * The keys that are set twice in one table, in file order. A duplicate whose value spans several
+   * lines is not listed.
+   */
   readonly again: readonly RepeatedKey[];
 }
 
@@ -73,7 +76,8 @@ class Outliner {
     if (key === undefined) return;
     const first = this.#seen.get(key);
     if (first === undefined) this.#seen.set(key, line);
-    // The scan is now on the following line, so this tests for a single-line statement.
+    // Record the duplicate key only if its statement took one line, in which case the scanner is
+    // now on the next line.
     else if (this.#line === line + 1) {
       this.#again.push({ line, first });
       this.#values -= 1;

@@ -9,10 +9,14 @@ export interface Problem {
   /** Lines and columns are numbered from 1. */
   readonly line: number;
   readonly column: number;
-  /** An error has the form "Cannot <verb> <thing>: <reason with the value>; <what to do>". */
+  /**
+   * The text of the problem. For an error, it has the form "Cannot <verb> <thing>: <reason with the
+   * value>; <what to do>".
+   */
   readonly message: string;
   /**
-   * The number of suppressed problems that this entry summarizes. Absent for an ordinary problem.
+   * Present only on an "and N more of this kind" summary: the number of similar problems that were
+   * omitted.
    */
   readonly count?: number;
 }
@@ -31,15 +35,18 @@ export function formatProblem(problem: Problem): string {
   return `${file}:${line}:${column}: ${severity}: ${message}`;
 }
 
-/** The maximum number of problems of one kind that are reported. Further ones are only counted. */
+/** The maximum number of reported problems with similar messages. Further ones are only counted. */
 const MAX_REPORTED_PER_KIND = 100;
-/** The maximum number of distinct kinds that are tracked. */
+/** The maximum number of groups of similar messages that are counted separately. */
 const MAX_KINDS = 100;
 
 /** A counter for problems whose messages differ only in names, numbers and quoted text. */
 interface Kind {
   count: number;
-  /** The position of the first suppressed problem, or null. */
+  /**
+   * The position of the first problem that was omitted because there were too many similar ones, or
+   * null.
+   */
   more: FilePosition | null;
 }
 
@@ -67,8 +74,8 @@ export class ProblemList {
   }
 
   /**
-   * Returns the problems in file order. The suppressed problems of each kind appear as one summary
-   * entry.
+   * Returns the problems in file order. If there were too many similar problems, one "and N more"
+   * entry stands for the omitted ones.
    */
   inOrder(): readonly Problem[] {
     const more = [...this.#kinds].flatMap(([kind, { count: all, more }]): readonly Problem[] => {
@@ -96,8 +103,8 @@ export class ProblemList {
   }
 
   /**
-   * Returns the counter for a message. Beyond `MAX_KINDS`, new kinds share one counter for each
-   * severity.
+   * Returns the counter for messages that are similar to this one. Once there are `MAX_KINDS`
+   * counters, all new kinds of message share one counter for each severity.
    */
   #kindOf(severity: Problem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;

@@ -56,7 +56,7 @@ function sectionText(path: TomlPath, value: TomlTable | readonly TomlTable[]): s
   ].join("\n");
 }
 
-/** Inserts lines before the first or after the last header table under a path. */
+/** Inserts lines before the first, or after the last, `[header]` section at or below `path`. */
 function beside(
   document: TomlDocument,
   side: "before" | "after",

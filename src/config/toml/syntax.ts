@@ -15,13 +15,14 @@ import { buildTomlTree, type TableTree } from "./tree.ts";
 const MAX_LENGTH = 4_000_000;
 const MAX_PROBLEMS = 20;
 /**
- * A budget for the values parsed over all attempts. Each syntax error costs another parse, so a
- * large file reports fewer errors at a time.
+ * The limit on the total number of values parsed, including repeated parses. The file is parsed
+ * again after each syntax error, so a large file reports fewer errors at a time.
  */
 const VALUES_PARSED = 400_000;
 
 /**
- * The name of a dummy table that absorbs the keys of a duplicate table, so that they are ignored.
+ * The name of a dummy table. Its header replaces that of a duplicate table, so that the duplicate's
+ * keys are ignored.
  */
 const SET_ASIDE = "set aside";
 
@@ -71,8 +72,8 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
 }
 
 /**
- * Replaces the faulty line so that the rest can be parsed. Returns false if the error extends
- * beyond that line.
+ * Replaces a line that has a syntax error, so that the rest of the file can be parsed. Returns
+ * false if the error extends beyond that line.
  */
 function setAside(fault: SyntaxFault, lines: string[], unreadable: Set<number>): boolean {
   const line = lines[fault.line - 1] ?? "";

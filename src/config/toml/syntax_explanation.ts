@@ -142,7 +142,10 @@ function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string 
     : `${thing} again: it is ${where}; merge the two tables`;
 }
 
-/** @param first the line of the key's first definition, or null if unknown. */
+/**
+ * Returns the error message for a key that is set twice.
+ * @param first the line number of the key's first definition, or null if unknown.
+ */
 export const explainRepeatedKey = (line: string, first: number | null): string =>
   `Cannot set ${quoted(line)}: the key is ${whereOf(first)}; remove the duplicate`;
 
@@ -198,8 +201,8 @@ function openedBefore(fault: SyntaxFault, lines: readonly string[]): number | nu
     if (text === "" || text.startsWith("#")) continue;
     if (!/^("[^"]*"|[\w.-]+)\s*=/.test(text)) continue;
     if ("fault" in tryParseToml(text)) return line;
-    // Keep searching only if the error is at the end of the file, because an unterminated string
-    // swallows lines that look valid.
+    // Keep searching backwards past a valid line only if the error is at the end of the file,
+    // because then that line may be inside an unterminated multi-line string.
     if (fault.line < lines.length) return null;
   }
   return null;
