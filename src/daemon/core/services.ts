@@ -126,7 +126,10 @@ export class DaemonServices {
     void this.#warnOfFirewall();
   }
 
-  /** firewall-cmd is slow, so the start does not wait for it. */
+  /**
+   * Warns if the firewall blocks the ports of the cluster links. It runs in the background, because
+   * firewall-cmd is slow.
+   */
   async #warnOfFirewall(): Promise<void> {
     const closed = await closedLinkPorts(this.config, this.self, {
       runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
@@ -142,8 +145,9 @@ export class DaemonServices {
   }
 
   /**
-   * Applies a new configuration to all services except the arbiter client, which must cover both
-   * configurations during a change.
+   * Applies a new configuration to all services except the arbiter client. That client is
+   * configured separately, because during a change it must serve both the old and the new
+   * configuration.
    */
   configure(config: ClusterConfig): void {
     this.config = config;
@@ -182,6 +186,7 @@ export class DaemonServices {
   }
 
   /**
+   * Closes all services, and disarms the watchdog if that is safe.
    * @param isIdle false if a resource could not be stopped. The watchdog then stays armed, because
    * nothing monitors that resource any more.
    */

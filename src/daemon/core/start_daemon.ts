@@ -24,7 +24,10 @@ export interface StartContext {
   readonly paths: DaemonPaths;
   readonly crashLoop: CrashLoopBackoff;
   readonly signals: Signals;
-  /** The early heartbeat of this daemon, or null if none was sent. */
+  /**
+   * Set if this daemon already sent a heartbeat before it loaded the rest of its code, or else
+   * null.
+   */
   readonly earlyHeartbeat: EarlyHeartbeat | null;
   /** A warning for each request that the host refused, such as real-time priority. */
   readonly refusals: readonly string[];
@@ -83,7 +86,7 @@ async function launch(
   const { heartbeat: config } = files.config;
   const heartbeat = config && await loadHeartbeat3Identity(config, paths.state, wallNow());
   if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
-  // Saved state of hb's own cluster means nothing in a Heartbeat cluster.
+  // A member of a Heartbeat 3 cluster ignores the state that was saved in a native hb cluster.
   const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
   const heartbeat3Identity = heartbeat?.value ?? null;
   let daemon: Daemon;
@@ -122,8 +125,8 @@ async function refuseStart(
   problems.forEach(printError);
   crashLoop.note(problems[0] ?? "");
   await stopAbandoned(options, paths);
-  // systemd does not restart the daemon after this status (RestartPreventExitStatus), and the next
-  // manual start must not be delayed.
+  // After a configuration error, systemd does not restart the daemon (RestartPreventExitStatus).
+  // Reset the crash count, so that the next manual start is not delayed.
   if (status === BAD_CONFIGURATION) crashLoop.forget();
   return status;
 }

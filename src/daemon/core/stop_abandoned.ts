@@ -18,12 +18,15 @@ import { readPreviousRun, StateStore } from "../state/state.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
 
 /**
- * The wait for meta-data is short, because the peers are about to take over. A slow agent is
- * stopped with its saved timeouts.
+ * The wait for the agents' meta-data is short, because the peers are about to take over. If an
+ * agent is slower, its resources are stopped with its last saved timeouts.
  */
 const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
 
-/** Does nothing while another daemon runs. @returns false if managed resources may still be running. */
+/**
+ * Stops the resources that a crashed daemon left running. Does nothing while another daemon runs.
+ * @returns false if managed resources may still be running.
+ */
 export async function stopAbandoned(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
   if (!mayHaveResources(paths)) return true;
   const lock = statOf(paths.state)?.isDirectory ? lockDirectory(paths.state) : null;
@@ -73,7 +76,8 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
         "node may start them",
     );
   }
-  // The caller owns the lock, and the generation file stays unchanged.
+  // The store gets a dummy generation and unlock function, because the caller holds the directory
+  // lock and the generation file must stay unchanged.
   const store = new StateStore(paths.state, 0, () => {}, true, paths.copies);
   const problem = saved && await store.save({ ...saved, resources: stop.saved() });
   if (problem !== null) logger.warning(problem);

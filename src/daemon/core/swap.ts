@@ -1,7 +1,9 @@
 /** Detects a host that can swap out the daemon's heap: `MemorySwapMax=0` needs cgroup v2. */
 import { readTextSync } from "../../host/file/text_file.ts";
 
-/** Returns null unless the host has swap and uses the memory controller of cgroup v1. */
+/**
+ * Returns a warning if the host has swap and uses the memory controller of cgroup v1, or else null.
+ */
 export function swapWarning(
   cgroups: string = contentOf("/proc/self/cgroup"),
   swaps: string = contentOf("/proc/swaps"),
@@ -11,7 +13,9 @@ export function swapWarning(
     "delay heartbeats. Disable swap, or boot with systemd.unified_cgroup_hierarchy=1";
 }
 
-/** The file is missing if the kernel was built without the feature. */
+/**
+ * Reads a /proc file. Returns "" if it is missing, as it is on a kernel without swap or cgroups.
+ */
 function contentOf(path: string): string {
   const text = readTextSync(path);
   return text.ok ? text.value : "";

@@ -3,15 +3,18 @@ import type { Millis } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 /**
- * A difference must last for two polls, so that the pause between copying a file and reloading it
- * causes no warning.
+ * How often cluster.toml is compared with the loaded text. A difference must last for two polls, so
+ * that the pause between copying a file and reloading it causes no warning.
  */
 const POLL_INTERVAL: Millis = 3000;
 
 export class UnloadedFile {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
-  /** The loaded text from which the file differed, and in how many consecutive polls. */
+  /**
+   * Set while cluster.toml differs from the loaded text: that text, and the number of consecutive
+   * polls that saw a difference.
+   */
   #difference: { readonly loaded: string; readonly polls: number } | null = null;
 
   constructor(private readonly path: string, private readonly loadedText: () => string) {}
@@ -29,7 +32,10 @@ export class UnloadedFile {
     clearTimeout(this.#timer);
   }
 
-  /** A missing or unreadable file also differs, because hb could not start with it. */
+  /**
+   * Compares cluster.toml with the loaded text. A missing or unreadable file counts as different,
+   * because hb could not start with it.
+   */
   async #poll(): Promise<void> {
     const loaded = this.loadedText();
     const file = await readText(this.path);

@@ -24,7 +24,8 @@ const MAX_BYTES = 1024 * 1024;
 /** The part of an agent's meta-data that hb uses. */
 interface FenceTraits {
   /**
-   * The names of the parameter that selects the target. Empty if the device has only one target.
+   * The names of the agent parameter that selects the node to fence, `plug` or `port`. Empty if the
+   * device controls only one node.
    */
   readonly plug: readonly string[];
   /** The agent's actions. Null if they are unknown, in which case every action is attempted. */
@@ -47,7 +48,10 @@ export class FenceAgents {
 
   constructor(private readonly host: FenceHost) {}
 
-  /** Returns the agent's traits. A query that fails or exceeds `bound` is not cached. */
+  /**
+   * Returns the actions and parameters that the fence agent supports. A query that fails or takes
+   * longer than `bound` is not cached.
+   */
   async traitsOf(name: string, bound: Millis, signal?: AbortSignal): Promise<FenceTraits> {
     const known = this.#known.get(name);
     if (known !== undefined) return known;
@@ -85,7 +89,10 @@ export async function queryFenceMetadata(
   }
 }
 
-/** `plug` is the new name of `port`. */
+/**
+ * Extracts the supported actions and parameters from a fence agent's meta-data. `plug` is preferred
+ * to its older name, `port`.
+ */
 function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
   const names = parameters.map(({ name }) => name);
   const plug = ["plug", "port"].filter((name) => names.includes(name)).slice(0, 1);
@@ -125,15 +132,16 @@ export function fenceAgentCall(
 }
 
 /**
- * The agents' own timeouts would end a call before the device's `timeout`, so hb disables them as
- * Pacemaker does. That would also override the values of these parameters.
+ * True for a fence agent's own timeout parameters. Like Pacemaker, hb passes `disable_timeout` so
+ * that only the device's `timeout` applies, unless the user has set one of these parameters.
  */
 const isTimeoutParam = (name: string): boolean =>
   /^(disable|power|shell|login)[_-]timeout$/.test(name);
 
 /**
- * Without a key, fence_scsi queries Corosync. This formula must never change, because a node would
- * consider a peer with another key already fenced.
+ * Returns a node's SCSI reservation key for fence_scsi, which would otherwise query Corosync. The
+ * formula must never change: a peer that registered a different key would appear to be fenced
+ * already.
  */
 const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;

@@ -18,13 +18,16 @@ export interface FenceHost {
   readonly pluginScripts: string;
 }
 
-/** One program to run. */
+/** The program, arguments and environment of one call of a fence agent. */
 export interface FenceCall extends AgentInvocation {
   /** The text for standard input, if any. */
   readonly input?: string;
 }
 
-/** The device's own name for the target. */
+/**
+ * Returns the name by which the fence device knows the target node, such as a plug number. Empty if
+ * there is no target.
+ */
 export const plugOf = ({ device, target }: FenceOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
@@ -36,7 +39,10 @@ export const fenceAgentEnv = (host: FenceHost): Readonly<Record<string, string>>
   HB_NODE: host.node,
 });
 
-/** A name with a slash is a path. Any other name is searched in the directories. */
+/**
+ * Returns the paths to try for a fence program: the name itself if it contains a slash, or else the
+ * name in each directory of `host.path`.
+ */
 export function fenceProgramPaths(name: string, host: FenceHost): readonly [string, ...string[]] {
   const [first = name, ...others] = name.includes("/")
     ? []
@@ -45,9 +51,9 @@ export function fenceProgramPaths(name: string, host: FenceHost): readonly [stri
 }
 
 /**
- * Interprets an agent's exit status. 0 means success, or "on" after `status`. 2 after `status`
- * means "off". Anything else is a failure. cluster-glue cannot report a target's status. Source:
- * FenceAgentAPI.md of fence-agents, "Agent return codes".
+ * Interprets a fence agent's exit status. 0 means success, or "power is on" for the `status`
+ * action. 2 for `status` means "power is off". Anything else is a failure. Source: FenceAgentAPI.md
+ * of fence-agents, "Agent return codes".
  */
 export function fenceOutcomeOf({ action }: FenceOperation, outcome: Outcome): FenceOutcome {
   switch (outcome.kind) {
@@ -79,8 +85,8 @@ export function fenceReasonLine(output: string): string {
 }
 
 /**
- * Lines without a reason: fencing.py's hints after each error, and ha_log.sh's prefix where the
- * failed command has printed nothing.
+ * Matches output lines that do not explain a failure: the usage hints of fencing.py, and a prefix
+ * from ha_log.sh with no message after it.
  */
 const UNINFORMATIVE_LINE = /^Please use '-h' for usage$|^Parse error: Ignoring|:$/;
 

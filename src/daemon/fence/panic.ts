@@ -32,13 +32,17 @@ export function panic(
 ): void {
   const report = (problem: string | null) => problem === null || complain(problem);
   if (action !== "reboot" && action !== "off") return void power.command(action).then(report);
-  // If the host is still running, the next method is tried regardless of the result.
+  // Try SysRq, then reboot(2). If the second call is reached, the host is still running, whatever
+  // the first one returned.
   const { key, how } = METHODS[action];
   report(power.sysrq(key));
   report(power.reboot(how));
 }
 
-/** The methods for each action. `how` is RB_AUTOBOOT or RB_POWER_OFF from linux/reboot.h. */
+/**
+ * The SysRq key and the reboot(2) command for each self-fencing action. `how` is RB_AUTOBOOT or
+ * RB_POWER_OFF from linux/reboot.h.
+ */
 const METHODS = {
   reboot: { key: "b", how: 0x01234567 },
   off: { key: "o", how: 0x4321fedc },

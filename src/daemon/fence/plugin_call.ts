@@ -25,13 +25,14 @@ export function fencePluginCall(
   host: FenceHost,
 ): Result<FenceCall, string> {
   const { action, device } = operation;
-  // A plugin's `status` is that of the device, and not of a target.
+  // A STONITH plugin's `status` command reports on the fence device, not on a node's power state.
   if (action === "status") {
     return refuse("a STONITH plugin cannot report a node's power state; set verify = false");
   }
   const common = fenceAgentEnv(host);
   const env = {
-    // external/sbd fails if it cannot query Pacemaker's timeout. sbd_check.ts checks hb's instead.
+    // external/sbd fails if it cannot read Pacemaker's stonith-timeout, so bypass that test.
+    // sbd_check.ts checks hb's timeout instead.
     ...name === "external/sbd" && { timeout_bypass: "yes" },
     ...device.params,
     ...LOGGING,
@@ -55,7 +56,10 @@ export function fencePluginCall(
 
 const VERB = { off: "off", reboot: "reset", on: "on" } as const;
 
-/** ha_log.sh prints to standard error, and must not print everything twice. */
+/**
+ * Makes ha_log.sh, which STONITH plugins use for logging, print each message once to standard
+ * error.
+ */
 const LOGGING = {
   HA_LOGD: "no",
   HA_LOGFACILITY: "none",

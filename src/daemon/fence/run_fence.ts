@@ -94,7 +94,9 @@ export async function runFence(
     signal,
   });
   if (isSbd(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)) {
-    // fence_sbd found the pill of an interrupted call and skipped msgwait, which the timeout covers.
+    // "Already OFF" means that fence_sbd found the poison pill of an interrupted call, and did not
+    // wait for sbd's msgwait. The node may still run, so wait out the operation's timeout, which
+    // exceeds msgwait.
     await new Promise((resolve) =>
       setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
     );

@@ -8,7 +8,10 @@ const COMMAND_TIMEOUT: Millis = 20_000;
 /** sbd's default I/O timeout in seconds. It feeds the watchdog for that long after a disk hangs. */
 const IO_TIMEOUT = 3;
 
-/** Returns the daemon that would read the pill. Never rejects. `root` is a prefix for system paths. */
+/**
+ * Checks that this host's sbd daemon would act on the device's poison pill in time, and returns
+ * that daemon or the problem. Never rejects. `root` is a prefix for system paths.
+ */
 export async function checkSbd(
   device: FenceDeviceConfig,
   node: NodeName,

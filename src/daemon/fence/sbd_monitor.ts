@@ -19,7 +19,10 @@ import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
 
 const INTERVAL: Millis = 1000;
-/** A failed check is repeated less often, because it reads all of /proc. */
+/**
+ * After sbd has failed its check, the check is repeated only this often, because it reads all of
+ * /proc.
+ */
 const RETRY_INTERVAL: Millis = 5000;
 
 export class SbdMonitor {

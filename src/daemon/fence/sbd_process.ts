@@ -48,7 +48,10 @@ export async function findSbd(proc: string): Promise<Result<SbdProcess, string>>
   return refuse("sbd runs without a watchdog; check SBD_WATCHDOG_DEV");
 }
 
-/** Reads the command line only of sbd, because that read can block on a hung process. */
+/**
+ * Returns the process if it is sbd, or else null. The name is checked first, because reading the
+ * command line of a hung process can block.
+ */
 async function readSbdProcess(proc: string, pid: string): Promise<Process | null> {
   const read = (file: string): Promise<string> =>
     Deno.readTextFile(`${proc}/${pid}/${file}`).catch(() => "");

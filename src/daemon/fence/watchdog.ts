@@ -77,7 +77,8 @@ export class Watchdog {
   }
 
   /**
-   * Call this only after a clean shutdown. After any other exit, the device must reset the host.
+   * Stops the watchdog device. Call this only after a clean shutdown; after any other exit, the
+   * device must reset the host.
    */
   disarm(): void {
     const device = this.#device;

@@ -34,7 +34,7 @@ export interface WatchdogDevice {
   disarm(): void;
 }
 
-/** Opens the device, which starts its timer. An error is a clause for the caller's message. */
+/** Opens a watchdog device, which starts its timer. On failure, returns the reason. */
 export type OpenWatchdog = (path: string) => Result<WatchdogDevice, string>;
 
 const O_NONBLOCK = 0o4000;
@@ -52,7 +52,7 @@ export const openWatchdogDevice: OpenWatchdog = (path) => {
   // Without O_NONBLOCK, opening a FIFO that was configured by mistake would wait for a reader.
   const fd = libc().open(cString(path), O_WRONLY | O_CLOEXEC | O_NONBLOCK, 0);
   if (fd < 0) return refuse(whyNotOpened(path, lastSystemError()));
-  // struct watchdog_info
+  // The buffer for a `struct watchdog_info`.
   const support = new Uint8Array(40);
   if (libc().ioctl(fd, WDIOC_GETSUPPORT, support) === 0) return ok(deviceOf(fd, path, support));
   const refusal = lastSystemError();

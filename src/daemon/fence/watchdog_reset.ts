@@ -3,7 +3,10 @@ import type { Event } from "../../model/mod.ts";
 
 const WDIOF_CARDRESET = 0x20;
 
-/** Returns the event once per boot. `runtime` is a directory that a reboot empties. */
+/**
+ * Returns a `watchdogReset` event if a watchdog caused the last boot, but only once per boot.
+ * `runtime` is a directory that a reboot empties.
+ */
 export function takeWatchdogReset(runtime: string, sysfs = "/sys/class/watchdog"): Event | null {
   const device = resettingDevice(sysfs);
   if (device === null) return null;

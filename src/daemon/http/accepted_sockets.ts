@@ -30,7 +30,7 @@ export class AcceptedSockets {
   }
 }
 
-/** Returns null for the listener itself. */
+/** Returns the descriptor and SO_COOKIE of an accepted socket, or null for the listening socket. */
 function readAccepted(fd: number): AcceptedSocket | null {
   if (socketOption(fd, SO_ACCEPTCONN, 4)?.getInt32(0, true) !== 0) return null;
   const cookie = cookieOf(fd);

@@ -89,7 +89,7 @@ async function exchange(
   return answer;
 }
 
-/** Returns null if the response is truncated or not HTTP. */
+/** Reads an HTTP response from the connection. Returns null if it is truncated or not HTTP. */
 export async function parseHttpResponse(
   connection: Pick<Deno.Conn, "read">,
 ): Promise<ControlResponse | null> {

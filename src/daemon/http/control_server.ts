@@ -20,8 +20,8 @@ const GROUP = "haclient";
 const MODE = 0o660;
 
 /**
- * The limits are per user. Root's is higher, because agents run as root and make a dozen concurrent
- * requests. No other user can exhaust root's connections.
+ * The connection limits, in total and per user. Root's limit is higher, because agents run as root
+ * and make a dozen concurrent requests. No other user can exhaust root's connections.
  */
 const BOUNDS = {
   maxTotal: 64,
@@ -55,7 +55,10 @@ export async function openControlSocket(
   }
 }
 
-/** Removes a stale socket. Returns null if the path is now free, or else the obstacle. */
+/**
+ * Removes a stale socket. Returns null if the path is now free, or else the reason why it cannot be
+ * used.
+ */
 async function removeStaleSocket(path: string): Promise<string | null> {
   const found = await Deno.lstat(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return null;

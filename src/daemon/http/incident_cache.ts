@@ -9,7 +9,10 @@ import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { within } from "../../host/system/time_limit.ts";
 
 const REFRESH_AFTER: Millis = 5000;
-/** An older result is not shown, because a later incident may have occurred. */
+/**
+ * A cached incident that is older than this is not shown, because a later incident may have
+ * occurred.
+ */
 const MAX_AGE: Millis = 30_000;
 /** The longest time that a page request waits for a refresh. */
 const MAX_WAIT: Millis = 500;
@@ -44,7 +47,10 @@ export class IncidentCache {
   }
 }
 
-/** A damaged history must not end the daemon. */
+/**
+ * Returns a placeholder incident that shows the error, because a damaged event history must not
+ * crash the daemon.
+ */
 const unreadable = (error: unknown): Incident => ({
   from: wallNow(),
   cause: `Cannot summarize the event history: ${describeBug(error)}`,

@@ -24,8 +24,8 @@ const RECONNECT_DELAY: Millis = 2000;
 const MAX_STREAM_DURATION: Millis = 600_000;
 
 /**
- * Matches durations, which grow constantly in warnings. A change in only these waits until the next
- * `alive` event is due.
+ * Matches durations such as "12s", which grow constantly in warnings. If only durations have
+ * changed, the status is sent at most once per `ALIVE_INTERVAL`.
  */
 const AGES = /\b\d+(\.\d+)?(ms|s|m|h|d)\b/g;
 
@@ -106,7 +106,8 @@ export class LiveFeed {
     try {
       this.#compare(start);
     } catch {
-      // A request for the page reports the bug. Open pages receive no events, and show that.
+      // Ignore a rendering bug here, because a request for the page reports it. Open pages stop
+      // receiving events, and show that they are out of date.
     }
     const took = bootNow() - start;
     this.#timer = setTimeout(

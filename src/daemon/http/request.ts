@@ -34,7 +34,10 @@ interface Head {
 }
 
 export class RequestReader {
-  /** Holds a head and its closing empty line. It grows only for a large body, which is rare. */
+  /**
+   * Fits the request line, the headers and the empty line after them. It grows only for a large
+   * body, which is rare.
+   */
   #buffer = new Uint8Array(MAX_HEAD + 4);
   /**
    * The number of buffered bytes that are not parsed yet. The next request may arrive before the

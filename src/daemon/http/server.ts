@@ -51,7 +51,10 @@ interface Listener<Peer extends Connection> {
 }
 
 export interface HttpClientIdentity {
-  /** The peer whose limit the connection counts against, or null if the client may not connect. */
+  /**
+   * The key under which the per-client connection limit is counted, such as a user ID or an
+   * address. Null if the client may not connect.
+   */
   readonly peer: string | null;
   readonly asker: HttpCaller;
 }
@@ -139,7 +142,8 @@ export class HttpServer<Peer extends Connection> {
       const { request, keepAlive } = read.value;
       const again = keepAlive && this.#isOpen;
       await throttle?.turn();
-      // Most answers need a snapshot of all resources.
+      // The handler runs in the work queue, because most responses need a snapshot of all
+      // resources, which could delay heartbeats.
       const answer = await new Promise<Response>((resolve) =>
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );

@@ -19,7 +19,7 @@ export interface StatusAccess {
   readonly token: string | null;
 }
 
-/** Reads the certificate and token files. An error is a clause for the caller's message. */
+/** Reads the status port's certificate and token files. On failure, returns the reason. */
 export function readStatusAccess({ tls, tokenFile }: StatusConfig): Result<StatusAccess, string> {
   const pair = tls === undefined ? ok(null) : readPair(tls);
   if (!pair.ok) return pair;

@@ -10,7 +10,7 @@ import { TlsConnection, TlsListener } from "./tls_listener.ts";
 
 const RETRY_EVERY: Millis = 5000;
 
-/** A browser opens six connections. This host and each remote peer have separate limits. */
+/** The connection limits, in total and per client host. A browser opens up to six connections. */
 const BOUNDS = { maxTotal: 32, maxPerPeer: () => 8 };
 
 /** The maximum rate of responses, because the engine's thread renders each one. */
@@ -141,8 +141,9 @@ const isEqual = (one: unknown, other: unknown): boolean =>
 const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? []);
 
 /**
- * Returns the peer whose limit a connection counts against, or null if the client may not connect.
- * All addresses of this host are one peer. So is an IPv6 /64, because one host may own all of it.
+ * Returns the key under which a client's connections are counted, or null if the client may not
+ * connect. All addresses of this host share one key. So does an IPv6 /64, because one host may own
+ * all of it.
  * @param allowed the networks that may connect besides this host, or null for all.
  */
 export function connectionPeerOf(

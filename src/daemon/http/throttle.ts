@@ -5,7 +5,10 @@ import { bootNow } from "../../host/system/clock.ts";
 export class Throttle {
   readonly #apart: Millis;
   readonly #burst: Millis;
-  /** The time of the last reserved slot, if slots were evenly spaced. */
+  /**
+   * The time assigned to the last call. Consecutive calls get times that are `#apart` milliseconds
+   * apart.
+   */
   #next: Instant | null = null;
 
   /** @param burst the number of calls that may pass without delay after an idle period. */
@@ -14,7 +17,7 @@ export class Throttle {
     this.#burst = burst * this.#apart;
   }
 
-  /** Reserves the next slot, and returns how long to wait for it. */
+  /** Counts one call against the rate limit, and returns how long that call must wait. */
   take(now: Instant): Millis {
     const earliest = later(now, -this.#burst);
     const turn = later(
@@ -25,7 +28,7 @@ export class Throttle {
     return Math.max(0, since(now, turn));
   }
 
-  /** Reserves the next slot, and resolves when it is due. */
+  /** Counts one call against the rate limit, and resolves when the call may proceed. */
   async turn(): Promise<void> {
     const wait = this.take(bootNow());
     if (wait > 0) await new Promise((resolve) => setTimeout(resolve, Math.ceil(wait)));

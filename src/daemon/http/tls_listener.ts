@@ -29,7 +29,8 @@ export class TlsListener {
     this.#listener = Deno.listenTls({ ...at, ...pair });
     const { port } = this.addr;
     this.#sockets = new AcceptedSockets((address) => portOf(address) === port);
-    // Marks the connections of a previous listener on this port as known.
+    // Record the connections that a previous listener on this port left open, so that they are not
+    // mistaken for newly accepted ones.
     this.#sockets.latest();
   }
 

@@ -31,7 +31,10 @@ export const withToolEndpoint = (
   return handler(request, search === AGENT_QUERY ? asAgent(asker) : asker);
 };
 
-/** An agent's change is not logged as an administrator's command. Only root can be an agent. */
+/**
+ * Treats a request from a resource agent as anonymous, so that its changes are not logged as an
+ * administrator's commands. Only root may claim to be an agent.
+ */
 const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_CALLER : asker;
 
 async function acceptRefusal(
@@ -71,8 +74,8 @@ async function answerTool(
   if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
     refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
   }
-  // A tool that needs an hb command gets status 404, so its client runs hb itself; see
-  // `agent/tools.ts`.
+  // If the tool is implemented by an hb CLI command, respond with 404, so that the client script
+  // runs hb itself (`agent/tools.ts`).
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${outputLines.join("")}`)
     : new Response(`the daemon does not implement the command ${printable(name)}\n`, {

@@ -8,8 +8,8 @@
 import { type Instant, type Millis, since } from "../../model/mod.ts";
 
 /**
- * This many foreign datagrams within `PERIOD` are a flood. A merely misconfigured neighbour sends
- * fewer.
+ * This many datagrams from outside the cluster within `PERIOD` count as a flood. A host that is
+ * merely misconfigured sends fewer.
  */
 const FLOOD = 1000;
 const PERIOD: Millis = 1000;
@@ -58,6 +58,7 @@ export class FloodGuard {
   }
 
   /**
+   * Returns true if the flood has ended.
    * @param dropped the number of datagrams that the kernel discarded in the last
    * `FLOOD_CHECK_INTERVAL`.
    */

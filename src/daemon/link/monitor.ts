@@ -15,7 +15,10 @@ const EFD_CLOEXEC = 0o2000000;
 const POLL_INTERVAL_MS = 10_000;
 /** Interfaces are polled this often if the netlink socket is unavailable. */
 const FALLBACK_POLL_INTERVAL_MS = 2000;
-/** The shortest time between two calls during a burst of changes. */
+/**
+ * The shortest time between two calls of the `changed` callback during a burst of interface
+ * changes.
+ */
 const BATCH_MS = 25;
 const MAX_BATCH_MS = 200;
 
@@ -59,8 +62,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Schedules a call through the work queue. It runs after any batch of address changes, so that
-   * its own notifications do not interrupt the batch.
+   * Schedules the `changed` callback in the work queue. It runs after any pending batch of virtual
+   * IP changes, so that the kernel notifications from that batch do not interrupt it.
    */
   readonly #schedule = (): void => {
     this.#pending ??= setTimeout(
@@ -74,7 +77,8 @@ export class LinkMonitor {
     this.#pending = undefined;
     const began = performance.now();
     this.changed();
-    // A call visits every virtual IP, so it gets at most a tenth of the time.
+    // The callback visits every virtual IP, so pause afterwards to limit it to about a tenth of the
+    // time.
     const ended = performance.now();
     this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), MAX_BATCH_MS);
   };

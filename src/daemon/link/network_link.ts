@@ -37,7 +37,7 @@ export class NetworkLink implements LinkTransport {
   #flood: ReturnType<typeof setTimeout> | undefined;
   /** The kernel's drop counter at the last reading. */
   #dropped = 0;
-  /** Why the link is down. Empty if it is up, and null before the first review. */
+  /** Why the link is down. Empty if it is up, and null before its interface was first checked. */
   #why: string | null = null;
 
   constructor(
@@ -129,7 +129,10 @@ export class NetworkLink implements LinkTransport {
     scheduleCheck();
   }
 
-  /** A socket on the named interface could not use an address on lo, so that address takes precedence. */
+  /**
+   * Returns the interface that this link uses. That is `lo` if this node's link address is on `lo`,
+   * because a socket bound to the configured interface could not use that address.
+   */
   #interfaceIn(interfaces: NetworkInterfaces): NetworkInterface | undefined {
     const loopback = interfaces.get(LOOPBACK);
     const own = this.#ownAddress;

@@ -18,8 +18,8 @@ const ESCAPE = 0x7d;
 const ESCAPE_MASK = 0x20;
 
 /**
- * The format number, which identifies the dictionary below. The most frequent strings are last in
- * it, where references are cheapest.
+ * The version of the frame format, which identifies the compression dictionary below. The
+ * dictionary's most frequent strings come last, where deflate's references are cheapest.
  */
 const FORMAT = 2;
 const DICTIONARY = new TextEncoder().encode(

@@ -30,8 +30,8 @@ const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
 
 /**
- * The transmission time of a report fragment, and thus the longest delay of a heartbeat.
- * `MIN_PIECE` limits the framing overhead.
+ * A report is split into fragments that take this long to transmit, so a heartbeat never waits
+ * longer for one. A fragment has at least `MIN_PIECE` bytes, to limit the framing overhead.
  */
 const PIECE_MS = 30;
 const MIN_PIECE = 48;
@@ -92,8 +92,8 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Queues a datagram for the only peer. Event transfers are dropped, because they would delay
-   * reports for seconds.
+   * Queues a datagram for the peer at the other end of the line. Event history transfers are
+   * dropped, because they would delay reports for seconds.
    */
   send(datagram: Uint8Array, _to: unknown, messageKind: MessageKind): void {
     if (isEventTransfer(messageKind)) return;
@@ -122,8 +122,8 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Alternates between short messages and reports. Orders are repeated until a report confirms
-   * them, so they must not starve the reports.
+   * Returns the next frame that is not a heartbeat, alternating between short messages and reports.
+   * The DC repeats its orders until a report confirms them, so they must not starve the reports.
    */
   #other(): Uint8Array | undefined {
     this.#wasShort = this.#short.length > 0 && (!this.#wasShort || this.#reports.length === 0);
@@ -148,8 +148,9 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Returns the datagrams queued in the kernel. After a delay, a heartbeat that ignored them would
-   * make the link look one-way to the peer.
+   * Returns the datagrams that are still queued in the kernel. After a stall, this node must read
+   * them before its next heartbeat, or the peer would see no acknowledgement and consider the link
+   * one-way.
    */
   waiting(): readonly Uint8Array[] {
     return this.#line === null ? [] : this.#datagramsIn(this.#line.queued());

@@ -59,7 +59,10 @@ const RETRY_MS = 100;
 export interface LinkSocketBinding {
   readonly port: number;
   readonly isIpv6: boolean;
-  /** The local address of a routed link. Null if the socket uses all addresses of one interface. */
+  /**
+   * The local address to bind to, if the routing table selects the link's interface. Null if the
+   * socket is bound to one interface instead.
+   */
   readonly routedFrom: string | null;
 }
 
@@ -180,7 +183,7 @@ type SocketOption = readonly [level: number, option: number, value: Bytes];
  * groups that other programs have joined.
  */
 function ipv4Group(group: number, ttl: number, at: NetworkInterface): readonly SocketOption[] {
-  // struct ip_mreqn
+  // Build a `struct ip_mreqn`.
   const membership = new Uint8Array(12);
   membership.set(ipv4Bytes(group));
   new DataView(membership.buffer).setInt32(8, at.index, true);
@@ -197,7 +200,7 @@ function ipv4Group(group: number, ttl: number, at: NetworkInterface): readonly S
 
 /** The options that join an IPv6 group (ipv6(7)). */
 function ipv6Group(group: string, ttl: number, at: NetworkInterface): readonly SocketOption[] {
-  // struct ipv6_mreq
+  // Build a `struct ipv6_mreq`.
   const membership = new Uint8Array(20);
   membership.set(parseIpv6(group) ?? []);
   new DataView(membership.buffer).setInt32(16, at.index, true);

@@ -7,7 +7,7 @@ import type { LinkCounters } from "./counters.ts";
 export interface LinkEvents {
   /** Returns true if the datagram has a peer's valid signature. */
   onDatagram(link: LinkName, bytes: Uint8Array): boolean;
-  /** Receives a log message when a flood of foreign datagrams begins or ends. */
+  /** Receives a log message when a flood of datagrams from outside the cluster begins or ends. */
   onFlood(says: string): void;
   /** `why` is the reason why the link is down, and empty if it is up. */
   onState(link: LinkName, state: "up" | "down", why: string): void;

@@ -13,7 +13,10 @@ import { wallNow } from "../../host/system/clock.ts";
 const SAMPLE_INTERVAL: Millis = 10_000;
 /** A longer gap between two samples means that hb was not running or the host was suspended. */
 const MAX_SAMPLE_GAP: Millis = 35_000;
-/** A crash loses at most this much of the record. That period then counts as unknown. */
+/**
+ * How often activity.json is written. A crash loses at most this much history, and that period then
+ * counts as unknown.
+ */
 const SAVE_INTERVAL: Millis = 300_000;
 
 /** The size limit of the file. */
@@ -39,7 +42,10 @@ export class ActivityLog {
     setInterval(() => this.#sample(snapshot), SAMPLE_INTERVAL);
   }
 
-  /** This is async, so that a bug in it is logged as a rejection and does not end the daemon. */
+  /**
+   * Records which nodes are active now. It is async, so that an exception is logged as an unhandled
+   * rejection and does not crash the daemon.
+   */
   async #sample(snapshot: () => Snapshot): Promise<void> {
     const now = wallNow();
     this.#activity = recordActivity(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);

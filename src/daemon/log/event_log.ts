@@ -33,9 +33,15 @@ const READ_TIMEOUT: Millis = 1000;
 
 export class EventLog {
   readonly #events: RecordedEvent[] = [];
-  /** The last lines of the file, including those that a full disk has dropped. */
+  /**
+   * The most recent lines of the history file, including lines that could not be written because
+   * the disk was full.
+   */
   readonly #lines: string[] = [];
-  /** Shared by concurrent calls, so that a hung disk blocks only one thread. */
+  /**
+   * The pending read of the history file. Concurrent calls share it, so that a hung disk blocks
+   * only one thread.
+   */
   #reading: Promise<HistoryTail> | null = null;
   readonly #path: string;
   readonly #file: LineWriter;

@@ -3,7 +3,10 @@ import type { HistoryTail } from "../../views/status/mod.ts";
 
 const NEWLINE = 0x0a;
 
-/** The whole lines within the last `bytes` of the file and its predecessor. */
+/**
+ * Returns the complete lines within the last `bytes` of the history, which spans the file and its
+ * rotated `.old` copy.
+ */
 export async function readTail(path: string, bytes: number): Promise<HistoryTail> {
   let lines: readonly string[] = [];
   let remaining = bytes;

@@ -13,7 +13,8 @@ export function appendTo(path: string, what: string, warn: (text: string) => voi
   const options = { append: true, create: true, mode: FILE_MODE };
   return new LineWriter({
     async open() {
-      // Deno opens on this thread, and O_CREAT blocks on a frozen file system.
+      // Create the file in the background first, because Deno opens files on the main thread, and
+      // O_CREAT blocks on a frozen file system.
       const exists = await createFileIfMissing(path, FILE_MODE);
       return await Deno.open(path, { ...options, create: !exists });
     },

@@ -26,7 +26,7 @@ export interface Logger {
   close(): void;
 }
 
-/** Only one logger may be open at a time, so close the previous one first. */
+/** Opens the daemon's logger. Only one may be open at a time, so close the previous one first. */
 export function openLogger(config: LogConfig, node: NodeName): Logger {
   const writeLine = consoleWriter(STANDARD_ERROR, node);
   const warn = (text: string) => writeLine(wallNow(), "warning", text);
@@ -80,13 +80,19 @@ function toSink(writeLine: WriteLine): Sink {
 const timestampedWriter = (writer: LineWriter, node: NodeName): WriteLine => (wall, level, text) =>
   writer.write(formatLogLine(wall, node, level, text));
 
-/** The journal stamps lines itself and reads `<4>` as their priority (sd-daemon(3)). */
+/**
+ * Returns the function that writes log lines to standard error. For the journal it omits the
+ * timestamp and adds a priority prefix such as `<4>` (sd-daemon(3)).
+ */
 function consoleWriter(console: LineWriter, node: NodeName): WriteLine {
   if (!isJournal()) return timestampedWriter(console, node);
   return (_, level, text) => console.write(`<${SEVERITIES[level]}>${oneLine(text)}`);
 }
 
-/** Child processes inherit $JOURNAL_STREAM, so it is compared with standard error itself. */
+/**
+ * True if standard error goes to the journal. Child processes inherit $JOURNAL_STREAM, so its
+ * device and inode are compared with those of standard error.
+ */
 function isJournal(): boolean {
   try {
     const { dev, ino } = Deno.statSync("/proc/self/fd/2");

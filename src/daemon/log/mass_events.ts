@@ -2,13 +2,18 @@
 import type { Event, Millis } from "../../model/mod.ts";
 import type { LogLevel } from "./line.ts";
 
-/** Lines with the same topic differ mainly in their resource. */
+/**
+ * Groups log lines for a summary: lines with the same `topic` differ mainly in their `resource`.
+ */
 export interface LogSubject {
   readonly topic: string;
   readonly resource: string;
 }
 
-/** The number of resources in a burst that keep their own lines, which state the reason. */
+/**
+ * If an event affects many resources at once, this many are logged individually, with the reason.
+ * The others are summarized in one line.
+ */
 const IN_FULL = 10;
 const WINDOW: Millis = 2000;
 const NAMED = 3;
@@ -25,7 +30,10 @@ export class MassEventLog {
 
   constructor(private readonly write: (level: LogLevel, text: string) => void) {}
 
-  /** A line that the summary replaces is still written at debug level. */
+  /**
+   * Logs a line. If many resources have just logged the same topic, the line is written at debug
+   * level instead and counted for a summary.
+   */
   log(level: LogLevel, text: string, subject: LogSubject | null): void {
     if (subject === null || level === "debug") return this.write(level, text);
     const { topic, resource } = subject;
@@ -57,7 +65,10 @@ export class MassEventLog {
   }
 }
 
-/** Returns null for an event that always has its own line, such as a failed operation. */
+/**
+ * Returns the topic and resource by which an event's log line can be summarized with similar ones.
+ * Returns null for an event that is always logged in full, such as a failed operation.
+ */
 export function logSubjectOf(event: Event): LogSubject | null {
   switch (event.kind) {
     case "action":

@@ -25,16 +25,25 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type NotifyLog, ScriptQueue } from "./script_queue.ts";
 
-/** The states are also polled, because node attributes change without an event. */
+/**
+ * The resource states are also polled this often, because node attributes can change them without
+ * an event.
+ */
 const POLL_INTERVAL: Millis = 1000;
-/** A burst of events shares one snapshot. */
+/**
+ * The delay between an event and the check of the resource states, so that a burst of events needs
+ * only one snapshot.
+ */
 const EVENT_DELAY: Millis = 20;
 
 export class Notifier {
   readonly #queue: ScriptQueue;
   readonly #states = new Map<string, NotifyProgress>();
   readonly #scores = new Map<string, number>();
-  /** Unmanaged active resources. A STOP script would disrupt a service that outlives the daemon. */
+  /**
+   * Unmanaged resources that are active here. They get no STOP script at shutdown, because they
+   * keep running after the daemon exits.
+   */
   readonly #leftRunning = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
   #parts: ReadonlyMap<string, ConfigPart> = new Map();
@@ -74,7 +83,8 @@ export class Notifier {
   }
 
   onEvent(event: Event): void {
-    // A fast first start can finish before any snapshot has shown the resource as stopped.
+    // Mark a started resource as INIT if it has no state yet, because a fast first start can finish
+    // before any snapshot has shown it as stopped.
     const isStart = event.kind === "operation" && event.action === "start";
     const part = isStart ? this.#parts.get(event.resource) : undefined;
     for (const { name } of part === undefined ? [] : [part, ...part.parents]) {
@@ -83,12 +93,15 @@ export class Notifier {
     this.refresh();
   }
 
-  /** Schedules a comparison of the states, outside the engine's current step. */
+  /** Schedules a check for changed resource states, to run after the engine's current step. */
   refresh(): void {
     if (this.#scripts.size > 0) this.#pending ??= setTimeout(() => this.#update(), EVENT_DELAY);
   }
 
-  /** Enters STOP, and waits a limited time for the remaining scripts. */
+  /**
+   * Runs the resources' STOP scripts at shutdown, and waits a limited time for all scripts to
+   * finish.
+   */
   async close(): Promise<void> {
     clearInterval(this.#poll);
     clearTimeout(this.#pending);
@@ -111,7 +124,8 @@ export class Notifier {
       const observed = observe(part);
       if (observed.state === "MASTER" && !observed.managed) this.#leftRunning.add(resource);
       else this.#leftRunning.delete(resource);
-      // A shutdown stops the checks, which must not change the priority.
+      // Keep the last score during a shutdown, because stopping the health checks must not change
+      // the VRRP priority that is passed to scripts.
       if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
       for (const state of notifyTransitions(this.#states.get(resource), observed)) {
         this.#enter(resource, state);
@@ -140,7 +154,10 @@ export class Notifier {
     return [...script.command, state, String(priority)];
   }
 
-  /** Omits resources with unfinished scripts, so that a restarted daemon runs those again. */
+  /**
+   * Saves each resource's last notified state in /run. Resources with unfinished scripts are
+   * omitted, so that a restarted daemon runs those scripts again.
+   */
   #save(): void {
     const lines = [...this.#states].filter(([resource]) => !this.#queue.has(resource))
       .map(([resource, state]) => `${resource} ${state}\n`);

@@ -19,7 +19,10 @@ const MAX_QUEUED = 100;
 const SHUTDOWN_WAIT: Millis = 5000;
 
 export class ScriptQueue {
-  /** A resource has an entry until its last script has finished. */
+  /**
+   * The waiting script calls of each resource. A resource stays in the map until its last script
+   * has finished.
+   */
   readonly #queued = new Map<string, Call[]>();
   readonly #running = new Set<string>();
   readonly #drained = Promise.withResolvers<true>();
@@ -36,7 +39,7 @@ export class ScriptQueue {
     const { resource } = call.script;
     const calls = this.#queued.get(resource) ?? [];
     this.#queued.set(resource, calls);
-    // The newest call describes the current state, so the oldest is dropped.
+    // If the queue is full, drop the oldest call, because the newest describes the current state.
     const dropped = calls.push(call) > MAX_QUEUED ? calls.shift() : undefined;
     if (dropped !== undefined) {
       this.log("warning", `Notify script skipped: ${labelOf(dropped)}: the queue is full`);
@@ -76,7 +79,10 @@ export class ScriptQueue {
 const labelOf = ({ script, state, command }: Call): string =>
   `${command[0]} (${script.resource} entered ${state})`;
 
-/** Source: keepalived.conf(5), script_user. */
+/**
+ * Shell code that selects the default user of a notify script as keepalived does. Source:
+ * keepalived.conf(5), script_user.
+ */
 const DEFAULT_USER = '[ -n "$USER" ] || USER=$(id -un keepalived_script 2>/dev/null || id -un)';
 
 /** Returns the problem, or null if the script succeeded. */
@@ -88,7 +94,7 @@ async function runScript({ script, command }: Call): Promise<string | null> {
     env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = secretsAmong({ words: command.join(" ") });
-  // A timeout must not kill a daemon that the script has started.
+  // `sparedMark` keeps a timeout from killing a daemon that the script has started.
   const options = { timeout, secrets, sparedMark: newRunMark() };
   const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
   return describeFailure(outcome, `killed after ${timeout / 1000} s`);

@@ -14,7 +14,10 @@ export const ECHO_REPLY: Readonly<Record<IpVersion, number>> = { 4: 0, 6: 129 };
 const ECHO_REQUEST: Readonly<Record<IpVersion, number>> = { 4: 8, 6: 128 };
 const HEADER = 8;
 
-/** For ICMPv6 the kernel adds the checksum, which covers the addresses. */
+/**
+ * Builds an ICMP echo request. For ICMPv6 the kernel adds the checksum, because it covers the IP
+ * addresses.
+ */
 export function echoRequest(version: IpVersion, identifier: number, echo: Echo): Bytes {
   const bytes = new Uint8Array(HEADER + echo.token.length);
   const view = new DataView(bytes.buffer);

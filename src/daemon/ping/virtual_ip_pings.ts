@@ -1,4 +1,7 @@
-/** Pings the virtual IPs that this host does not have, for `engine/node/safeguards/address_hold.ts`. */
+/**
+ * Pings the virtual IPs that this host does not have, so that the engine can tell whether the peer
+ * still has them before it takes over (`engine/node/safeguards/address_hold.ts`).
+ */
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
 import { ADDRESS_PING_INTERVAL } from "../../engine/node/mod.ts";
@@ -64,7 +67,10 @@ export class VirtualIpPings {
   }
 }
 
-/** A link-local IPv6 address needs its interface. */
+/**
+ * Returns the virtual IP as a ping target. A link-local IPv6 address gets its interface as the
+ * zone, as in `fe80::1%eth0`.
+ */
 function targetOf(vip: VipParams, interfaces: NetworkInterfaces): string {
   const name = formatVipAddress(vip);
   const zone = isLinkLocalIpv6(name) ? findVipInterface(vip, interfaces)?.name : undefined;

@@ -188,8 +188,8 @@ async function explain(
 }
 
 /**
- * Writes the PID and start time. If that fails, the next daemon finds the program only by its
- * environment mark.
+ * Saves the program's PID and start time in a file. If that fails, the next daemon can find the
+ * program only by the marker variable in its environment.
  */
 function writeNote(path: string, { pid, startedAt }: Child): void {
   try {

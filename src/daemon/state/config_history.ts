@@ -38,10 +38,14 @@ export class ConfigHistory implements RevisionSource {
     this.#directory = `${stateDirectory}/config-history`;
   }
 
-  /** Returns immediately. Repeating the latest revision only updates its metadata. */
+  /**
+   * Saves a revision of cluster.toml in the background. If it equals the latest saved revision,
+   * only that revision's metadata is updated.
+   */
   record(revision: Revision, text: string): void {
     this.#writes = this.#writes.then(async () => {
-      // The previous revision is about to leave memory. Its first failure is already logged.
+      // If the previous revision could not be saved, retry now, before the new one replaces it in
+      // memory. Its failure was already logged.
       if (this.#latest !== null && !this.#isSaved) await this.#save(this.#latest.stored);
       const problem = await this.#save({ format: 1, revision, text });
       if (problem === null) return await this.#prune();
@@ -81,7 +85,8 @@ export class ConfigHistory implements RevisionSource {
   async #save(stored: Stored): Promise<string | null> {
     const saved = await this.#savedIds();
     if (!saved.ok) {
-      // A new id could collide with an existing file. No file has the id 0.
+      // The directory cannot be listed, so a new ID could collide with an existing file. Keep the
+      // revision in memory under ID 0, which no file uses.
       [this.#latest, this.#isSaved] = [{ id: 0, stored }, false];
       return saved.problem;
     }

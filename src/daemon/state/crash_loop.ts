@@ -12,13 +12,16 @@ import { bootNow } from "../../host/system/clock.ts";
 import { notify } from "../log/systemd.ts";
 
 /**
- * A shorter run counts as an early exit. The limit is lower for a run that recorded no reason,
- * because an administrator may have killed it.
+ * A daemon that exits sooner than this after its start counts towards a crash loop. The limit is
+ * lower if it recorded no reason for its exit, because an administrator may have killed it.
  */
 const EARLY_EXIT: Millis = 10_000;
 const UNEXPLAINED_EARLY_EXIT: Millis = 2000;
 
-/** The number of early exits that are tolerated without a delay. */
+/**
+ * The number of consecutive crashes soon after startup that are tolerated before the next start is
+ * delayed.
+ */
 const MAX_IMMEDIATE_RESTARTS = 5;
 
 /** The longest delay. It must be shorter than systemd's TimeoutStartSec. */
@@ -28,7 +31,7 @@ const MAX_WAIT: Millis = 30_000;
 const LAST_RUN = v.object({
   /** When the run began, after any delay. */
   begun: narrowSchema<Instant>(v.pipe(v.number(), v.finite())),
-  /** The number of consecutive early exits before this run. */
+  /** The number of consecutive runs before this one that ended soon after they began. */
   count: v.pipe(v.number(), v.integer()),
   /** Why the run ended, or null if it recorded no reason. */
   why: v.nullable(v.string()),
@@ -41,14 +44,14 @@ export interface StartDelay {
 }
 
 /**
- * Returns the count of early exits and the delay for a daemon that starts `now`, after the run
- * `last`.
+ * Returns how long a daemon that starts `now` must wait, and how many consecutive runs, up to
+ * `last`, ended soon after they began.
  */
 export function startDelayAfter(last: LastRun | null, now: Instant): StartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
-  // A start this far in the future belongs to another boot. A nearer one means that the daemon
-  // exited during its delay.
+  // If the last run began more than `MAX_WAIT` in the future, its record is from another boot. A
+  // nearer future time means that the daemon exited during its start delay.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? UNEXPLAINED_EARLY_EXIT : EARLY_EXIT)) {
     return { count: 0, wait: 0 };
@@ -122,7 +125,9 @@ export class CrashLoopBackoff {
     }
   }
 
-  /** A failed write is ignored, so that run is not counted. */
+  /**
+   * Saves the record of this run. If the write fails, this run is not counted towards a crash loop.
+   */
   #write(run: LastRun): void {
     this.#own = run;
     try {

@@ -7,7 +7,10 @@ import { readText } from "../../host/file/text_file.ts";
 
 export interface Heartbeat3Identity {
   readonly authkeys: AuthKeys;
-  /** Rises with each start, and is at least the time in seconds since 1970. */
+  /**
+   * The generation in Heartbeat 3 messages. It rises with each start, and is at least the time in
+   * seconds since 1970.
+   */
   readonly heartbeatGeneration: number;
 }
 

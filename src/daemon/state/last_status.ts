@@ -36,7 +36,7 @@ export class LastStatus {
     try {
       replaceSync(this.#path, printableJson(document), 0o644);
     } catch {
-      // The previous file remains, and its timestamp shows its age.
+      // If the write fails, the previous status file remains, and its timestamp shows its age.
     }
   }
 }

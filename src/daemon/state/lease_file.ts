@@ -30,8 +30,7 @@ export class LeaseFile {
   }
 
   /**
-   * A failed write is ignored. Only the first write needs free space in /run, because later ones
-   * overwrite it.
+   * Overwrites the lease file. A failure is ignored. Only the first write needs free space in /run.
    */
   write(left: InheritedLease | null): void {
     const line = `${this.boot} ${left === null ? NONE : JSON.stringify(left, neverReplacer)}`;
@@ -46,7 +45,8 @@ export class LeaseFile {
       // Remove any trailing data from another daemon or from corruption.
       if (isFirst) this.#file.truncateSync(bytes.length);
     } catch {
-      // The next daemon then reads the previous lease, which is safe because it expires earlier.
+      // If the write fails, the next daemon reads an older lease, which is safe because it expires
+      // earlier.
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The parts of the state directory that the early heartbeat needs: its lock and the generation
- * file.
+ * The lock and the generation file of the state directory. They have their own module, because a
+ * restarted daemon needs them for its first heartbeat before it loads the rest of its code.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
@@ -9,12 +9,12 @@ import { O_DIRECTORY } from "../../host/system/architecture.ts";
 import { cString, lastSystemError, libc, O_CLOEXEC } from "../../host/system/libc.ts";
 
 /**
- * The name of the generation file. No daemon on this node has used a greater generation than it
- * holds.
+ * The name of the file that stores an upper bound on all generations that daemons on this node have
+ * used.
  */
 export const GENERATION_FILE = "generation";
 
-/** Parses the generation file. An error is a clause for the caller's message. */
+/** Parses the generation file. On failure, returns the reason. */
 export function readGeneration(text: string): Result<number, string> {
   const digits = text.trim();
   if (!/^\d+$/.test(digits)) {

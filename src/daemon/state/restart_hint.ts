@@ -21,37 +21,43 @@ import { readTextSync } from "../../host/file/text_file.ts";
 
 const RESTART_HINT = v.object({
   /**
-   * The hb version that wrote the hint. Another version may interpret the configuration
-   * differently.
+   * The hb version that wrote this file. Other versions ignore the file, because they may interpret
+   * the configuration differently.
    */
   version: v.string(),
   /** The next daemon's generation, which is reserved in the state directory. */
   generation: GENERATION,
-  /** The generation of the daemon that wrote the hint. */
+  /** The generation of the daemon that wrote this file. */
   succeeds: GENERATION,
   cluster: NAME,
   self: nameSchema<NodeName>(),
   configDigest: NAME,
   links: v.array(LINK_CONFIG),
   encrypt: v.optional(v.boolean(), false),
-  /** The files from which the hint was derived. */
+  /**
+   * The metadata of cluster.toml and the keys file, with which the next daemon detects that they
+   * have changed.
+   */
   config: FILE_MARK,
   keys: FILE_MARK,
 });
 export interface RestartHint extends Infer<typeof RESTART_HINT> {}
 
-/** Writes the hint. A failure is ignored. */
+/**
+ * Saves in /run the data with which the next daemon can send its first heartbeat immediately. A
+ * failure is ignored.
+ */
 export function writeRestartHint(directory: string, hint: RestartHint): void {
   try {
     replaceSync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
   } catch {
-    // The next daemon then sends its first heartbeat a little later.
+    // Without this file, the next daemon merely sends its first heartbeat a little later.
   }
 }
 
 /**
- * Reads and removes the hint. Returns null if it is missing, invalid, from another version, or
- * cannot be removed.
+ * Reads and deletes the file that the previous daemon left for this daemon's first heartbeat.
+ * Returns null if it is missing, invalid, from another version, or cannot be deleted.
  */
 export function takeRestartHint(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);

@@ -48,7 +48,7 @@ export function newerFormat(text: string): number | null {
   return format > SAVED_STATE_FORMAT ? format : null;
 }
 
-/** Parses and validates the state. An error is a clause for the caller's message. */
+/** Parses and validates the saved state. On failure, returns the reason. */
 export function readSavedState(text: string): Result<SavedState, string> {
   let json: unknown;
   try {

@@ -55,16 +55,16 @@ export interface StateOpened {
 
 /**
  * Locks the state directory and reads it. This fails only if the directory cannot be created or
- * locked. A damaged file is renamed to `*.bad`, and a newer hb's to `*.format2`. A full disk does
- * not prevent the start, because availability matters more.
+ * locked. A damaged file is renamed to `*.bad`, and a file from a newer hb to `*.format2`. A full
+ * disk does not prevent the start, because availability matters more.
  *
- * The generation is greater than the stored one, and at least the wall clock in milliseconds. So it
- * rises even if nothing can be written or the directory was lost, unless the clock was also set
- * back. Peers treat a lower generation as a replay.
+ * The new generation is greater than the stored one, and at least the wall clock in milliseconds.
+ * So it rises even if nothing can be written or the directory was lost, unless the clock was also
+ * set back. Peers treat a lower generation as a replay.
  *
- * @param earlyHeartbeat set if this process has sent one, and so already has the lock and the
- * reserved generation.
- * @param copies a directory in /run for the copies, or null to keep none.
+ * @param earlyHeartbeat set if this process has already sent its first heartbeat, and so holds the
+ * lock and a reserved generation.
+ * @param copies a directory in /run for copies of the state files, or null to keep none.
  */
 export async function openState(
   directory: string,
@@ -117,7 +117,7 @@ export async function openState(
 /** The state that the previous daemon left behind. */
 export interface PreviousRun {
   readonly saved: SavedState | null;
-  /** The text of that daemon's configuration, or null if none was saved. */
+  /** The text of the previous daemon's configuration, or null if none was saved. */
   readonly configText: string | null;
 }
 
@@ -226,7 +226,8 @@ export class StateStore {
 
   /**
    * Waits for all writes, and unlocks the directory.
-   * @param isClean false keeps the copies, which tell the next process that resources may be running.
+   * @param isClean if false, the copies of the state in /run are kept, which shows the next process
+   * that resources may still be running.
    */
   async close(isClean = true): Promise<void> {
     await this.idle();

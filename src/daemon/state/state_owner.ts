@@ -4,7 +4,10 @@ import type { ClusterConfig } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { parseSavedConfigTexts } from "./saved_config.ts";
 
-/** Returns the first file with the saved text, or else the files that match it most closely. */
+/**
+ * Returns the configuration files that the state directory most likely belongs to: the first one
+ * whose text equals the saved configuration, or else the most similar ones.
+ */
 export function likelyOwners(state: string, paths: readonly string[]): readonly string[] {
   const kept = parseSavedConfigTexts(textOf(`${state}/config.json`));
   const texts = kept.ok ? [kept.value.inForce, kept.value.next] : [];
@@ -15,7 +18,10 @@ export function likelyOwners(state: string, paths: readonly string[]): readonly 
   return paths.filter((_, index) => scores[index] === Math.max(1, ...scores));
 }
 
-/** Zero means a different cluster. Clusters can share a name, so nodes and links break a tie. */
+/**
+ * Scores how closely a configuration file matches the saved configuration. Zero means a different
+ * cluster. Clusters can share a name, so equal nodes and links raise the score.
+ */
 function similarity(saved: ClusterConfig | null, file: ClusterConfig | null): number {
   if (file === null) return 0;
   // A member of a Heartbeat 3 cluster saves no configuration.

@@ -27,7 +27,7 @@ export interface VipAddress {
   readonly place: NetworkInterface;
   /** The kernel's current entries for this address, one for each prefix length. */
   readonly held: readonly AssignedAddress[];
-  /** Adds the address. */
+  /** The change that adds this address to the interface. */
   readonly adding: AddressChange;
   /**
    * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none
@@ -102,7 +102,10 @@ export function vipAddress(
   };
 }
 
-/** Rereads the interface first, because it may have changed or lost the address. */
+/**
+ * Sends gratuitous ARP or a neighbour advertisement if the interface still has the address. The
+ * interface is read again, because it may have changed.
+ */
 function announceIfHeld(address: IpAddress, at: string): AdvertiseResult {
   const interfaces = readInterfaces();
   if (!interfaces.ok) return interfaces.problem;

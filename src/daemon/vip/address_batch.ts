@@ -44,8 +44,9 @@ export class AddressBatch {
     remove: () => this.#send("remove"),
   };
   /**
-   * The interfaces before the pending additions. Reading the notifications after each call would take
-   * as long as the additions. Removals always read them, because a removal can affect other addresses.
+   * The interfaces as they were before the pending additions, cached because rereading them after
+   * each netlink call would double the time. Removals do not use the cache, because removing one
+   * address can affect others.
    */
   #beforeAdding: Result<NetworkInterfaces, SystemError> | null = null;
 
@@ -56,7 +57,8 @@ export class AddressBatch {
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
     const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
-    // An address without a prefix length may inherit that of an earlier address of its resource.
+    // An address without a prefix length may inherit it from an earlier address of its resource, so
+    // such addresses cannot be added in a batch.
     const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
     if (needsProbe || needsOrder) return;
     this.#beforeAdding = null;
@@ -64,7 +66,11 @@ export class AddressBatch {
     workQueue.add("add", this.#tasks.add);
   }
 
-  /** @param isUrgent another node may be about to take over, so there is no time for resets or routes. */
+  /**
+   * Queues the removal of a resource's addresses.
+   * @param isUrgent true if another node may be about to take over. Connections are then not reset
+   * and routes are not removed first.
+   */
   remove(
     resource: ResourceId,
     vips: readonly VipParams[],
@@ -91,7 +97,8 @@ export class AddressBatch {
       netlinkChangeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     } else {
       const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
-      // The resets may need the routes. A route must not outlast its address if the daemon dies.
+      // Reset the connections first, because that may need the routes. Then remove the routes, so
+      // that none outlasts its address if the daemon dies.
       this.#resetConnections(planned, interfaces.value);
       for (const { vip } of planned) {
         if (vip.routes.length > 0) {
@@ -116,7 +123,7 @@ export class AddressBatch {
     }
   }
 
-  /** A failed read is repeated for the next addresses. */
+  /** Returns the cached interfaces. A failed read is not cached. */
   #readBeforeAdding(): Result<NetworkInterfaces, SystemError> {
     if (!this.#beforeAdding?.ok) this.#beforeAdding = readInterfaces();
     return this.#beforeAdding;
@@ -133,7 +140,11 @@ const addable = (
     ? [newVipEntry(vip, place)]
     : [];
 
-/** The kernel may remove secondary addresses with their primary, and only the stop restores them. */
+/**
+ * Returns the address entries that a batch may remove: those without secondary addresses. The
+ * kernel may remove secondaries with their primary, and only the regular stop operation restores
+ * them.
+ */
 const removable = (
   vip: VipParams,
   place: NetworkInterface,

@@ -36,10 +36,16 @@ export interface InterfaceEvents {
   onConnectivity(id: ResourceId, connectivity: Connectivity): void;
 }
 
-/** The active node reports a loss this much later than the others. */
+/**
+ * The active node reports lost connectivity this much later than the standby nodes, so that a
+ * switch failure that affects all nodes moves nothing.
+ */
 const ACTIVE_NODE_DELAY: Millis = 1000;
 
-/** A standby reports a recovery after this long, or after `deadtime` if the connectivity flaps. */
+/**
+ * A standby node reports restored connectivity after this long, or after `deadtime` if the
+ * connectivity flaps.
+ */
 const STANDBY_DELAY: Millis = 2000;
 
 /** Connectivity flaps if it is lost again within this time. */
@@ -85,7 +91,8 @@ export class AddressInterfaces {
       });
       const isOn = placed.length === vips.length;
       const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
-      // An interface that appears after the boot is not flapping.
+      // An interface that comes back is reported only after `deadtime`, in case it flaps. One that
+      // appears for the first time is reported immediately.
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], config);
@@ -120,10 +127,10 @@ export class AddressInterfaces {
   }
 
   /**
-   * True if a loss must be reported only after `deadtime`, because all links have lost their
-   * carrier too. Only this node would see an earlier report, and as the DC it would stop the
-   * resource for a peer that it cannot reach. The exception is a location rule on the carrier,
-   * which may require that stop.
+   * True if lost connectivity must be reported only after `deadtime`, because all cluster links
+   * have lost their carrier too. An earlier report would reach no peer, and this node as the DC
+   * would stop the resource to move it to a node that it cannot reach. A location rule on the
+   * carrier is the exception, because it may require that stop.
    */
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
@@ -175,7 +182,10 @@ class Debounced<Value> {
 
   constructor(private readonly report: (value: Value) => void, public reported: Value | null) {}
 
-  /** The delay counts from the change of the value. A later call can only shorten it. */
+  /**
+   * Sets the value, which is reported `delay` after it last changed. Another call with the same
+   * value can only shorten the delay.
+   */
   update(value: Value, delay: Millis): void {
     if (value === this.seen && delay >= this.#delay) return;
     if (value !== this.seen) this.#seenAt = bootNow();
