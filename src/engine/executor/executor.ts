@@ -310,8 +310,8 @@ export class Executor {
   }
 
   /**
-   * Clears the failed probes and starts of these resources, because the periodic check that this
-   * node could run them has passed after failing earlier.
+   * Clears the failed probes and starts of these resources, because the cause is gone: a failing
+   * readiness check now passes, or a network interface has regained its carrier.
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {

@@ -1,5 +1,5 @@
 /**
- * Tries new and changed health checks before a node votes for a configuration.
+ * Runs new and changed health checks once (a trial) before a node votes for a configuration.
  *
  * A check with a typo fails a healthy service as soon as it takes effect. So each node runs the
  * check against its running instances, and rejects the configuration unless the check passes. A
@@ -28,7 +28,10 @@ const TRIAL_RESULT = v.object({
   name: v.string(),
   verdict: v.picklist(["passed", "failed", "unknown"]),
   detail: v.string(),
-  /** The reason for accepting a check that did not pass. */
+  /**
+   * The reason for accepting the configuration although the new health check did not pass. Null if
+   * it passed or is rejected.
+   */
   excuse: v.nullable(
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
   ),
@@ -36,8 +39,8 @@ const TRIAL_RESULT = v.object({
 export interface TrialResult extends Infer<typeof TRIAL_RESULT> {}
 
 /**
- * One node's trial results, the worst first. The list is truncated, because a template can change
- * thousands of checks.
+ * The results of one node's trial runs of changed health checks, the worst first. The list is
+ * truncated, because a change to a template can affect thousands of checks.
  */
 export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE_NUMBER });
 export interface TrialReport extends Infer<typeof TRIAL_REPORT> {}
@@ -61,7 +64,8 @@ interface PlannedTrial extends CheckTrial, ChangedCheck {
 }
 
 /**
- * Returns the changed checks to try: those whose resource runs on this node in the check's role.
+ * Returns the new or changed health checks in the proposed cluster.toml `text` that this node can
+ * try: those whose resource runs here in the check's role.
  */
 export function planTrials(
   text: string,
@@ -84,21 +88,28 @@ export function planTrials(
   });
 }
 
-/** A pending check counts as failing if a start waits for it, or if it has failed here before. */
+/**
+ * Returns the state of the resource's current health check. A pending check counts as failing if a
+ * start waits for it, or if it has failed on this node before.
+ */
 function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTrial["current"] {
   const isOverdue = check?.state === "pending" && (busy !== null || retry?.cause === "check");
   return isOverdue ? "failing" : check?.state ?? null;
 }
 
 /**
- * Whether a check can be tried. A resource whose current check is failing or pending qualifies in
- * any state, because that check keeps running.
+ * Whether a changed health check can be tried against this resource. The resource must be started,
+ * unless its current check is failing or pending, because that check runs in any state.
  */
 const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
   check?.state === "failing" || check?.state === "pending" ||
   (state === "started" && (busy === null || busy === "notify"));
 
-/** Builds this node's trial report. @param results in the order of `trials`. */
+/**
+ * Decides for each tried health check whether its result rejects the configuration, and returns
+ * this node's report.
+ * @param results in the order of `trials`.
+ */
 export function judgeTrials(
   trials: readonly PlannedTrial[],
   results: readonly CheckResult[],
@@ -134,7 +145,8 @@ function excuseFor(
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
   if (isNoWorse) return "alreadyFailing";
-  // The state of the service does not explain a missing program, user or CA file.
+  // A check that cannot run, for lack of a program, user or CA file, is rejected even if the
+  // service is being changed or is unmanaged.
   if (verdict === "unknown") return null;
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }
@@ -143,7 +155,10 @@ export const describeTrial = ({ resource, name, verdict, detail }: TrialResult):
   `the new health check of ${resource} (${name}) ` +
   `${verdict === "unknown" ? "has no result" : verdict}: ${detail}`;
 
-/** The reason for rejecting the configuration, or null. */
+/**
+ * Returns the reason for rejecting the configuration if a new health check has failed its trial
+ * run, or null.
+ */
 export function trialProblem({ results }: TrialReport): string | null {
   const [first, ...others] = results.filter(isTrialRejected);
   if (first === undefined) return null;

@@ -26,7 +26,7 @@ import type { AdvertisedKeys } from "./key_rotation.ts";
 
 /** A condition that blocks the activation of the next configuration. */
 export interface ChangeObstacle {
-  /** The node that blocks the change. Null if the obstacle does not concern a single node. */
+  /** The node that blocks the configuration change. Null if the cause is not a single node. */
   readonly node: NodeName | null;
   readonly why: string;
 }
@@ -41,15 +41,15 @@ interface Agreement extends ConfigChangeContext {
   readonly inForce: ClusterConfig;
   readonly next: ClusterConfig;
   /**
-   * Whether a node that advertises this quorum configuration has reached the stage that the change
-   * requires.
+   * Whether a peer that advertises this quorum configuration is ready for the next stage of the
+   * change: it has loaded the new configuration, or is also in joint consensus if this node is.
    */
   readonly agrees: (advertised: AdvertisedQuorumConfig) => boolean;
 }
 
 /**
- * Returns the obstacles to the next configuration. Only the DC knows them all; other nodes report
- * only a missing DC.
+ * Returns the conditions that block the activation of the pending configuration. Only the DC knows
+ * them all; other nodes report only a missing DC.
  */
 export function changeObstaclesOf(agreement: Agreement, now: Instant): readonly ChangeObstacle[] {
   const { membership, leadership } = agreement;
@@ -145,8 +145,9 @@ function hasMajority({ self, inForce, next, membership }: Agreement, now: Instan
 }
 
 /**
- * Whether an added node exchanges heartbeats with all connected nodes. A node that needed its vote
- * any earlier would have no lease, and would stop its resources.
+ * Whether a node that the new configuration adds exchanges heartbeats with all connected nodes. Its
+ * vote must not count earlier: a node that depended on that vote would get no lease, and would stop
+ * its resources.
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {
   const receives = (receiver: NodeName, sender: NodeName): boolean => {
@@ -159,9 +160,9 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
 }
 
 /**
- * Whether a split brain is possible: the unreachable nodes and the arbiter could form a majority
- * under the active configuration, while the other nodes form one without that arbiter under the
- * next.
+ * Whether the change could cause a split brain: the unreachable nodes and the arbiter could form a
+ * majority under the active configuration, while the reachable nodes form one under the new
+ * configuration without that arbiter.
  */
 function isSplitBrainPossible({ self, inForce, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";

@@ -71,8 +71,8 @@ export interface ConfigChangeStatus {
     /** The keys of cluster.toml that differ from the active configuration. */
     readonly changes: readonly string[];
     /**
-     * The obstacles to the change. Only the DC knows them all; other nodes report only a missing
-     * DC.
+     * The conditions that block the configuration change. Only the DC knows them all; other nodes
+     * report only a missing DC.
      */
     readonly awaited: readonly ChangeObstacle[];
   } | null;
@@ -108,8 +108,8 @@ export class ConfigChange {
    */
   #former: Loaded | null = null;
   /**
-   * A configuration that was loaded during another change. It is proposed after `#next` becomes
-   * active.
+   * A configuration that was loaded while another change was in joint consensus. It is proposed
+   * after `#next` becomes active.
    */
   #after: Loaded | null;
   #stage: Stage;
@@ -118,12 +118,15 @@ export class ConfigChange {
   /** True if this node has seen peers that activated a later quorum configuration without it. */
   #isBehind = false;
   /**
-   * The time of the last unverified heartbeat from a running cluster that this node is not part of.
-   * Null if there was none.
+   * When this node last received a heartbeat, possibly a replayed one, from a running cluster that
+   * it is not part of. Null if it never did.
    */
   #otherClusterSeenAt: Instant | null = null;
   readonly #keys: KeyRotation;
-  /** Rebuilt only when the keys change, because digesting 1,000 resources delays a heartbeat. */
+  /**
+   * The cached digests of the configuration. The cache is replaced only when the cluster keys
+   * change, because digesting 1,000 resources delays a heartbeat.
+   */
   #digests: ConfigDigests;
   #active: ActiveConfig;
   #retryAt: Instant | null = null;
@@ -133,7 +136,9 @@ export class ConfigChange {
    */
   #agreedAt: Instant | null = null;
   #obstacles: readonly ChangeObstacle[] = [];
-  /** The serial of the last `config` effect. */
+  /**
+   * The sequence number of the last request to save the configuration state (the `config` effect).
+   */
   #serial = 0;
   readonly #out: ConfigEffect[] = [];
   #hasChanged = false;
@@ -164,8 +169,8 @@ export class ConfigChange {
   }
 
   /**
-   * Whether this node needs a majority under both configurations. This begins before the joint
-   * state is saved and advertised.
+   * Whether this node needs a majority under both the old and the new configuration. This begins
+   * before the joint consensus state is saved and advertised.
    */
   get #isJoint(): boolean {
     return this.#stage === "keeping" || this.#stage === "joint";
@@ -254,8 +259,9 @@ export class ConfigChange {
       this.#after = loaded;
       return [];
     }
-    // The number is 0 if no node has had quorum under this configuration yet. A change then needs
-    // no agreement.
+    // `#number` is 0 if no node has had quorum under the active configuration yet. A new
+    // configuration then needs no agreement, nor does one that leaves the quorum configuration
+    // unchanged.
     if (this.#number === 0 || this.#isActive(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
       this.#former = this.#next;
@@ -272,7 +278,8 @@ export class ConfigChange {
     { serial, problem }: ConfigInput & { kind: "configKept" },
     now: Instant,
   ): readonly Event[] {
-    // The result of an earlier write does not prove that the joint state is saved.
+    // Ignore the result of any write but the latest, because it does not prove that the joint
+    // consensus state is on disk.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
@@ -330,8 +337,8 @@ export class ConfigChange {
   }
 
   /**
-   * Whether every other node already uses the next configuration. After a two-node partition with
-   * changes on both sides, the numbers do not show that.
+   * Whether every other node has already activated this node's pending configuration. Comparing
+   * sequence numbers does not show this if both sides of a two-node partition made changes.
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],
@@ -368,7 +375,8 @@ export class ConfigChange {
     const isLate = advertised.some((one) =>
       one.number > number && !this.#isActive(one.inForce) && !this.#isLoaded(one.inForce)
     );
-    // The flag stays set if the peers become unreachable. It is not set on a node that has quorum.
+    // `#isBehind` stays set even if the peers with the later configuration become unreachable. A
+    // node with quorum sets it only if its configuration's sequence number is still 0.
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
     const isOutdated = this.#isBehind ||
       this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);
@@ -379,10 +387,10 @@ export class ConfigChange {
   }
 
   /**
-   * Handles a heartbeat from an unverified generation, which may be a replay. It matters only to a
-   * new node that no cluster knows yet: such a node must not form its own cluster beside a running
-   * one. A short heartbeat that refers to an earlier one comes from a fully connected cluster, so
-   * this node is not a member of it.
+   * Handles a heartbeat that has not been verified as fresh, and so may be a replay. It matters
+   * only to a new node that no cluster knows yet, which must not form its own cluster beside a
+   * running one. An abbreviated heartbeat (`lacks`) also shows such a cluster: it is sent only if
+   * all members are connected, so this node is not one of them.
    */
   noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;
@@ -397,8 +405,8 @@ export class ConfigChange {
   }
 
   /**
-   * Resumes the previously proposed configuration, because other nodes have agreed on it. The
-   * current file is applied after it.
+   * Proposes the previously proposed configuration again, because other nodes have already agreed
+   * on it. The current cluster.toml is applied afterwards.
    */
   #returnToFormer(): void {
     if (this.#former === null) return;
@@ -465,8 +473,8 @@ export class ConfigChange {
 
   #agrees({ inForce, number, next, joint }: AdvertisedQuorumConfig): boolean {
     if (this.#isNext(inForce)) return true;
-    // The peer missed a change, and its old quorum configuration can no longer form a majority. So
-    // it does not need to be joint.
+    // The peer missed an earlier change, so its old quorum configuration can no longer form a
+    // majority. It only needs to have loaded the new one, without entering joint consensus.
     if (number < this.#number && !this.#isActive(inForce)) return this.#isNext(next);
     return this.#isNext(next) && (joint || this.#stage === "proposed");
   }

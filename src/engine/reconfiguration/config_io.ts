@@ -25,9 +25,12 @@ export type ConfigFileTask =
    * check trials.
    */
   | { readonly action: "stage"; readonly trials?: readonly CheckTrial[] } & FileChange
-  /** Stages the text, backs up cluster.toml with the suffix `backup`, replaces it and reloads. */
+  /**
+   * Writes `text` to a temporary file, backs up cluster.toml with the suffix `backup`, replaces
+   * cluster.toml and reloads it.
+   */
   | { readonly action: "install"; readonly backup: string } & FileChange
-  /** Removes the staged file. */
+  /** Removes the temporary copy of cluster.toml that the action "stage" wrote. */
   | { readonly action: "discard" };
 
 export interface ConfigFileResult {
@@ -35,7 +38,7 @@ export interface ConfigFileResult {
   readonly problem: string | null;
   /** The hash of cluster.toml before the task, or null if it was not read. */
   readonly found: string | null;
-  /** The results of the trials, in their order. */
+  /** The results of the health checks that the task ran, in the order of its `trials`. */
   readonly checks?: readonly CheckResult[];
 }
 
@@ -48,15 +51,18 @@ export type ConfigInput =
     readonly agents: AgentTraitsMap;
     readonly text: string;
   }
-  /** The result of a `file` effect. */
+  /** The result of a task on cluster.toml that a `file` effect requested. */
   | { readonly kind: "fileAnswered" } & ConfigFileResult
-  /** The result of a `config` effect. `problem` is null on success. */
+  /**
+   * The result of saving the configuration state, which a `config` effect requested. `problem` is
+   * null on success.
+   */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 
 export type ConfigEffect =
   /**
-   * Saves the active configuration and, in the joint state, the next one. Links and the arbiter use
-   * `working`, which is compatible with both.
+   * Saves the active configuration and, during joint consensus, the pending one. The daemon
+   * configures its links and the arbiter from `working`, a merge that is compatible with both.
    */
   | {
     readonly kind: "config";
@@ -68,5 +74,7 @@ export type ConfigEffect =
   }
   /** Runs a file task. The engine waits for `fileAnswered` before it starts another. */
   | { readonly kind: "file" } & ConfigFileTask
-  /** Reports the loaded revision at the start and after each change. */
+  /**
+   * Notifies the daemon of the loaded revision of cluster.toml, at startup and after each change.
+   */
   | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };

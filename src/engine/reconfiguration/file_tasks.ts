@@ -14,7 +14,10 @@ export class ConfigFileTaskRunner {
     return this.#continuation !== null;
   }
 
-  /** Does nothing while another task runs. The caller tries again in a later step. */
+  /**
+   * Starts a task on cluster.toml. Does nothing while another task runs, so the caller must try
+   * again later.
+   */
   start(task: ConfigFileTask, continuation: Continuation): void {
     if (this.isBusy) return;
     this.#continuation = continuation;

@@ -31,18 +31,21 @@ export class RevisionInstaller {
     private readonly tasks: ConfigFileTaskRunner,
   ) {}
 
-  /** The entry that this node must install, or null. */
+  /** The committed revision of cluster.toml that this node has yet to install, or null. */
   get due(): RevisionEntry | null {
     const head = this.loaded.missing;
     return head === null || this.#isSuperseded(head) ? null : head;
   }
 
-  /** The reason why the last attempt to install the due entry failed, or null. */
+  /** The reason why this node's last attempt to install the committed revision failed, or null. */
   get problem(): string | null {
     return this.#failure !== null && this.#failure.id === this.due?.id ? this.#failure.why : null;
   }
 
-  /** Handles a loaded file. Returns false if it is not a committed revision. */
+  /**
+   * Records the committed revision as installed if `text`, a cluster.toml that was just loaded, is
+   * that revision. Returns false if it is not.
+   */
   recognize(text: string): boolean {
     const head = this.loaded.missing;
     if (this.#running?.text === text) {
@@ -70,8 +73,8 @@ export class RevisionInstaller {
   }
 
   /**
-   * Skips the installation if this node has already loaded the committed text from disk, which
-   * preserves any later edit.
+   * Marks the committed revision as done without writing cluster.toml if this node has already
+   * loaded the same text from disk. This preserves any later edit of the file.
    */
   #passReloaded(): void {
     const { missing, text, saved: { staged } } = this.loaded;
@@ -79,7 +82,10 @@ export class RevisionInstaller {
     if (!this.recognize(text) && staged?.id === missing.id) this.loaded.pass(missing);
   }
 
-  /** Whether uncommitted files have replaced the entry, so that no online node uses it. */
+  /**
+   * Whether a committed revision is obsolete, because nodes have since reloaded other files and no
+   * reachable peer still uses it.
+   */
   #isSuperseded({ id }: RevisionEntry): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;
     const nodesThat = (state: string) =>

@@ -27,9 +27,9 @@ import {
 export type AdvertisedKeys = readonly (readonly [NodeName, readonly string[] | null])[];
 
 export class KeyRotation {
-  /** The keys in the current keys file. */
+  /** The keys in the most recently loaded keys file. */
   #keys: ClusterKeys;
-  /** The keys of the previous file that are still accepted. */
+  /** The keys of the previous keys file that are still accepted. */
   #old: readonly ClusterKey[] = [];
   #signing: ClusterKey;
   #keyless: readonly NodeName[] = [];

@@ -24,20 +24,29 @@ import type { TransactionReplica } from "./replica.ts";
 export const SAVED_REVISION = v.object({
   revision: REVISION,
   hash: NAME,
-  /** The hashes of the files that preceded an uncommitted revision, oldest first. */
+  /**
+   * The hashes of the cluster.toml files that this node loaded before the current, uncommitted one,
+   * oldest first.
+   */
   earlier: v.array(NAME),
-  /** The last committed entry that this node has loaded. */
+  /** The last committed revision that this node has loaded. */
   passed: v.nullable(REVISION_ANCESTOR),
-  /** The entry that this node staged, and the hash of cluster.toml at that time. */
+  /**
+   * The id of the proposed revision that this node has validated, and the hash of its cluster.toml
+   * at that time.
+   */
   staged: v.nullable(v.object({ id: NAME, over: NAME })),
-  /** A revision that lost against a fork, and the suffix of its backup. The next revision clears it. */
+  /**
+   * A revision that was overwritten because another partition committed a conflicting one, and the
+   * suffix of its backup file. The next revision resets this to null.
+   */
   discarded: v.nullable(v.object({ number: WHOLE_NUMBER, backup: NAME })),
 });
 export interface SavedRevision extends Infer<typeof SAVED_REVISION> {}
 
 /**
- * The number of committed revisions, and of reloaded files, that are remembered to recognize the
- * file of a returning node.
+ * How many earlier versions of cluster.toml (committed revisions and reloaded files each) are
+ * remembered, in order to recognize the outdated file of a returning node.
  */
 export const ANCESTORS_KEPT = 32;
 
@@ -54,25 +63,31 @@ export class LoadedRevision {
   ) {
     const before = this.saved = saved ?? this.#initial(now);
     const head = this.missing;
-    // The previous daemon may have ended between installing the file and saving its state.
+    // The previous daemon process may have exited after it installed the committed cluster.toml but
+    // before it saved that fact.
     if (head !== null && replica.contentOf(head)?.text === text) this.install(head, text, null);
     else this.#load(text, "restart", now);
     if (this.saved === before) this.#activate({});
   }
 
-  /** The committed entry, if this node has never loaded it. */
+  /** The latest committed revision if this node has never loaded it; otherwise null. */
   get missing(): RevisionEntry | null {
     const head = COMMITTED.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
   }
 
-  /** Whether a reload or a restart has replaced the committed text, or the file of the first start. */
+  /**
+   * Whether this node uses a cluster.toml that was edited on disk and loaded by a reload or
+   * restart, and that the cluster has not committed.
+   */
   get isUncommitted(): boolean {
     const { earlier, hash, passed } = this.saved;
     return earlier.length > 0 && hash !== passed?.hash;
   }
 
-  /** A number above that of every known revision, committed or not. */
+  /**
+   * The number for a new revision, which is above that of every known revision, committed or not.
+   */
   get nextNumber(): number {
     const { settings, loadedRecords } = this.replica;
     const known = [this.saved, COMMITTED.read(settings), ...loadedRecords];
@@ -91,7 +106,8 @@ export class LoadedRevision {
   }
 
   /**
-   * Records that this node once loaded the entry's text, although it has loaded another file since.
+   * Records that this node once loaded the text of this committed revision, although it has loaded
+   * another file since.
    */
   pass(entry: RevisionEntry): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
@@ -127,8 +143,9 @@ export class LoadedRevision {
   }
 
   /**
-   * Builds the initial state. An older hb drops the saved revision but keeps the settings, so the
-   * installed revision is recovered from them.
+   * Builds the state for a daemon that has no saved revision. A downgrade to an older hb drops the
+   * saved revision but keeps the runtime settings, so the installed revision is recovered from
+   * those.
    */
   #initial(now: Instant): SavedRevision {
     const { settings, parts: { self } } = this.replica;

@@ -1,4 +1,4 @@
-/** Builds the successor of the committed entry. */
+/** Builds a new revision of cluster.toml to propose as the successor of the committed one. */
 import {
   type Instant,
   jsonBytes,
@@ -22,8 +22,8 @@ type Ancestry = Pick<EntryContent, "ancestors" | "completeFrom" | "reloaded">;
 export type NewEntryContent = Omit<EntryContent, keyof Ancestry>;
 
 /**
- * Builds an entry and its ballot. Returns null if the entry would exceed the size limit of the
- * settings.
+ * Builds a revision to propose and its Paxos ballot. Returns null if the revision would exceed the
+ * size limit of the replicated runtime settings.
  */
 export function draftEntry(
   replica: TransactionReplica,
@@ -34,7 +34,8 @@ export function draftEntry(
 ): { readonly ballot: SettingStamp; readonly entry: RevisionEntry } | null {
   const { settings, parts: { change } } = replica;
   const sealed = sealContent({ ...content, ...ancestryOf(replica, loaded) }, change.keys);
-  // The settings store the entry twice: in the proposal and in the accepted register.
+  // The replicated settings will hold the encrypted revision twice: as the proposal and as the
+  // accepted value.
   if (jsonBytes(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(PROPOSAL, now);
   return {
@@ -43,7 +44,7 @@ export function draftEntry(
   };
 }
 
-/** Lists the earlier files that the new entry may overwrite on other nodes. */
+/** Lists the earlier versions of cluster.toml that a new revision may overwrite on other nodes. */
 function ancestryOf(replica: TransactionReplica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED.read(replica.settings);

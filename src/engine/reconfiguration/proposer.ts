@@ -1,9 +1,11 @@
 /**
- * Runs one round of a transaction (Paxos: proposer), and cleans up after proposers that have failed.
+ * Runs one Paxos round as the proposer of a new cluster.toml, and cleans up after proposers that
+ * have failed.
  *
  *     proposal ─ all online nodes prepared ─► accepted ─ a quorum has saved it ─► committed
  *
- * A round that ends before the entry is accepted has no effect. After that, only a commit decides.
+ * A round that ends before the revision is accepted has no effect. If it ends later, the outcome is
+ * unknown until a revision is committed.
  */
 import { isQuorum } from "../coordinator/mod.ts";
 import {
@@ -28,7 +30,10 @@ import {
 import { isSameStamp } from "./register.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-/** A round may take this long, plus the time to declare an unresponsive node dead. */
+/**
+ * The timeout of a Paxos round. `deadtime` is added, so that an unresponsive node can be declared
+ * dead first.
+ */
 const ROUND_LIMIT: Millis = 20_000;
 
 export const NO_QUORUM_MESSAGE =
@@ -40,8 +45,8 @@ export type NodeVote = TransactionVote & { readonly node: NodeName };
 
 export interface RoundResult {
   /**
-   * "unknown" means that the entry was accepted and a later round decides. "validated" ends a
-   * `checkOnly` round.
+   * "unknown" means that the round was aborted after the revision was accepted, so a later round
+   * may still commit it. "validated" is the success of a `checkOnly` round.
    */
   readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
   readonly why: string;
@@ -51,10 +56,14 @@ export interface RoundResult {
 export interface TransactionRound {
   readonly ballot: SettingStamp;
   /**
-   * The proposed entry. Null if the round completes an entry that an earlier round left undecided.
+   * The proposed revision. Null if this round only completes a revision that an earlier round
+   * accepted but did not commit.
    */
   readonly entry: RevisionEntry | null;
-  /** Ends the round as soon as all nodes have validated the entry. */
+  /**
+   * If true, the round ends without a commit as soon as all online nodes have validated the
+   * revision.
+   */
   readonly checkOnly?: boolean;
   readonly withoutQuorum?: boolean;
   readonly onEnd?: (result: RoundResult) => void;
@@ -70,7 +79,7 @@ export class Proposer {
 
   constructor(private readonly replica: TransactionReplica) {}
 
-  /** Whether this node or an online peer is running a round. */
+  /** Whether this node or an online peer is running a Paxos round. */
   get isBusy(): boolean {
     const proposal = PROPOSAL.read(this.replica.settings);
     return this.#round !== null ||
@@ -138,7 +147,10 @@ export class Proposer {
     this.replica.update(PROPOSAL.clear(this.replica.settings, round.ballot));
   }
 
-  /** Withdraws an abandoned proposal. The DC also completes an undecided entry. */
+  /**
+   * Withdraws a proposal whose proposer has failed. The DC also starts a round to commit a revision
+   * that was accepted but not committed.
+   */
   #recover(now: Instant): void {
     const { replica } = this;
     const { settings, parts: { self, leadership } } = replica;

@@ -17,53 +17,63 @@ import { TRIAL_REPORT } from "./check_trials.ts";
 import { SettingsRegister } from "./register.ts";
 
 const ENTRY = v.object({
-  /** The ballot that first proposed the entry. */
+  /** The Paxos ballot that first proposed this revision. */
   id: NAME,
-  /** The id of the committed entry that this one follows, or null for the first. */
+  /** The id of the committed revision that this one follows, or null for the first. */
   after: v.nullable(NAME),
   revision: REVISION,
-  /** The encrypted `Content`. */
+  /** The encrypted `RevisionContent`, which includes the text of cluster.toml. */
   sealed: v.string(),
 });
-/** A revision that a transaction distributes. */
+/** A revision of cluster.toml, in the form in which it is proposed and replicated. */
 export interface RevisionEntry extends Infer<typeof ENTRY> {}
 
 export const REVISION_ANCESTOR = v.object({ id: NAME, number: WHOLE_NUMBER, hash: NAME });
 
 /**
- * The encrypted part of an entry. It includes the file hashes, because plain hashes would allow
- * guessing the files' passwords.
+ * The encrypted part of a replicated revision. The file hashes are encrypted too, because plain
+ * hashes would allow guessing the passwords in cluster.toml.
  */
 const CONTENT = v.object({
   text: v.string(),
-  /** Hashes of the files that an online node may have. Null allows any file (`--force`). */
+  /**
+   * A node rejects the revision unless its cluster.toml has one of these hashes. Null allows any
+   * file (`--force`).
+   */
   expects: v.nullable(v.array(NAME)),
-  /** The latest committed ancestors, oldest first. */
+  /** The most recent committed revisions before this one, oldest first. */
   ancestors: v.array(REVISION_ANCESTOR),
-  /** `ancestors` has every committed ancestor from this revision number on. */
+  /** `ancestors` lists every earlier committed revision from this revision number on. */
   completeFrom: WHOLE_NUMBER,
-  /** Hashes of the latest earlier files that were loaded from disk. */
+  /**
+   * The hashes of the most recent earlier versions of cluster.toml that were loaded from disk
+   * without a commit.
+   */
   reloaded: v.array(NAME),
   withoutQuorum: v.boolean(),
-  /** Accepts health checks that fail their trial. A null `expects` implies it. */
+  /**
+   * If true, the revision is accepted even if its health checks fail their trial run. A null
+   * `expects` implies it.
+   */
   forceChecks: v.optional(v.boolean()),
-  /** Every node that voted for the entry had already loaded its text from disk. */
+  /** True if every node that voted for this revision had already loaded its text from disk. */
   fromDisk: v.optional(v.boolean()),
 });
 export interface EntryContent extends Infer<typeof CONTENT> {}
 
 /**
- * The current proposal, stamped with its ballot. `entry` is null if the round only completes the
- * accepted entry.
+ * The current Paxos proposal, stamped with its ballot. `entry` is null if the round only completes
+ * a revision that was already accepted.
  */
 export const PROPOSAL = new SettingsRegister(
   "proposal",
   v.object({ node: nameSchema<NodeName>(), entry: v.nullable(ENTRY) }),
 );
-/** The accepted entry, stamped with its ballot. */
+/** The revision that was accepted in Paxos phase 2, stamped with its ballot. */
 export const ACCEPTED = new SettingsRegister<RevisionEntry>("accepted", ENTRY);
 /**
- * The committed entry, stamped with its revision number and id. The id breaks ties between forks.
+ * The latest committed revision, stamped with its number and id. The id breaks the tie if two
+ * partitions commit the same number.
  */
 export const COMMITTED = new SettingsRegister<RevisionEntry>("committed", ENTRY);
 
@@ -71,7 +81,7 @@ const VOTE = v.object({
   ballot: NAME,
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
-  /** Absent if the node has tried no health check. */
+  /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
   trials: v.optional(TRIAL_REPORT),
 });
 export interface TransactionVote extends Infer<typeof VOTE> {}
@@ -79,7 +89,10 @@ export interface TransactionVote extends Infer<typeof VOTE> {}
 const INSTALL = v.object({
   id: NAME,
   number: WHOLE_NUMBER,
-  /** "replaced" means that the node has since loaded another file. */
+  /**
+   * "replaced" means that the node installed the revision but has since loaded another
+   * cluster.toml.
+   */
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),
 });
@@ -87,7 +100,10 @@ export interface InstallRecord extends Infer<typeof INSTALL> {}
 
 const LOADED = v.object({
   revision: REVISION,
-  /** The digest of the text under the current key. The revision's own digest may use a retired key. */
+  /**
+   * The digest of the loaded cluster.toml under the current cluster key. `revision.digest` may use
+   * a retired key.
+   */
   digest: NAME,
   /** True if the revision is uncommitted and the node may propose it. */
   mayPropose: v.boolean(),
@@ -106,7 +122,10 @@ function perNode<Value>(
   };
 }
 
-/** The per-node registers. Each node writes only its own. */
+/**
+ * The replicated values that hold each node's vote, installation result and loaded revision. Each
+ * node writes only its own.
+ */
 export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE);
 export const installRegisterOf = perNode<InstallRecord>("install", INSTALL);
 export const loadedRegisterOf = perNode<LoadedRecord>("loaded", LOADED);
@@ -122,8 +141,8 @@ export const committedId = (settings: Settings): string | null =>
   COMMITTED.read(settings)?.id ?? null;
 
 /**
- * Returns the accepted entry that a quorum may have chosen, or null. No other entry may take its
- * place.
+ * Returns the revision that was accepted but is not committed yet, or null. A quorum may have
+ * chosen it, so no other revision may take its place.
  */
 export function undecidedEntry(settings: Settings): RevisionEntry | null {
   const entry = ACCEPTED.read(settings);

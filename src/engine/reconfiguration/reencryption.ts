@@ -1,4 +1,7 @@
-/** Encrypts the committed entry again after its key is retired, so that a new node can read it. */
+/**
+ * Encrypts the committed revision of cluster.toml again after its key is retired, so that a new
+ * node can read it.
+ */
 import { decryptConfigText } from "../../config/mod.ts";
 import { MAX_NAME_LENGTH } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
@@ -13,8 +16,8 @@ import type { TransactionReplica } from "./replica.ts";
 
 export class Reencryption {
   /**
-   * The entry and keys that were last checked. Each combination is checked only once, so that nodes
-   * do not keep overwriting each other.
+   * Identifies the committed revision and the keys that were last checked for re-encryption. Each
+   * combination is checked only once, so that nodes do not keep overwriting each other.
    */
   #checked = "";
 
@@ -30,7 +33,7 @@ export class Reencryption {
     const state = `${entry.id} ${change.heartbeatFields.keys}`;
     if (state === this.#checked) return;
     this.#checked = state;
-    // The decrypted content stays in memory when the key is retired.
+    // `contentOf` caches the decrypted revision, so it still works after the key has been retired.
     const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
     if (content === null || decryptConfigText(entry.sealed, change.keys).ok) return;
     const renewed = { ...entry, sealed: sealContent(content, change.keys) };
@@ -38,8 +41,8 @@ export class Reencryption {
   }
 
   /**
-   * Rebuilds the content from this node's file after a restart with new keys. The list of ancestors
-   * is lost.
+   * Rebuilds the committed revision's content from this node's cluster.toml if a restart with new
+   * keys has made it undecryptable. The list of earlier revisions is lost.
    */
   #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): EntryContent | null {
     const { text, saved: { hash, passed } } = this.loaded;

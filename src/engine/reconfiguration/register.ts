@@ -1,6 +1,7 @@
 /**
- * A JSON value in the replicated settings. The writer chooses the stamp, so the order of the values
- * follows the protocol and not the time of the write. A long value is split into several settings.
+ * A JSON value that is stored in the replicated runtime settings. The value with the highest stamp
+ * wins; the caller chooses the stamp, so Paxos and not the time of the write orders the values. A
+ * long value is split into several settings.
  */
 import * as v from "valibot";
 import {
@@ -11,7 +12,10 @@ import {
 } from "../../model/mod.ts";
 
 export class SettingsRegister<Value> {
-  /** A cache of parsed values, keyed by their first setting, which changes with every write. */
+  /**
+   * A cache of parsed values. The key is the setting that holds the value's first piece, because
+   * every write replaces that object.
+   */
   readonly #parsed = new WeakMap<object, Value | null>();
 
   constructor(
@@ -31,7 +35,10 @@ export class SettingsRegister<Value> {
     return settings[this.#key(0)]?.stamp ?? null;
   }
 
-  /** Has no effect if the register already has this stamp or a higher one. */
+  /**
+   * Returns the settings with `value` stored. Has no effect if the register already has this stamp
+   * or a higher one.
+   */
   write(settings: Settings, value: Value | null, stamp: SettingStamp): Settings {
     const json = value === null ? "" : JSON.stringify(value);
     const entries: Record<string, Settings[string]> = {};
@@ -42,7 +49,10 @@ export class SettingsRegister<Value> {
     return mergeSettings(settings, entries);
   }
 
-  /** Removes the value with this stamp. "!" sorts before any name, so no later value is affected. */
+  /**
+   * Removes the value that was written with this stamp, by writing null with the next higher stamp.
+   * The appended "!" sorts before every character of a name, so any later value still wins.
+   */
   clear(settings: Settings, { counter, by }: SettingStamp): Settings {
     return this.write(settings, null, { counter, by: `${by}!` as SettingStamp["by"] });
   }

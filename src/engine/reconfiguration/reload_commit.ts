@@ -1,9 +1,10 @@
 /**
- * Commits a file that was loaded from disk, so that offline nodes receive it.
+ * Commits a cluster.toml that was edited on disk and reloaded, so that offline nodes receive it
+ * when they return.
  *
  * Committing on the first reload would overwrite the other nodes' files in the middle of a rollout,
- * and would spread a canary or a restored backup. The round therefore begins only after all online
- * nodes have loaded the same text, and it changes no file on them.
+ * and would spread a canary or a restored backup. The Paxos round therefore begins only after all
+ * online nodes have loaded the same text, and it changes no file on them.
  */
 import {
   type Instant,
@@ -25,8 +26,8 @@ import {
 import type { TransactionReplica } from "./replica.ts";
 
 /**
- * Retries are slow, because each round sends the whole text and a full disk can cause refusals for
- * days.
+ * The delay before a refused commit is retried. It is long, because each attempt sends the whole
+ * cluster.toml and a full disk can cause refusals for days.
  */
 const RETRY_AFTER_REFUSAL: Millis = 30_000;
 const RETRY_AFTER_CONFLICT: Millis = 1000;
@@ -36,8 +37,8 @@ const TOO_LARGE = "the file is too large to distribute (the limit is about 64 Ki
 export class ReloadCommit {
   #digest = { of: "", value: "" };
   /**
-   * The last round. The back-off applies only while the file and the set of online nodes are
-   * unchanged.
+   * The last attempt to commit the reloaded file. The retry delay applies only while the file and
+   * the set of online nodes are unchanged.
    */
   #attempt: { readonly of: string; readonly at: Instant; readonly result: RoundResult } | null =
     null;
@@ -57,7 +58,7 @@ export class ReloadCommit {
 
   settle(now: Instant): void {
     const { replica, loaded } = this;
-    // A cluster in which no node has ever loaded a changed file needs no records.
+    // Publish nothing if no node has ever loaded a changed cluster.toml from disk.
     if (!loaded.isUncommitted && replica.loadedRecords.length === 0) return;
     const { self } = replica.parts;
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
@@ -108,7 +109,8 @@ export class ReloadCommit {
 
   #propose(now: Instant): void {
     const { replica, loaded, loaded: { text, saved } } = this;
-    // The highest number is used, so that no node's revision number decreases.
+    // Use the highest revision number that any online node gave this file, so that no node's number
+    // decreases.
     const latest = this.#online.flatMap((node) => this.#recordOf(node)?.revision ?? [])
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);
@@ -138,8 +140,8 @@ export class ReloadCommit {
   }
 
   /**
-   * Returns the digest of the loaded text. It is cached, because computing it compresses and
-   * encrypts the text.
+   * Returns the digest of the loaded cluster.toml. It is cached, because computing it compresses
+   * and encrypts the text.
    */
   #currentDigest(): string {
     const { change } = this.replica.parts;

@@ -1,6 +1,6 @@
 /**
- * This node's copy of the transaction records, and the cluster state that the proposer, acceptor
- * and installer read.
+ * This node's copy of the replicated Paxos state for changes to cluster.toml, and the cluster state
+ * that the proposer, acceptor and installer read.
  */
 import type { Leadership } from "../coordinator/mod.ts";
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
@@ -58,7 +58,9 @@ export class TransactionReplica {
     return this.parts.membership.onlinePeers;
   }
 
-  /** The `loaded` records of all nodes, including offline ones. */
+  /**
+   * The revision of cluster.toml that each node has published as loaded, including offline nodes.
+   */
   get loadedRecords(): readonly LoadedRecord[] {
     const { self, membership } = this.parts;
     return [self, ...membership.names].flatMap((node) =>
@@ -74,15 +76,18 @@ export class TransactionReplica {
     return nodesLacking(feature, peers);
   }
 
-  /** Returns null if there is no entry or this node cannot decrypt it. */
+  /**
+   * Returns the decrypted content of a revision. Null if `entry` is null or this node cannot
+   * decrypt it.
+   */
   contentOf(entry: RevisionEntry | null): EntryContent | null {
     const content = entry === null ? null : openContent(entry, this.parts.change.keys);
     return content?.ok ? content.value : null;
   }
 
   /**
-   * Returns a stamp higher than the register's. The generation keeps it unique if a crash loses a
-   * write.
+   * Returns a stamp higher than the register's current one. It includes this daemon's generation,
+   * so that it is unique even if a crash has lost an earlier write.
    */
   nextStamp(register: SettingsRegister<unknown>, now: Instant): SettingStamp {
     const { self, generation, wall } = this.parts;
@@ -91,7 +96,10 @@ export class TransactionReplica {
     return stampOf(counter, `${self} ${generation}`);
   }
 
-  /** Writes one of this node's own registers if the value differs. */
+  /**
+   * Writes `value` to a replicated register that only this node writes, unless the register already
+   * has that value.
+   */
   publish<Value>(register: SettingsRegister<Value>, value: Value, now: Instant): void {
     if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;
     this.update(register.write(this.settings, value, this.nextStamp(register, now)));

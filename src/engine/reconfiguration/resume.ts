@@ -3,7 +3,10 @@ import { digestOfQuorumConfig, liveChangeProblem } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
 export interface ResumedConfig {
-  /** The configuration that was active before the restart, or the file's if none was saved. */
+  /**
+   * The configuration that was active before the restart, or the one in cluster.toml if none was
+   * saved.
+   */
   readonly config: ClusterConfig;
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
@@ -13,8 +16,8 @@ export interface ResumedConfig {
     /** True if quorum requires a majority under both configurations (joint consensus). */
     readonly joint: boolean;
     /**
-     * The file's configuration if its quorum configuration differs from the pending one; otherwise
-     * null.
+     * The configuration in cluster.toml if it changes the quorum configuration again, and so must
+     * wait for the pending change. Otherwise null.
      */
     readonly after: ClusterConfig | null;
   } | null;
@@ -30,10 +33,10 @@ export interface SavedConfigState {
 }
 
 /**
- * Returns the configuration with which a daemon starts. If the file's quorum configuration differs
- * from the saved one, the saved one stays active and the file's becomes pending, as after a reload.
- * A change that a running cluster cannot make applies immediately, because it requires stopping all
- * hosts first.
+ * Returns the configuration with which a daemon starts. If cluster.toml has another quorum
+ * configuration than the saved one, the saved one stays active and the new one becomes pending, as
+ * after a reload. A change that a running cluster cannot make applies immediately, because it
+ * requires stopping all hosts first.
  */
 export function resumeConfig(
   file: ClusterConfig,

@@ -1,4 +1,7 @@
-/** Runs this node's proposer, acceptor and installer. See docs/internals/configuration-protocol.md. */
+/**
+ * Runs this node's Paxos proposer and acceptor for changes to cluster.toml, and installs the
+ * committed file. See docs/internals/configuration-protocol.md.
+ */
 import { parseConfig } from "../../config/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {
@@ -37,7 +40,10 @@ import { type DistributedFileView, TwoStepRequests } from "./two_step_requests.t
 
 export type ConfigFileRequest =
   | { readonly kind: "changeConfig" } & ConfigChangeRequest
-  /** The two-step form, which validates first and applies later; see `two_step_requests.ts`. */
+  /**
+   * A change in two requests: `giveFile` validates the new cluster.toml, and `applyFile` applies
+   * it; see `two_step_requests.ts`.
+   */
   | { readonly kind: "giveFile"; readonly text: string }
   | { readonly kind: "applyFile"; readonly text: string };
 
@@ -53,17 +59,23 @@ export interface RevisionsView {
   readonly loaded: Revision;
   /** The last committed revision that each node has tried to install. */
   readonly installs: readonly (Omit<InstallRecord, "id"> & { readonly node: NodeName })[];
-  /** The latest requests on this node. `number` is the proposed revision. */
+  /**
+   * The latest configuration changes that were requested on this node. `number` is that of the
+   * proposed revision.
+   */
   readonly changes: readonly (Pick<ChangeOutcome, "state" | "why"> & {
     readonly id: string;
     readonly number: number | null;
-    /** Absent if no node has tried a health check. */
+    /** Each node's trial runs of the changed health checks. Absent if no node ran any. */
     readonly trials?: readonly NodeTrials[];
   })[];
   readonly discarded: SavedRevision["discarded"];
   /** The reason why the loaded revision is not committed. Absent if it is, or is about to be. */
   readonly uncommitted?: string;
-  /** The node that missed the change from two votes to more, and may still have quorum alone. */
+  /**
+   * The node that was offline when the two-node cluster gained a third vote, and may still claim
+   * quorum alone.
+   */
   readonly twoNodePeer?: NodeName;
 }
 
@@ -101,8 +113,8 @@ export class Transactions {
   }
 
   /**
-   * True if this node knows of a later revision. It must not plan until it has installed that
-   * revision.
+   * True if the cluster has committed a later cluster.toml than this node has loaded. The node must
+   * not plan as the DC until it has installed that revision.
    */
   get isBehind(): boolean {
     const { due, problem } = this.#installer;
@@ -110,8 +122,9 @@ export class Transactions {
   }
 
   /**
-   * Whether this node has been behind for `deadtime`, or cannot install the revision. An ordinary
-   * transaction leaves it behind only briefly, which must not cause an election.
+   * Whether this node has lacked the committed cluster.toml for `deadtime`, or has failed to
+   * install it. The brief lag during an ordinary change does not count, because it must not cause a
+   * DC election.
    */
   staysBehind(now: Instant): boolean {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
@@ -120,7 +133,10 @@ export class Transactions {
     return this.#installer.problem !== null || since(this.#behindSince, now) >= deadtime;
   }
 
-  /** True if the entry differs from the active configuration only in comments or formatting. */
+  /**
+   * Whether this revision of cluster.toml differs from the active configuration only in comments or
+   * formatting.
+   */
   #equalsActive(entry: RevisionEntry): boolean {
     const config = getOrInsertComputed(this.#parsed, entry, () => {
       const text = this.#replica.contentOf(entry)?.text;
@@ -141,14 +157,20 @@ export class Transactions {
       this.#replica.contentOf(head)?.withoutQuorum === true;
   }
 
-  /** Whether a transaction explains a difference between this node's configuration and the peer's. */
+  /**
+   * Whether a change to cluster.toml is still being committed or installed, which explains a
+   * difference between this node's configuration and the peer's.
+   */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;
     return undecidedEntry(settings) !== null ||
       [self, peer].some((node) => this.installationOn(node) === "installing");
   }
 
-  /** The node's progress with the committed revision. Null if it has nothing left to install. */
+  /**
+   * Returns a node's progress in installing the committed cluster.toml. Null if it has nothing left
+   * to install.
+   */
   installationOn(node: NodeName): "installing" | "failed" | null {
     const { settings } = this.#replica;
     const [id, install] = [committedId(settings), installRegisterOf(node).read(settings)];
@@ -157,7 +179,9 @@ export class Transactions {
     return install.state === "failed" ? "failed" : null;
   }
 
-  /** Returns the reason for an immediate refusal, or null. */
+  /**
+   * Handles a request to change cluster.toml. Returns the reason for an immediate refusal, or null.
+   */
   request(request: ConfigFileRequest, by: string | null, now: Instant): string | null {
     switch (request.kind) {
       case "changeConfig":
@@ -178,8 +202,8 @@ export class Transactions {
   }
 
   /**
-   * Runs all roles until nothing changes, because each role reads the records that the others
-   * write.
+   * Runs the installer, acceptor and proposer repeatedly until the replicated settings stop
+   * changing, because each reads what the others write.
    */
   settle(written: SettingsWriteResult | null, now: Instant): readonly TransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {

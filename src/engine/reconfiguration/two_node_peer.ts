@@ -24,7 +24,10 @@ export class TwoNodePeer {
     this.#peer = this.#currentPeer();
   }
 
-  /** The node that may still use the two-node configuration, or null. */
+  /**
+   * The peer that was offline when the cluster gained a third vote and may still use the two-node
+   * configuration, or null.
+   */
   get outdated(): NodeName | null {
     const { settings, parts: { self, change: { active: { config, order } } } } = this.replica;
     const node = TWO_NODE_PEER.read(settings);

@@ -1,7 +1,7 @@
 /**
- * Implements the routes give-file and apply-file on top of transactions. The first step only
- * validates, so a client that never sends the second step blocks nothing. The second step uses the
- * base revision of the first.
+ * Implements the control API routes give-file, which validates a new cluster.toml on all nodes, and
+ * apply-file, which commits it. Validation locks nothing, so a client that never applies blocks no
+ * other change. Applying fails if the configuration has changed since the validation.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, ConfigChangeRequests } from "./change_requests.ts";
@@ -27,8 +27,8 @@ export interface DistributedFileView {
 const REQUEST = { id: "give-file", what: "apply", login: null, force: false, withoutQuorum: false };
 
 /**
- * A request's verdicts stay visible for this long despite other changes, because the client polls
- * for them.
+ * The nodes' results for a give-file request stay visible for this long, even if another change is
+ * committed, because the client polls for them.
  */
 const VERDICT_RETENTION = 60_000;
 

@@ -50,8 +50,8 @@ export class FailureClearing {
   }
 
   /**
-   * Clears a failed probe or start, because the periodic check that this node could run the
-   * resource has passed after failing earlier.
+   * Clears a failed probe or start whose cause is gone, for example because the node's readiness
+   * check for the resource passes again.
    */
   noteReady(record: ResourceRecord): void {
     const action = record.lastFailure?.action;

@@ -86,7 +86,7 @@ Deno.test("an agent that is not executable bans the node, and its stop succeeds 
   ]);
 });
 
-Deno.test("a running resource stays started, with a remark, if its agent is no longer executable", () => {
+Deno.test("a running resource stays started, and its report notes the problem, if its agent is no longer executable", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(BROKEN).tick(20_000).end(BROKEN);
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
   assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");
@@ -105,7 +105,7 @@ Deno.test("a running resource stays started, with a remark, if its agent is no l
   );
 });
 
-Deno.test("a probe or monitor keeps the unit's state if systemd does not respond", () => {
+Deno.test("a probe or monitor leaves a systemd resource's state unchanged if systemd does not respond", () => {
   const unit = dummyResource("a", { agent: { class: "systemd", type: "a" } });
   const output = "Responding=no\nsystemd is not responding: Failed to connect to bus\n";
   const unresponsive = { kind: "timedOut", after: 20_000, output } as const;

@@ -1,10 +1,16 @@
-/** Managed units have no start limit, so the fail count must end a crash loop. */
+/**
+ * hb disables systemd's start limit for the services that it manages, so the fail count must end a
+ * crash loop.
+ */
 import { assertEquals } from "@std/assert";
 import { INFINITY, instant, resourceId } from "../../../../src/model/mod.ts";
 import { resource } from "./agents.ts";
 import { dummyResource, ExecutorRig, exited, OK } from "./executor_rig.ts";
 
-/** Returns the fail count after each of five failures. */
+/**
+ * Fails a systemd resource five times, each `uptime` ms after its start, and returns the fail count
+ * after each failure.
+ */
 function failCounts(properties: string, uptime: number): readonly number[] {
   const rig = ExecutorRig.busy(dummyResource("app", { agent: resource("systemd:app").agent }));
   return Array.from({ length: 5 }, () => {
@@ -19,12 +25,12 @@ function failCounts(properties: string, uptime: number): readonly number[] {
 
 const KILLED = "ActiveState=failed\nResult=signal\nExecMainStatus=9";
 
-Deno.test("a unit that keeps exiting right after its start is banned at the fifth failure", () => {
+Deno.test("a systemd service that keeps exiting right after its start is banned from the node at the fifth failure", () => {
   for (const properties of [KILLED, "ActiveState=inactive\nResult=success"]) {
     assertEquals(failCounts(properties, 300), [1, 2, 3, 4, INFINITY]);
   }
 });
 
-Deno.test("a unit that runs for seconds between its failures is not in a crash loop", () => {
+Deno.test("a systemd service that runs for seconds between its failures is not in a crash loop", () => {
   assertEquals(failCounts(KILLED, 3000), [1, 2, 3, 4, 5]);
 });

@@ -48,7 +48,10 @@ export const dummyResource = (
 
 export const epoch = (counter: number): Epoch => ({ counter, node: nodeName("n1"), generation: 1 });
 
-/** The Dummy agent can reload its parameter `reloadable`. */
+/**
+ * The agent meta-data for these tests: the Dummy agent can reload the parameter named `reloadable`,
+ * and `pin` is private.
+ */
 const AGENTS: ExecutorRules["agents"] = new Map([
   ["ocf:heartbeat:Dummy", {
     timeouts: {},
@@ -80,7 +83,7 @@ export class ExecutorRig {
     );
   }
 
-  /** Returns a rig in which all resources were probed and found stopped. */
+  /** Returns a test executor whose resources were all probed and found stopped. */
   static idle(...resources: readonly ResourceConfig[]): ExecutorRig {
     const rig = new ExecutorRig(resources);
     rig.tick();
@@ -91,7 +94,7 @@ export class ExecutorRig {
     return rig.clear();
   }
 
-  /** Returns a rig in which all resources are started. */
+  /** Returns a test executor whose resources are all started. */
   static busy(...resources: readonly ResourceConfig[]): ExecutorRig {
     const rig = ExecutorRig.idle(...resources);
     for (const { id } of resources) {

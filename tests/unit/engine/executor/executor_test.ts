@@ -1,4 +1,4 @@
-/** The executor's orders and monitors, and how they interact. */
+/** How the executor runs the DC's orders and the recurring monitors, and how the two interact. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -38,9 +38,9 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
   assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", null]);
 });
 
-Deno.test("a process exit during a monitor causes one more monitor", () => {
+Deno.test("the exit of a service's process during a monitor causes one more monitor", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
-  // The monitor may have read the state before the exit.
+  // The running monitor may have checked the service before its process exited.
   rig.executor.noteProcessExit(A.id, instant(10_001));
   rig.end(OK).tick(10_002);
   assertEquals(rig.begun, ["monitor a", "monitor a"]);
@@ -48,14 +48,14 @@ Deno.test("a process exit during a monitor causes one more monitor", () => {
   assertEquals(rig.begun, ["monitor a", "monitor a"]);
 });
 
-Deno.test("a process exit during a probe causes a monitor", () => {
+Deno.test("the exit of a service's process during a probe causes a monitor", () => {
   const rig = new ExecutorRig([A]).tick();
   rig.executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).tick(1);
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("a process exit during a stop or a start causes no monitor", () => {
+Deno.test("the exit of a service's process during a stop or a start causes no monitor", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
   rig.executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).executor.noteProcessExit(A.id, instant(0));
@@ -63,7 +63,7 @@ Deno.test("a process exit during a stop or a start causes no monitor", () => {
   assertEquals(rig.begun, ["stop a", "start a"]);
 });
 
-Deno.test("a duplicate or outdated order is ignored", () => {
+Deno.test("a duplicate or outdated order from the DC is ignored", () => {
   const rig = ExecutorRig.idle(A);
   rig.order("a", "start", 5).order("a", "start", 5).end(OK).order("a", "start", 5);
   rig.order("a", "stop", 4).order("a", "stop", 9, 0);
@@ -72,7 +72,7 @@ Deno.test("a duplicate or outdated order is ignored", () => {
   assertEquals(rig.begun, ["start a", "stop a"], "a later epoch begins its own serials");
 });
 
-Deno.test("an order is reported as finished only after its own operation ends", () => {
+Deno.test("an order from the DC is reported as finished when its operation ends, not when a preceding monitor ends", () => {
   const rig = ExecutorRig.idle(A).order("a", "start", 5);
   assertEquals(rig.of("a").instruction?.finished, false);
   rig.end(OK);
@@ -113,7 +113,7 @@ Deno.test("a start waits for a running stop instead of cancelling it", () => {
   assertEquals([...rig.begun, rig.state("a")], ["stop a", "start a", "started"]);
 });
 
-Deno.test("a local stop handles each sequence in reverse order, and separate sequences concurrently", () => {
+Deno.test("without a DC, a node stops each group in reverse order, and separate groups concurrently", () => {
   const rig = ExecutorRig.busy(A, B, C);
   const sequences = [[A.id, B.id], [C.id]] as const;
   assertEquals(rig.stopLocally(...sequences), false);
@@ -127,7 +127,7 @@ Deno.test("a local stop handles each sequence in reverse order, and separate seq
   assertEquals(rig.begun, ["stop b", "stop c", "stop a"]);
 });
 
-Deno.test("a local stop removes a virtual IP immediately, without waiting for its dependents", () => {
+Deno.test("without a DC, a node removes a virtual IP immediately, before the resources that depend on it stop", () => {
   const vip = dummyResource("vip", { agent: { class: "hb", type: "vip" } });
   const rig = ExecutorRig.busy(vip, A, B);
   const sequence = [vip.id, A.id, B.id] as const;
@@ -141,7 +141,7 @@ Deno.test("a local stop removes a virtual IP immediately, without waiting for it
   assertEquals([rig.stopLocally(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
-Deno.test("a local stop continues after a failed stop and does not retry it", () => {
+Deno.test("without a DC, a node continues with the other stops after a failed stop, and does not retry it", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.stopLocally([A.id, B.id]);
   rig.end(ERROR);
@@ -152,7 +152,7 @@ Deno.test("a local stop continues after a failed stop and does not retry it", ()
   assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
 });
 
-Deno.test("a local stop cancels monitors and also stops resources that are no longer configured", () => {
+Deno.test("stopping all resources without a DC cancels monitors and includes resources that are no longer configured", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(A);
   rig.tick(10_000);
@@ -207,12 +207,12 @@ Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
   assertEquals(rig.executor.deadline(), 11_000);
 });
 
-Deno.test("a local stop demotes a resource that was removed during its promotion", () => {
+Deno.test("without a DC, a node demotes a resource that was removed from the configuration during its promotion", () => {
   const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
   assertEquals([rig.stopLocally(), rig.begun], [false, ["demote a"]]);
 });
 
-Deno.test("a repeated monitor result changes neither the history nor the report version", () => {
+Deno.test("a repeated monitor result changes neither the operation history nor the node's report", () => {
   const monitors = [1, 2, 3, 4].map((depth) => ({ interval: depth * 1000, depth, role: null }));
   const rig = ExecutorRig.busy(dummyResource("a", { monitors }));
   const { version, savedVersion } = rig.executor;
@@ -236,7 +236,7 @@ const ORDERS = [
   "migrate_from",
 ] as const;
 
-Deno.test("for any input, a resource runs one operation at a time, ids are unique and no deadline stays overdue", () => {
+Deno.test("for any input, a resource runs one operation at a time, operation ids are unique and a tick leaves no overdue work", () => {
   const command = fc.oneof(
     fc.record({ kind: fc.constant("order"), id: fc.constantFrom("a", "b"), serial: fc.nat(30) }),
     fc.record({ kind: fc.constant("end"), which: fc.nat(), outcome: fc.nat(3) }),

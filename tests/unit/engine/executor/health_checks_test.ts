@@ -43,14 +43,14 @@ const summary = (
   rig: ExecutorRig,
 ) => [rig.state("a"), rig.of("a").failcount, rig.of("a").check?.state];
 
-Deno.test("a start completes after `rise` consecutive passes", () => {
+Deno.test("a start completes after `rise` consecutive passes of the health check", () => {
   const rig = answer(starting({ ...A, check: { ...check, rise: 2 } }), FAIL, PASS, FAIL, PASS);
   assertEquals([rig.of("a").busy, rig.of("a").instruction?.finished], ["start", false]);
   assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);
   assertEquals(rig.of("a").instruction?.finished, true);
 });
 
-Deno.test("a start completes with a failing check after the start timeout, and is not repeated", () => {
+Deno.test("a start whose health check keeps failing completes after the start timeout, and is not repeated", () => {
   const rig = answer(starting().tick(4900), FAIL);
   assertEquals(rig.of("a").busy, "start");
   assertEquals(summary(answer(rig, FAIL)), ["started", 1, "failing"]);
@@ -71,7 +71,7 @@ Deno.test("with on_fail, a start fails if the check does not pass within the sta
   assertEquals(rig.of("a").lastFailure?.reason, REASON);
 });
 
-Deno.test("a stop does not wait for an attempt, and the late result is ignored", () => {
+Deno.test("a stop does not wait for a running health check, and the check's late result is ignored", () => {
   for (const rig of [starting().tick(), answer(started(), FAIL).tick(2000)]) {
     const [attempt] = rig.running.keys();
     rig.clear().stopLocally([A.id]);
@@ -81,7 +81,7 @@ Deno.test("a stop does not wait for an attempt, and the late result is ignored",
   }
 });
 
-Deno.test("passes and isolated failures cause no report, disk write or event", () => {
+Deno.test("passing health checks and isolated failures cause no report, disk write or event", () => {
   const rig = started();
   const { version, savedVersion } = rig.executor;
   answer(rig, PASS, FAIL, PASS, FAIL, PASS);
@@ -92,7 +92,7 @@ Deno.test("passes and isolated failures cause no report, disk write or event", (
   ]);
 });
 
-Deno.test("`fall` failures count once, and a concurrent monitor does not hide them", () => {
+Deno.test("`fall` consecutive health check failures count as one resource failure, even if a concurrent monitor succeeds", () => {
   const rig = answer(answer(started(), FAIL).tick(10_000), FAIL).end(OK);
   assertEquals(summary(rig), ["failed", 1, "failing"]);
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
@@ -107,13 +107,13 @@ Deno.test("a stop sends SIGCONT to a service that has never passed its check, bu
   assertEquals([waiting, failing, started()].map(resumes), [true, true, undefined]);
 });
 
-Deno.test("an ignored failure ends when the check passes, also without a monitor", () => {
+Deno.test("with on_fail = ignore, a failed resource recovers when its health check passes, even without a monitor", () => {
   const rig = started({ ...A, monitors: [], onFail: { monitor: "ignore" } });
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 0, "failing"]);
   assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("resource exhaustion is reported once and fails nothing", () => {
+Deno.test("a health check that cannot run for lack of file descriptors is reported once and does not fail the resource", () => {
   const rig = answer(started(), EXHAUSTED, EXHAUSTED, EXHAUSTED);
   assertEquals([summary(rig), rig.kinds()], [["started", 0, "unknown"], ["healthCheck"]]);
   const start = answer(starting(), EXHAUSTED);
@@ -121,7 +121,7 @@ Deno.test("resource exhaustion is reported once and fails nothing", () => {
   assertEquals(summary(answer(start.tick(5000), EXHAUSTED)), ["started", 0, "unknown"]);
 });
 
-Deno.test("a restarted daemon adopts a frozen service and then fails it", () => {
+Deno.test("a restarted daemon adopts a frozen service, and marks it failed when its health check fails", () => {
   const rig = new ExecutorRig([A], started().executor.saved()).tick().end(OK).tick();
   assertEquals(summary(rig), ["started", 0, "pending"]);
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
@@ -133,7 +133,7 @@ Deno.test("a start that a daemon restart interrupted still gets its start timeou
   assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);
 });
 
-Deno.test("maintenance suspends the check and discards a running attempt", () => {
+Deno.test("maintenance mode suspends the health check and discards the result of a running one", () => {
   const rig = answer(started(), FAIL).tick(2000);
   rig.executor.pauseMonitors(() => true);
   assertEquals(summary(rig.end(FAIL).tick(60_000)), ["started", 0, undefined]);
@@ -142,13 +142,13 @@ Deno.test("maintenance suspends the check and discards a running attempt", () =>
   assertEquals(summary(answer(rig.tick().end(OK), PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("removing a check completes a waiting start, and adding one needs no restart", () => {
+Deno.test("removing a health check completes a start that waits for it, and adding one needs no restart", () => {
   const rig = starting().configure(dummyResource("a")).tick();
   assertEquals(summary(rig), ["started", 0, undefined]);
   assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("a check of the promoted role delays only the promotion", () => {
+Deno.test("a health check for the promoted role delays the promotion but not the start", () => {
   const clone = {
     unique: false,
     notify: false,
@@ -164,13 +164,13 @@ Deno.test("a check of the promoted role delays only the promotion", () => {
   assertEquals([rig.of("a").promoted, rig.of("a").lastFailure?.role], [true, "promoted"]);
 });
 
-Deno.test("many due checks begin in batches", () => {
+Deno.test("if many health checks are due at once, they begin in batches of 16", () => {
   const many = Array.from({ length: 40 }, (_, index) => dummyResource(`r${index}`, { check }));
   const rig = ExecutorRig.busy(...many);
   assertEquals([0, 0, 10, 20].map((now) => rig.tick(now).running.size), [16, 16, 32, 40]);
 });
 
-Deno.test("the report has the certificate of a passing check, and follows its renewal", () => {
+Deno.test("the report includes the TLS certificate that a passing health check saw, and is updated after a renewal", () => {
   const rig = started();
   for (const notAfter of [1000, 2000]) {
     const certificate = { notBefore: 0, notAfter };

@@ -82,7 +82,7 @@ Deno.test("a reload uses the action name that the agent declares", () => {
   assertEquals([...reload("reload"), ...reload("reload-agent")], ["reload", "reload-agent"]);
 });
 
-Deno.test("the environment has no tool variables if no daemon runs", () => {
+Deno.test("an agent's environment has no variables for the Pacemaker-compatible tools if no daemon runs", () => {
   const alone = { ...HOST, tools: null, socket: null };
   const { env } = invocationOf(operation("ocf:heartbeat:Dummy", "start"), alone)!;
   assertEquals(env["PATH"], "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");

@@ -9,11 +9,14 @@ import { ExecutorRig, exited, OK } from "./executor_rig.ts";
 interface Case extends Partial<ClusterShape> {
   /** The exit status of each probe; 0 by default. */
   readonly probes?: Readonly<Record<string, number>>;
-  /** The resource whose probe is still running when the local stop begins. */
+  /** The resource whose probe is still running when the node begins to stop its resources. */
   readonly probing?: string;
 }
 
-/** Returns the operations of a local stop. Each entry lists operations that run concurrently. */
+/**
+ * Stops all resources as a node without a DC does, and returns the operations in order. Each
+ * element lists operations that run concurrently.
+ */
 function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   const config = clusterConfig({ nodes: 2, defaults: ['monitor = "off"'], ...shape });
   const rig = new ExecutorRig([]);
@@ -44,13 +47,13 @@ const order = (first: string, then: string, more = ""): string =>
 const DISK = '[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true';
 const VIP = ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24", interface = "eth0" }'];
 
-Deno.test("a local stop follows order constraints transitively, even across a stopped resource", () => {
+Deno.test("stops without a DC follow order constraints transitively, even across a stopped resource", () => {
   const chain = { alone: ["a", "b", "c", "x"], more: [order("a", "b"), order("b", "c")] };
   assertEquals(rounds(chain), ["stop c, stop x", "stop b", "stop a"]);
   assertEquals(rounds({ ...chain, probes: { b: 7 } }), ["stop c, stop x", "stop a"]);
 });
 
-Deno.test("a local stop removes the virtual IP first, and demotes storage after its users stop", () => {
+Deno.test("without a DC, a node removes the virtual IP first, and demotes storage after its users stop", () => {
   assertEquals(
     rounds({
       alone: ["drbd"],
@@ -63,37 +66,37 @@ Deno.test("a local stop removes the virtual IP first, and demotes storage after 
   );
 });
 
-Deno.test("a local stop follows ordered resource sets", () => {
+Deno.test("stops without a DC follow ordered resource sets", () => {
   const any = '{ resources = ["a", "b"], sequential = false, require_all = false }';
   const more = [`[[order]]\nsets = [${any}, ["c", "d"]]`];
   assertEquals(rounds({ alone: [..."abcd"], more }), ["stop d", "stop c", "stop a, stop b"]);
 });
 
-Deno.test("a local stop waits for every local instance of a clone", () => {
+Deno.test("without a DC, a resource stops only after every local instance of a clone that depends on it", () => {
   const clone = '[[clone]]\nname = "bs"\nof = "b"\nunique = true\nnode_max = 2';
   const more = [clone, order("a", "bs")];
   assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
 });
 
-Deno.test("an asymmetrical order constraint affects a local stop only if it orders stops", () => {
+Deno.test("an asymmetrical order constraint affects stops without a DC only if it names the stop action", () => {
   const by = (first: string, then: string): readonly string[] =>
     rounds({ alone: ["a", "b"], more: [order(first, then, "symmetrical = false")] });
   assertEquals(by("a", "b"), ["stop a, stop b"]);
   assertEquals(by("a:stop", "b:stop"), ["stop a", "stop b"]);
 });
 
-Deno.test("an optional order applies unless it contradicts a mandatory one", () => {
+Deno.test("an optional order constraint applies to stops without a DC unless it contradicts a mandatory one", () => {
   const [alone, optional] = [["a", "b"], order("b", "a", 'kind = "optional"')];
   assertEquals(rounds({ alone, more: [optional] }), ["stop a", "stop b"]);
   assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);
 });
 
-Deno.test("a local stop waits for a dependent resource whose probe is pending", () => {
+Deno.test("without a DC, a resource's stop waits for a dependent resource whose probe is pending", () => {
   const found = rounds({ alone: ["a", "b"], more: [order("a", "b")], probing: "b" });
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });
 
-Deno.test("a local stop demotes an instance that a pending probe finds promoted", () => {
+Deno.test("without a DC, a node demotes an instance that a pending probe finds promoted before it stops it", () => {
   const found = rounds({ alone: ["drbd"], more: [DISK], probing: "drbd", probes: { drbd: 8 } });
   assertEquals(found, ["probe drbd", "demote drbd", "stop drbd"]);
 });

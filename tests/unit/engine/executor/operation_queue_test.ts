@@ -22,7 +22,7 @@ function submitted(...operations: readonly Operation[]): OperationQueue {
   return workload;
 }
 
-Deno.test("orders run before probes and monitors, and each queue is first in, first out", () => {
+Deno.test("starts and stops run before probes and monitors, and each queue is first in, first out", () => {
   const workload = submitted(
     work(1, "probe"),
     work(2, "monitor"),
@@ -41,7 +41,7 @@ Deno.test("operations of a built-in agent bypass the concurrency limit", () => {
   assertEquals(begin(workload, 1), [3, 1]);
 });
 
-Deno.test("an agent that has run for two seconds no longer counts toward the limit", () => {
+Deno.test("an agent that has run for two seconds no longer counts toward the concurrency limit", () => {
   const workload = submitted(work(1, "start"), work(2, "monitor"));
   assertEquals(begin(workload, 1), [1]);
   assertEquals(workload.deadline, 2000);
@@ -58,7 +58,7 @@ Deno.test("a queued operation can be withdrawn, but a running one cannot", () =>
   assertEquals(begin(workload, 1), []);
 });
 
-Deno.test("a limit of 0 begins no operation, and an infinite limit begins all", () => {
+Deno.test("a concurrency limit of 0 begins no operation, and an infinite limit begins all", () => {
   const workload = submitted(work(1, "start"), work(2, "probe"), work(3, "monitor"));
   assertEquals(begin(workload, 0), []);
   assertEquals(begin(workload, Infinity), [1, 2, 3]);

@@ -12,7 +12,7 @@ const all = () => true;
 const none = () => false;
 const only = (id: ResourceId) => (one: ResourceId) => one === id;
 
-Deno.test("a paused resource runs no monitors and sets no deadline", () => {
+Deno.test("a resource whose monitors are paused runs none and schedules no timer", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.executor.pauseMonitors(only(A.id));
   rig.tick(10_000);
@@ -24,7 +24,7 @@ Deno.test("a paused resource runs no monitors and sets no deadline", () => {
   assertEquals(rig.executor.deadline() > 60_000, true);
 });
 
-Deno.test("a resource is probed when its pause ends, and a stop in the meantime is not a failure", () => {
+Deno.test("a resource is probed when its monitors resume, and a stop in the meantime is not a failure", () => {
   const rig = ExecutorRig.busy(A);
   rig.executor.pauseMonitors(all);
   rig.tick(20_000);
@@ -46,7 +46,7 @@ Deno.test("monitors resume at their interval if the probe after a pause finds th
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("a stopped resource is unknown after a pause until it has been probed", () => {
+Deno.test("a stopped resource is in the state unknown from when its monitors resume until it has been probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);
@@ -55,7 +55,7 @@ Deno.test("a stopped resource is unknown after a pause until it has been probed"
   assertEquals(rig.state("a"), "started");
 });
 
-Deno.test("a resource that is starting when its pause ends is not probed", () => {
+Deno.test("a resource that is starting when its monitors resume is not probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.order("a", "start");
@@ -64,7 +64,7 @@ Deno.test("a resource that is starting when its pause ends is not probed", () =>
   assertEquals([rig.begun, rig.state("a")], [["start a"], "started"]);
 });
 
-Deno.test("a resource whose stop failed stays blocked after a pause", () => {
+Deno.test("a resource whose stop failed stays blocked after its monitors are paused and resumed", () => {
   const rig = ExecutorRig.busy(A);
   rig.order("a", "stop").end(ERROR);
   rig.executor.pauseMonitors(all);
@@ -74,7 +74,7 @@ Deno.test("a resource whose stop failed stays blocked after a pause", () => {
   assertEquals(rig.state("a"), "stopFailed");
 });
 
-Deno.test("a local stop skips the spared resources", () => {
+Deno.test("stopLocally leaves the resources running that its filter exempts", () => {
   const rig = ExecutorRig.busy(A, B);
   assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);

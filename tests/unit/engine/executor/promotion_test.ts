@@ -19,7 +19,10 @@ const MONITORS: readonly MonitorConfig[] = [
 ];
 const DB = dummyResource("db", { monitors: MONITORS });
 
-/** Returns a rig with the instance started and monitored once, and optionally promoted. */
+/**
+ * Returns a test executor whose clone instance is started and monitored once, and optionally
+ * promoted.
+ */
 function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
   const rig = new ExecutorRig([config], {}, CLONE).tick().end(NOT_RUNNING);
   rig.order("db", "start").end(OK).tick().end(OK);
@@ -166,7 +169,7 @@ Deno.test("monitors receive the clone variables of the start, but not its notifi
   });
 });
 
-Deno.test("a local stop demotes first, and stops the instance even if the demotion fails", () => {
+Deno.test("without a DC, a node demotes an instance first, and stops it even if the demotion fails", () => {
   const rig = started(DB, true);
   rig.stopLocally([DB.id]);
   rig.end(OK);

@@ -15,7 +15,7 @@ import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_r
 const VM = dummyResource("vm");
 const changed = (params: Record<string, string>) => dummyResource("vm", { params });
 
-Deno.test("the report has `reloadsTo` only if every changed parameter is reloadable", () => {
+Deno.test("a resource is reported as reloadable (`reloadsTo`) only if every changed parameter is reloadable", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   assertEquals(rig.of("vm").definition, '["vm",{}]');
   assertEquals(rig.of("vm").reloadsTo, '["vm",{"reloadable":"1"}]');
@@ -37,7 +37,7 @@ Deno.test("a reload applies the new parameters without a restart, and a failed r
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
 });
 
-Deno.test("reloadable parameters come from `reloadable` for reload-agent, and from `unique` for reload", () => {
+Deno.test("reload-agent applies the parameters marked `reloadable`, and the older reload action those not marked `unique`", () => {
   const agent = (action: string) => {
     const parsed = parseMetadata(`<resource-agent name="x"><parameters>
       <parameter name="a" unique="1" reloadable="1"/><parameter name="b" unique="0"/>

@@ -21,7 +21,7 @@ for (const status of [2, 5]) {
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");
   });
 
-  Deno.test(`a stop that exits ${status} blocks until a working agent verifies it`, () => {
+  Deno.test(`a stop that exits with ${status} blocks the resource until a working agent finds it stopped`, () => {
     const rig = failedStop();
     assertEquals(rig.state("a"), "stopFailed");
     assertEquals(cleanedUp(rig).end(unavailable).state("a"), "failed");
@@ -46,7 +46,7 @@ for (const status of [2, 5]) {
   });
 }
 
-Deno.test("a start that could not be executed does not prove a stop", () => {
+Deno.test("a start whose agent could not be executed fails a running resource or a virtual IP instead of marking it stopped", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
   const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));

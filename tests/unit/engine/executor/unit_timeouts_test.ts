@@ -1,9 +1,9 @@
-/** The default timeouts of a systemd resource follow from the unit's own. */
+/** The default timeouts of a systemd resource are derived from the timeouts of its systemd unit. */
 import { assert, assertEquals } from "@std/assert";
 import { agentTraitsOf, metadataFromOutcome } from "../../../../src/engine/executor/mod.ts";
 import { exited } from "./executor_rig.ts";
 
-Deno.test("a unit's default start and stop timeouts exceed systemd's own", () => {
+Deno.test("hb's default start and stop timeouts for a systemd unit exceed systemd's own", () => {
   for (
     const [output, start, stop] of [
       ["TimeoutStartUSec=1min 30s\nTimeoutStopUSec=2.500000s", 110_000, 25_000],

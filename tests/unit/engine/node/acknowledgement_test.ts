@@ -46,7 +46,7 @@ Deno.test("an acknowledged ban survives a total power loss and the loss of the n
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);
   rig.crashPermanently(n1);
-  // The witness is the only source of the ban, and its first reports are lost.
+  // The witness is the only surviving node that knows of the ban. Drop its reports at first.
   rig.loses = (from, _to, message) => from === n3 && message?.kind === "report";
   rig.powerCycle(n2, n3);
   assertEquals(rig.active, []);
@@ -91,7 +91,7 @@ Deno.test("a command waits for a slow disk on a node that the quorum needs", () 
   assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);
 });
 
-Deno.test("the last of two nodes warns that its peer does not know of a change", () => {
+Deno.test("a command on the only online node of two warns that the offline peer does not know of the change", () => {
   const warningOf = (request: Request, shape = {}) => {
     const rig = RecordRig.of({ nodes: 2, ...shape });
     rig.shutDown(n2);

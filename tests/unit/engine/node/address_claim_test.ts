@@ -40,7 +40,7 @@ Deno.test("a node may not claim a virtual IP without quorum", () => {
   assertEquals([n1, n2, n3].map((node) => rig.runsOn(node).includes(VIP)), [true, false, false]);
 });
 
-Deno.test("a resumed node may not claim a virtual IP, even before its next step", () => {
+Deno.test("a daemon that was paused for too long may not claim a virtual IP, even before it processes any input", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals(mayClaim(rig, n1, rig.config.deadtime), false);
   rig.crash(n2);

@@ -1,6 +1,6 @@
 /**
- * Two nodes without fencing: a node that boots alone delays its takeover (the "hold") while a
- * virtual IP answers pings.
+ * Two nodes without fencing: a node that boots alone delays its takeover while a virtual IP answers
+ * pings.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -40,7 +40,10 @@ function blockHeartbeats(rig: Rig): void {
   rig.network.cut(N2, N1);
 }
 
-/** n2 boots behind a firewall while n1 runs everything. */
+/**
+ * Returns a cluster in which n1 runs everything, and n2 has booted with its heartbeats blocked and
+ * is delaying its takeover.
+ */
 function held(): Rig {
   const rig = pair();
   rig.crash(N2);
@@ -56,7 +59,7 @@ function takesOver(rig: Rig, within: number): void {
   assertEquals(running(rig, N2), ALL);
 }
 
-Deno.test("a node that missed maintenance mode starts nothing, and joins when its peer returns", () => {
+Deno.test("a node that was offline when maintenance mode began starts nothing when it boots alone, and joins when its peer returns", () => {
   const rig = pair();
   rig.crash(N2);
   rig.run(2 * DEADTIME);
@@ -88,7 +91,7 @@ Deno.test("a fence confirmation allows the takeover and ends the pings, although
   assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
 });
 
-Deno.test("a takeover stays on hold despite two lost ping replies, a stall and a daemon restart", () => {
+Deno.test("a takeover stays delayed by an answering virtual IP despite two lost ping replies, a stall and a daemon restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
   rig.external.virtualIpsAnswer = false;
@@ -104,7 +107,7 @@ Deno.test("a takeover stays on hold despite two lost ping replies, a stall and a
   rig.run(LONG);
 });
 
-Deno.test("a lone node takes over at initdead if nothing answers", () => {
+Deno.test("a node that boots alone takes over after initdead if no virtual IP answers pings", () => {
   const rig = pair();
   for (const name of rig.names) rig.crash(name);
   rig.start(N2);
@@ -112,7 +115,7 @@ Deno.test("a lone node takes over at initdead if nothing answers", () => {
   assertEquals(holds(rig), []);
 });
 
-Deno.test("an ordinary boot reports no takeover hold, and a later failover does not wait for pings", () => {
+Deno.test("an ordinary boot reports no delayed takeover, and a later failover does not wait for pings", () => {
   const rig = pair();
   rig.crash(N2);
   blockHeartbeats(rig);
@@ -125,7 +128,7 @@ Deno.test("an ordinary boot reports no takeover hold, and a later failover does 
   assertEquals(holds(rig), []);
 });
 
-Deno.test("a restarted survivor keeps and can restart its resources while its takeover is on hold", () => {
+Deno.test("after a daemon restart, the surviving node keeps and can restart its resources even while a virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -147,7 +150,7 @@ Deno.test("a restarted survivor keeps and can restart its resources while its ta
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("a takeover hold stops only a group member that runs without its virtual IP", () => {
+Deno.test("a node that delays its takeover stops only the group member that runs without its virtual IP", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.external.virtualIpsAnswer = answers;

@@ -13,8 +13,8 @@ const ARBITER = [
 ];
 
 /**
- * n1 runs all resources, and both nodes have polled the arbiter long enough to know that its vote
- * is free.
+ * Returns a cluster in which n1 runs all resources, and both nodes have polled the arbiter long
+ * enough to know that its vote is free.
  */
 function settled(): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER });
