@@ -7,8 +7,8 @@ import type { Command, CommandOption, ParsedArgs } from "./command.ts";
 const HELP: CommandOption = { name: "help", letter: "h", help: "Show help for this command" };
 
 /**
- * Parses and validates the arguments. An error is a complete message, and the caller adds a pointer
- * to the help.
+ * Parses and validates a command's arguments. On failure it returns an error message, to which the
+ * caller adds "Try: hb help COMMAND".
  */
 export function parseArguments(
   command: Command,
@@ -49,7 +49,8 @@ export function parseArguments(
   const lists = new Map<string, readonly string[]>();
   for (const { name, value: placeholder, many } of valued) {
     const given = parsed[name] as readonly string[];
-    // parseArgs returns an empty string for a missing value. An empty argument has its marker.
+    // `parseArgs` returns "" for a missing value. An argument that the user typed as "" is not
+    // mistaken for that, because it has the prefix `LITERAL`.
     if (given.some((value) => value === "" || isOption(unmark(value)))) {
       return refuse(`--${name} needs a value: --${name} ${placeholder}`);
     }
@@ -67,8 +68,9 @@ export function parseArguments(
 const isFlag = ({ value }: CommandOption): boolean => value === undefined;
 
 /**
- * Marks a word that `parseArgs` must not interpret. It would read `007` as a number, `-100` as
- * options, and `true` as the value of a preceding flag. No real argument can contain a NUL.
+ * The prefix for an argument that `parseArgs` must not interpret. Otherwise `parseArgs` would read
+ * `007` as a number, `-100` as options, and `true` as the value of a preceding flag. The prefix is
+ * NUL, which no real argument can contain.
  */
 const LITERAL = "\0";
 
@@ -79,7 +81,7 @@ const unmark = (word: string): string => word.replace(LITERAL, "");
  * `-odir` as four flags, `-f1` as `-f 1`, and `--no-out=dir` as `--out=dir`.
  */
 function separate(word: string, valued: readonly CommandOption[]): readonly string[] {
-  // A bare `--`, as from `-f-`, would end the options.
+  // Splitting `-f-` yields `-f` and `--`. Mark that `--`, so that it does not end the options.
   const spell = (option: string): string => option === "--" ? option + LITERAL : option;
   const [, long, attached] = /^(--[^=]*)=(.*)$/s.exec(word) ?? [];
   if (long !== undefined) return [spell(long), LITERAL + attached];

@@ -19,7 +19,7 @@ export interface CommandOption {
 interface Example {
   /** The arguments after the command's name, separated by spaces. */
   readonly args: string;
-  /** Starts with a verb; no full stop. */
+  /** The description of the example. It starts with a verb and has no full stop. */
   readonly purpose: string;
 }
 
@@ -34,19 +34,25 @@ export interface Command {
    * The minimum number of operands, for a command in which an option can replace required operands.
    */
   readonly fewest?: number;
-  /** One line that starts with a verb; no full stop. */
+  /** The command's one-line description in the help. It starts with a verb and has no full stop. */
   readonly summary: string;
   /** Further paragraphs of `hb help COMMAND`. */
   readonly details: string;
   readonly examples: readonly [Example, ...Example[]];
   readonly options: readonly CommandOption[];
   /**
-   * The arguments after the first operand belong to another program, and are passed on unparsed.
+   * If set, the arguments after the first operand are passed on unparsed, as `hb tool` needs for
+   * the commands that it emulates.
    */
   readonly verbatim?: true;
-  /** Words such as -100 and -INFINITY are values and not options. */
+  /**
+   * If set, arguments such as -100 and -INFINITY are parsed as negative scores and not as options.
+   */
   readonly takesScores?: true;
-  /** Returns the exit status, which is an `ExitCode` except for `hb status --nagios`. */
+  /**
+   * Runs the command. Returns the exit status, which is an `ExitCode` except for `hb status
+   * --nagios`.
+   */
   readonly run: (given: ParsedArgs, world: World, commands: Commands) => number | Promise<number>;
 }
 

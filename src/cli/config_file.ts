@@ -7,7 +7,10 @@ import { type CommandFailure, fetchConfigText } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
-/** Reads a cluster.toml, or the one inside a batch file of `pcs cluster cib`. */
+/**
+ * Reads the text of a cluster.toml. If `file` is a CIB saved by `pcs cluster cib`, returns the
+ * cluster.toml that the CIB represents.
+ */
 export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
   const content = await world.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
@@ -50,5 +53,5 @@ export async function fetchActiveConfig(
   return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
 }
 
-/** Returns the failure for a missing or invalid file. */
+/** Builds the failure result, with exit status 78, for a missing or invalid configuration file. */
 export const badConfigFailure = (text: TextLines) => refuse({ text, code: ExitCode.badConfig });

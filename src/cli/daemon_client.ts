@@ -20,7 +20,10 @@ export interface CommandFailure<Text extends TextLines = string> {
   readonly code: ExitCode;
   /** The message, in the form "Cannot …: …", with a remedy if there is one. */
   readonly text: Text;
-  /** No daemon listens on the socket. `code` is the same if this user may not connect. */
+  /**
+   * True if no daemon listens on the socket. `code` cannot show this, because a permission error
+   * has the same exit status.
+   */
   readonly isStopped?: boolean;
 }
 
@@ -43,7 +46,10 @@ export async function fetchDaemonStatus(
     : ok(document);
 }
 
-/** The text of the active configuration, or of the loaded revision, which a change builds on. */
+/**
+ * Fetches the text of cluster.toml from the daemon: the active version, or with "loaded" the latest
+ * loaded revision, which may still be pending and is the base for edits.
+ */
 export async function fetchConfigText(
   given: ParsedArgs,
   world: World,
@@ -103,7 +109,11 @@ export async function fetchDaemonText(
   return refuse({ code: ExitCode.couldNot, text });
 }
 
-/** The JSON body of a GET that an older daemon may not support. @param what completes "Cannot …". */
+/**
+ * Sends a GET request and returns the JSON body. HTTP status 404 is reported as a daemon that needs
+ * an upgrade.
+ * @param what the action for the error message "Cannot …", e.g. `read revision 4`.
+ */
 export async function fetchDaemonJson<Body>(
   what: string,
   path: string,
@@ -123,8 +133,8 @@ export async function fetchDaemonJson<Body>(
 }
 
 /**
- * Sends a POST request to the daemon and prints any warning in the response. @param what completes
- * "Cannot …", e.g. `move web`.
+ * Sends a POST request to the daemon and prints any warning in the response.
+ * @param what the action for the error message "Cannot …", e.g. `move web`.
  */
 export async function postToDaemon(
   what: string,
@@ -144,7 +154,7 @@ export async function postToDaemon(
   return ok(null);
 }
 
-/** The reason in an error response. */
+/** Extracts the error message from the daemon's error response. */
 export const errorReasonOf = ({ status, body }: { status: number; body: string }): string =>
   (read(body) as { problem?: string } | undefined)?.problem ??
     `the daemon returned HTTP status ${status}`;
@@ -162,7 +172,7 @@ export function reportFailure(failure: CommandFailure<TextLines>, world: World):
 export const controlSocketPath = (given: ParsedArgs, world: World): string =>
   given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
-/** Converts a connection error, whose `why` is already a complete message. */
+/** Converts an error of the control socket connection into a `CommandFailure`. */
 const failureOf = ({ kind, why }: ControlRequestError): CommandFailure => ({
   code: kind === "broken" ? ExitCode.couldNot : ExitCode.noDaemon,
   text: why,

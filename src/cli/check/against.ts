@@ -44,7 +44,10 @@ interface Baseline {
   readonly document: StatusDocument | null;
 }
 
-/** Prints the comparison. Returns `ExitCode.done` if a reload can apply all changes safely. */
+/**
+ * Prints how `config` differs from the configuration that --against names. Returns `ExitCode.done`
+ * if a reload can apply all changes safely.
+ */
 export async function checkAgainst(
   config: ClusterConfig,
   against: string,
@@ -156,7 +159,8 @@ function resourceLines(
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
   const { resources, actions } = simulationDocument(simulateLive(changed));
-  // Clone instances may be renumbered in the resulting state, so only the action has the right node.
+  // Take each resource's new node from its start action, because the simulated final state may
+  // number clone instances differently.
   const starts = new Map(
     actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
   );

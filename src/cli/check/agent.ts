@@ -113,7 +113,10 @@ function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
   return ok({ resource: trialResource(ref.value, values), host, timeout });
 }
 
-/** A resource for running an agent outside the cluster. */
+/**
+ * Builds a resource configuration with default settings, so that a command can call an agent
+ * directly, without the daemon.
+ */
 export const trialResource = (
   agent: ResourceConfig["agent"],
   params: ResourceConfig["params"],

@@ -16,18 +16,19 @@ import {
 } from "../../model/mod.ts";
 import type { World } from "../world.ts";
 
-/** The time limit for a fence agent's metadata. */
+/** The timeout for querying a fence agent's metadata. */
 const FENCE_METADATA_TIMEOUT: Millis = 10_000;
 
 type Answer = Result<AgentMetadata, string>;
 /**
- * The metadata of each agent, keyed by its name in the configuration. An error is a clause for a
- * longer message.
+ * The metadata of each agent, or the reason why it could not be queried. The key is the agent's
+ * name in cluster.toml.
  */
 export type MetadataByAgent = ReadonlyMap<string, Answer>;
 
 /**
- * Queries each agent once. The result omits agents that are not installed or provide no metadata.
+ * Queries the metadata of each configured resource agent and fence agent once. The result omits
+ * agents that are not installed or provide no metadata.
  */
 export async function queryAgentMetadata(
   { nodes, resources, fencing: { devices } }: ClusterConfig,
@@ -69,7 +70,8 @@ async function queryResourceAgent(
     const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
     return why === null ? null : refuse(why);
   }
-  // An agent need not implement meta-data, and systemd does not run while an image is built.
+  // Ignore a failed query: an agent need not implement meta-data, and systemd is not running while
+  // an OS image is being built.
   if (outcome.kind === "exited" && outcome.status !== 0) return null;
   const metadata = metadataFromOutcome(resource.agent, outcome);
   return !metadata.ok && outcome.kind === "timedOut"

@@ -4,7 +4,11 @@ import type { NodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "./agent_metadata.ts";
 import type { World } from "../world.ts";
 
-/** Queries only the local agents of changed resources and devices. The daemons report errors. */
+/**
+ * Returns the warnings about agents and their parameters that the configuration `after` has and
+ * `before` lacks. It queries only this host's agents, and only for changed resources and fence
+ * devices. Errors are omitted because the daemons report them.
+ */
 export async function newAgentWarnings(
   before: ParsedConfig,
   after: ParsedConfig,

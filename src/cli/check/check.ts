@@ -120,7 +120,10 @@ function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): 
   return config?.nodes.some(({ name }) => name === own) ? own : null;
 }
 
-/** The node that this host was before it was renamed in this boot, or null. */
+/**
+ * If the host name has changed since boot, returns the node name that hb recorded earlier and a
+ * warning about the change. Otherwise returns null.
+ */
 async function formerName(
   { config, locate }: ParsedConfig,
   file: string,
@@ -205,8 +208,8 @@ async function timeLines(
 }
 
 /**
- * Returns the errors in the keys file. `checkHost` reports an unreadable file, at the line that
- * names it.
+ * Returns the syntax errors in the keys file. An unreadable keys file is left to `checkHost`, which
+ * reports it at the line of cluster.toml that names the file.
  */
 async function keyProblems(keysFile: string, world: World): Promise<readonly Problem[]> {
   const text = await world.readFile(keysFile);

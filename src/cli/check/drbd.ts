@@ -42,7 +42,11 @@ export async function checkDrbd(
   return problems;
 }
 
-/** Only nodes store a ban, so it can be missed if two quorums need not have a node in common. */
+/**
+ * Warns if a new quorum could miss the ban that DRBD's fence-peer handler puts on an outdated
+ * replica. Only nodes store bans, so this is possible if two quorums need not have a node in
+ * common.
+ */
 function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
   const warning = (cause: string, remedy: string): string =>
     `DRBD ban can be missed for ${name}: ${cause} while the primary is down, so ${DATA_LOSS}. ${remedy}`;

@@ -18,7 +18,7 @@ import {
 import { narrateIncidents, type RecordedEvent } from "../../views/status/mod.ts";
 import { formatElapsed } from "../format.ts";
 
-/** The timeline shows at most this many units. */
+/** The failover timeline shows at most this many resources, groups or clones. */
 const MAX_UNITS = 8;
 
 interface Step {
@@ -31,8 +31,8 @@ interface Step {
 }
 
 /**
- * Returns the timeline, or no lines if the cluster has no automatic failover. `agents` supplies the
- * agents' recommended timeouts.
+ * Formats the worst-case and last measured duration of each failover step. Returns no lines if the
+ * cluster has no automatic failover. `agents` supplies the agents' recommended timeouts.
  */
 export function failoverTimeLines(
   config: ClusterConfig,
@@ -81,8 +81,8 @@ const WIDTH = 28;
 function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
   const { arbiter, deadtime, keepalive } = config;
   const fence = isFencingEnabled(config.fencing) ? [fenceStep(config, measured.fence)] : [];
-  // The arbiter's store expires a lease after half the TTL, and the next node then waits for a full
-  // TTL.
+  // Taking over the arbiter's vote needs up to 1.5 TTL: etcd expires the dead node's lease after
+  // half the TTL, and the next node then waits for a full TTL.
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
   return [
     {
@@ -171,7 +171,8 @@ function measure(events: readonly RecordedEvent[]): Measured {
   const decision = next === undefined || dead === undefined ? null : next.wall - dead.wall;
   return {
     silence: dead?.event.kind === "peerDead" ? dead.event.silent : null,
-    // An action that follows much later was not caused by the node failure.
+    // If the first action came 5 s or more after the node was declared dead, assume that it had
+    // another cause.
     decision: decision !== null && decision < 5000 ? decision : null,
     fence,
     starts,

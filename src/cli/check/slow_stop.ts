@@ -1,6 +1,7 @@
 /**
- * Finds systemd units whose stop waits for their clients, as RHEL's httpd.service does. Such a service
- * has closed its port already, so one slow download makes a move an outage until the unit's timeout.
+ * Finds systemd units that wait for their clients to finish when they stop, as RHEL's httpd.service
+ * does. Such a service accepts no new clients meanwhile, so during a move one slow download can
+ * cause an outage that lasts until the unit's stop timeout.
  */
 import { parseTimespan, parseUnitProperties } from "../../engine/executor/mod.ts";
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
@@ -21,7 +22,7 @@ const GRACEFUL_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["28", "SIGWINCH"],
 ]);
 
-/** The packaged nginx units wait for 5 s. */
+/** A stop timeout up to this length causes no warning. The nginx units of distributions use 5 s. */
 const ACCEPTABLE_WAIT: Millis = 10_000;
 
 const PROPERTIES = "--property=KillSignal,TimeoutStopUSec,ExecStop";
@@ -29,11 +30,17 @@ const PROPERTIES = "--property=KillSignal,TimeoutStopUSec,ExecStop";
 export interface SlowStop {
   readonly resource: ResourceConfig;
   readonly unit: string;
-  /** A clause that describes the wait. */
+  /**
+   * The stop delay as text for a message, e.g. "waits indefinitely for open connections
+   * (SIGWINCH)".
+   */
   readonly wait: string;
 }
 
-/** @param run returns the output of a command on the node. */
+/**
+ * Finds the systemd resources on `node` whose stop can wait a long time for open connections.
+ * @param run runs a command on the node and returns its output.
+ */
 export async function findSlowStops(
   config: ClusterConfig,
   node: NodeName,
@@ -50,7 +57,8 @@ export async function findSlowStops(
     );
     const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");
     const timeout = parseTimespan(properties.get("TimeoutStopUSec") ?? "");
-    // With ExecStop, the signal reaches only the processes that remain.
+    // Skip a unit that has ExecStop, because its KillSignal reaches only the processes that survive
+    // that command.
     if (signal === undefined || properties.get("ExecStop")) continue;
     if (timeout !== null && timeout <= ACCEPTABLE_WAIT) continue;
     const limit = timeout === null ? "indefinitely" : `up to ${formatMillis(timeout)}`;

@@ -1,6 +1,6 @@
 /**
- * Warns if the file's guarantees do not hold yet, because a node of the running cluster still has
- * the two-node configuration.
+ * Warns if the checked file's split-brain guarantees do not hold yet, because a node of the running
+ * cluster still uses the earlier two-node configuration.
  */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { isTwoNodeCluster } from "../../model/mod.ts";
@@ -16,7 +16,8 @@ export async function checkTwoNodePeer(
   world: World,
 ): Promise<readonly Problem[]> {
   if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
-  // The file is also checked before hb has started.
+  // A failed status query is not an error, because `hb check` also runs before the daemon has
+  // started.
   const status = await fetchDaemonStatus(given, world);
   const peer = status.ok ? status.value.snapshot.revisions?.twoNodePeer : undefined;
   const index = config.nodes.findIndex(({ name }) => name === peer);

@@ -1,4 +1,4 @@
-/** Warns of managed systemd units that start at boot. */
+/** Warns of systemd units that hb manages as resources but that systemd also starts at boot. */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { scanUnits } from "../../daemon/mod.ts";
 import {

@@ -1,4 +1,4 @@
-/** Waits for the stop of the resources that a configuration change has removed. */
+/** Waits until the resources that a configuration change has removed are stopped. */
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchClusterState, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
@@ -8,7 +8,10 @@ import type { World } from "../world.ts";
 
 const POLL: Millis = 100;
 
-/** Fails if a stop fails or times out. A resource that hb must not stop causes only a warning. */
+/**
+ * Waits until the `removed` resources have stopped, and fails if a stop fails or times out. If hb
+ * leaves a resource running on purpose, as in maintenance mode, this only prints a warning.
+ */
 export async function awaitRemoval(
   removed: readonly string[],
   deadline: Millis,

@@ -1,4 +1,6 @@
-/** Changes cluster.toml on all nodes. Every command that edits the configuration ends here. */
+/**
+ * Changes cluster.toml on all nodes. Every command that edits the configuration uses this module.
+ */
 import {
   type ChangedCheck,
   changedChecks,
@@ -40,20 +42,32 @@ export const CHANGE_OPTIONS: readonly CommandOption[] = [
 ];
 
 export interface ConfigChange {
-  /** Completes "Cannot …", for example "set defaults.stickiness". It contains no secret. */
+  /**
+   * A description of the change that fits after "Cannot", e.g. "set defaults.stickiness". It must
+   * not contain a secret.
+   */
   readonly what: string;
   readonly edit: ConfigEdit;
-  /** Names the source if the edit replaces the whole text. Such an edit is not repeated. */
+  /**
+   * The name of the file or revision that replaces the whole cluster.toml, if any. Such a
+   * replacement is not retried after a concurrent change.
+   */
   readonly file?: string;
-  /** The caller has already printed the new text's warnings. */
+  /** True if the caller has already printed the warnings for the new configuration. */
   readonly hasWarned?: boolean;
-  /** Runs after the preview. False cancels the change. */
+  /** Called after the preview is printed. Returning false cancels the change. */
   readonly approve?: () => boolean;
-  /** Overwrites files that differ between the nodes. */
+  /** If true, the change overwrites a cluster.toml that was edited manually on a node. */
   readonly force?: boolean;
-  /** Accepts health checks that fail their trial. The default is the flag --force. */
+  /**
+   * If true, the change is accepted even if a new or changed health check fails when the nodes try
+   * it. Defaults to the --force flag.
+   */
   readonly forceChecks?: boolean;
-  /** Removes a majority that is lost permanently. */
+  /**
+   * If true, the change may commit without quorum, to remove a majority of nodes that is lost
+   * permanently.
+   */
   readonly withoutQuorum?: boolean;
 }
 
@@ -61,15 +75,18 @@ interface Prepared {
   readonly text: string;
   readonly checks: readonly ChangedCheck[];
   readonly removedResources: readonly string[];
-  /** The status before the change. */
+  /** The cluster status before the configuration change. */
   readonly document: StatusDocument;
-  /** The exit status of --dry-run or --check, unless a health check fails. Absent for a real change. */
+  /**
+   * The exit status for --dry-run or --check, unless a new health check fails. Absent if the change
+   * is really applied.
+   */
   readonly previewStatus?: number;
 }
 
 /**
- * Edits the loaded configuration, then validates, previews and commits the result. If another change
- * commits first, the edit is repeated on the new text.
+ * Applies an edit to the cluster.toml that the daemon has loaded, then validates, previews and
+ * commits the result. If a concurrent change commits first, the edit is repeated on the newer text.
  */
 export async function changeConfig(
   change: ConfigChange,
@@ -90,7 +107,8 @@ export async function changeConfig(
     const base = hashOfText(before.value);
     if (edited?.base !== base) {
       if (edited !== undefined) {
-        // A whole file would undo the other change, which its author has not seen.
+        // Do not retry a whole-file replacement, because it would silently undo the concurrent
+        // change.
         if (change.file !== undefined && before.value !== edited.text) {
           const why = "the configuration changed in the meantime; see hb config history";
           return report(what, { kind: "conflict", why }, 0, world);
@@ -106,7 +124,8 @@ export async function changeConfig(
     const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
     const request: ConfigChangeRequest = {
       ...{ id, base, text, what, login, force, withoutQuorum },
-      // An older daemon refuses these fields.
+      // Send `forceChecks` and `dryRun` only if needed, because an older daemon rejects these
+      // fields.
       ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
       ...previewStatus !== undefined && { dryRun: true },
     };
@@ -126,12 +145,15 @@ export async function changeConfig(
       const { awaitRemoval } = await import("./await_removal.ts");
       return await awaitRemoval(removedResources, start + timeout, given, world);
     }
-    // A random pause keeps two clients from colliding again.
+    // Retry after a random delay, so that two concurrent commands do not conflict again.
     await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
   }
 }
 
-/** Returns the exit status if there is nothing to send to the nodes. */
+/**
+ * Edits, validates and previews the configuration. Returns the change to send to the nodes, or an
+ * exit status if there is nothing to send.
+ */
 async function prepare(
   change: ConfigChange,
   before: string,
@@ -189,7 +211,10 @@ async function prepare(
   return approve() ? prepared : ExitCode.couldNot;
 }
 
-/** Only a rejected health check fails a preview, which needs neither root nor quorum otherwise. */
+/**
+ * Reports the nodes' response to a dry run. Returns a failure status only if a new health check was
+ * rejected, and null otherwise, so that a dry run works without root or quorum.
+ */
 function reportDryRun(
   what: string,
   result: CommitResult,
@@ -206,7 +231,10 @@ function reportDryRun(
   return null;
 }
 
-/** A node without quorum cannot know whether the others have a later revision. */
+/**
+ * True if all nodes have the same configuration and no change is pending. This requires quorum,
+ * because a node without quorum cannot know whether the others have a later revision.
+ */
 const isConverged = ({ nodes, config, quorum }: Snapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 

@@ -14,7 +14,10 @@ const EXCUSES: Readonly<Record<NonNullable<TrialResult["excuse"]>, string>> = {
   forced: "the change is forced",
 };
 
-/** Prints every result except a rejection, which is the reason for the refusal. */
+/**
+ * Prints the result of each health check that the nodes tried. Failures that block the change are
+ * omitted, because the error message reports them.
+ */
 export function printTrials(trials: readonly NodeTrials[], world: World): void {
   for (const { node, results, omitted } of trials) {
     for (const result of results) {
@@ -27,7 +30,10 @@ export function printTrials(trials: readonly NodeTrials[], world: World): void {
   }
 }
 
-/** Warns of the changed checks that no node has tried, or that an older hb has skipped. */
+/**
+ * Warns of each new or changed health check that no node has tried, because the resource is not
+ * running or a node has an older hb.
+ */
 export function warnOfUntried(
   changed: readonly ChangedCheck[],
   trials: readonly NodeTrials[],

@@ -16,17 +16,23 @@ type Outcome =
     readonly number: number;
     readonly online: readonly NodeName[];
     readonly offline: readonly NodeName[];
-    /** The other node of two, if it may be running with a quorum of its own. */
+    /**
+     * In a two-node cluster, the unreachable peer if it may still be running and have quorum
+     * itself. Otherwise null.
+     */
     readonly rival: NodeName | null;
-    /** The offline node that still has the two-node configuration. */
+    /** An offline node that still has the cluster's earlier two-node configuration, if any. */
     readonly twoNodePeer?: NodeName;
   }
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
-  /** The kind `validated` means that every online node would accept the text of a dry run. */
+  /**
+   * The change is not known to be committed. `validated` is the result of a dry run that every
+   * online node would accept.
+   */
   | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
 
-/** The result so far. Waiting can change it unless it is final. */
+/** The outcome of the configuration change so far. It can still change unless `isFinal` is true. */
 type Progress = Outcome & { readonly isFinal: boolean };
 
 export async function commitChange(

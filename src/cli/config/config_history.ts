@@ -181,8 +181,9 @@ export const configRollback: Command = {
 };
 
 /**
- * Finds the parent of the latest revision by its digest. The previous entry may be an older
- * ancestor, and a rollback to it would also undo the changes that this node missed.
+ * Finds the parent of the latest revision by its digest. The preceding entry in this node's history
+ * may be an older ancestor, and a rollback to that one would also undo the revisions that this node
+ * missed.
  */
 function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   const latest = entries.at(-1)?.revision;

@@ -17,7 +17,10 @@ import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
 
-/** The keys that the two operands set, and the text between them in the default name. */
+/**
+ * For each kind of constraint: the TOML keys that its two operands set, and the separator between
+ * the operands in its default name.
+ */
 const OPERANDS = {
   location: ["resource", "node", "-"],
   colocation: ["resource", "with", "-with-"],

@@ -12,11 +12,14 @@ import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import { reportUsageError } from "../exit_code.ts";
 
-/** An edit that is ready to apply, or a usage error. */
+/** An edit of cluster.toml that is ready to apply, or a usage error. */
 export type PreparedEdit = Result<ConfigEdit, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
-  /** The number of operands that identify the change in the history. Later ones may be secret. */
+  /**
+   * The number of leading operands to record in the configuration history (default: all). Later
+   * operands may contain passwords.
+   */
   readonly publicOperands?: number;
   readonly prepare: (given: ParsedArgs) => PreparedEdit;
 }
@@ -62,7 +65,10 @@ function readKeyValues(
   );
 }
 
-/** Runs `edit`, and then applies the --set options to the named object. */
+/**
+ * Returns an edit of cluster.toml that runs `edit` and then applies each `--set KEY=VALUE` to the
+ * table with this kind and name.
+ */
 export function withSetOptions(
   edit: ConfigEdit,
   kind: ObjectKind,
@@ -78,7 +84,10 @@ export function withSetOptions(
   return ok(inSequence([edit, ...settings]));
 }
 
-/** Reads the operands NAME AGENT [PARAM=VALUE…]. */
+/**
+ * Builds the edit of cluster.toml that adds a resource or fence device, from the operands NAME
+ * AGENT [PARAM=VALUE…].
+ */
 export function prepareAddWithAgent(kind: "resource" | "fence", given: ParsedArgs): PreparedEdit {
   const [name = "", agent = "", ...words] = given.operands;
   if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");

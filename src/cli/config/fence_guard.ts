@@ -1,4 +1,4 @@
-/** Keeps commands from creating a fence device that would switch the wrong node. */
+/** Keeps commands from configuring a fence device that would power off the wrong node. */
 import {
   type ClusterConfig,
   describeFenceConflict,
@@ -6,7 +6,11 @@ import {
   fenceConflicts,
 } from "../../model/mod.ts";
 
-/** Existing conflicts block no change, so that an administrator can repair them one at a time. */
+/**
+ * Describes the fence device conflicts, such as two nodes on one plug, that a configuration change
+ * introduces. Existing conflicts are ignored, so that an administrator can repair them one at a
+ * time.
+ */
 export function newFenceConflicts(
   before: ClusterConfig | null,
   after: ClusterConfig,

@@ -15,9 +15,12 @@ export const TRY_ANOTHER_NODE =
   "A node stores only the recent revisions that it loaded; try another node";
 
 export interface LabelledRevision extends RevisionListEntry {
-  /** The REV operand: the number, or NUMBER.ID if the revision is superseded. */
+  /** The name of the revision on the command line: its number, or NUMBER.ID if it is superseded. */
   readonly label: string;
-  /** True if the cluster continued from a conflicting revision, as after a split brain. */
+  /**
+   * True if the cluster discarded this revision in favor of a conflicting one, as after a split
+   * brain.
+   */
   readonly superseded: boolean;
 }
 
@@ -43,7 +46,10 @@ export async function fetchConfigHistory(
   return ok({ ...listing.value, entries: labelled(listing.value.entries) });
 }
 
-/** Follows the ancestry backwards from the latest revision. */
+/**
+ * Labels each revision, and marks those that are not ancestors of the latest revision as
+ * superseded.
+ */
 function labelled(entries: readonly RevisionListEntry[]): readonly LabelledRevision[] {
   let child: RevisionListEntry["revision"] | null = null;
   return entries.toReversed().map((entry): LabelledRevision => {

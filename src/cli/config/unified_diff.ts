@@ -14,7 +14,10 @@ export interface NamedText {
   readonly text: string;
 }
 
-/** Compares the real lines and prints the redacted ones, so a changed password still shows. */
+/**
+ * Prints a unified diff of two configurations. It compares the original lines but prints the
+ * redacted ones, so a changed password appears as a changed line without being revealed.
+ */
 export async function printDiff(
   before: NamedText,
   after: NamedText,
@@ -49,7 +52,8 @@ export async function printDiff(
         if (line.startsWith("\\")) return line;
         if (line.startsWith("-")) return `-${oldText[oldIndex++]}`;
         if (line.startsWith("+")) return `+${newText[newIndex++]}`;
-        // An unchanged line may contain a value that only one side identifies as a secret.
+        // Print a context line redacted if either version redacts it, because only one of the two
+        // configurations may identify its value as a secret.
         const [old, current] = [oldText[oldIndex++], newText[newIndex++]];
         return ` ${current === line.slice(1) ? old : current}`;
       }),
@@ -59,11 +63,14 @@ export async function printDiff(
   return ExitCode.done;
 }
 
-/** Refuses an invalid configuration, whose secrets are unknown. */
+/**
+ * Redacts the secrets in a cluster.toml. Fails if the configuration is invalid, because its secrets
+ * cannot be identified then.
+ */
 async function redacted({ name, text }: NamedText, world: World): Promise<Result<string, string>> {
   const { config, problems } = parseConfig(text, name);
   if (config === null) {
-    // The message is omitted because it may quote a secret.
+    // Report only the position of the parse error, because its message may quote a secret.
     const error = problems.find(({ severity }) => severity === "error");
     return refuse(`${name} has an error at line ${error?.line}, column ${error?.column}`);
   }

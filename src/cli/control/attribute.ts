@@ -63,7 +63,10 @@ export const attribute: Command = {
   },
 };
 
-/** A node stores its own transient attributes, and a write to an unreachable node is discarded. */
+/**
+ * Fails unless `node` is reachable. Each node stores its own transient attributes, so a write to an
+ * unreachable node would be lost.
+ */
 async function checkReachable(
   what: string,
   node: string,

@@ -44,7 +44,10 @@ export const WAIT_OPTIONS: readonly CommandOption[] = [
 /** The interval between two status queries. */
 const POLL: Millis = 50;
 
-/** Most commands finish within this time, and never load the planner. */
+/**
+ * A waiting command runs the planner, to detect an idle cluster, only after this delay. Most
+ * commands finish sooner and so avoid loading the planner.
+ */
 const FAST_PATH: Millis = 250;
 
 /** The progress of a request, as derived from the cluster status. */
@@ -53,7 +56,7 @@ export type RequestProgress =
    * Success. The output is `text`, then the elapsed time ("after 0.4 s"), then the notes in `more`.
    */
   | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
-  /** Still in progress. `what` describes the obstacle or the pending step. */
+  /** The request is still in progress. `what` describes what it is waiting for. */
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
@@ -66,7 +69,10 @@ export const NO_LONGER_CONFIGURED: RequestProgress = {
   text: "it is no longer in the configuration",
 };
 
-/** Waits while the resources may run unreported on `node`, or by default on any node. */
+/**
+ * Returns a "waiting" result if the state of the resources is unknown on `node` (default: on any
+ * node), so that they may be running there. Otherwise returns null.
+ */
 export function awaitingReports(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
@@ -78,14 +84,20 @@ export function awaitingReports(
     : { kind: "waiting", what: `the resource state on ${unknown.join(", ")} is unknown` };
 }
 
-/** The result of a command that has nothing to wait for, according to this node's status. */
+/**
+ * A command result that follows directly from this node's status, such as "web already runs on n1",
+ * so that there is nothing to wait for.
+ */
 interface Conclusion
   extends Pick<AwaitedRequest, "what">, Partial<Pick<AwaitedRequest, "path" | "body">> {
   readonly code: ExitCode;
   readonly text: string;
 }
 
-/** Succeeds if a quorum responds. An older daemon and a Heartbeat 3 member cannot check that. */
+/**
+ * Asks the local daemon to confirm that a quorum of nodes responds. The check is skipped for an
+ * older daemon and in Heartbeat 3 mode, which do not support it.
+ */
 export async function confirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
@@ -97,7 +109,10 @@ export async function confirmQuorum(
   return canConfirm ? await postToDaemon(what, path, body, given, world) : ok(null);
 }
 
-/** Prints a conclusion only after confirmation, because an isolated node's status is stale. */
+/**
+ * Prints a result that was derived from this node's status. It first confirms that the node has
+ * quorum, because an isolated node's status is stale.
+ */
 export async function printConclusion(
   conclusion: Conclusion,
   document: StatusDocument,
@@ -119,20 +134,27 @@ export interface AwaitedRequest {
   readonly body: unknown;
   /** The message to print with `--no-wait`. */
   readonly asked: string;
-  /** This node can observe the effect even without quorum. */
+  /** True if this node can observe the request's effect even without quorum. */
   readonly isLocal?: boolean;
   /**
-   * The resources or units whose actions bring about the effect. If the cluster has no more work
-   * for them, the command fails without waiting for its timeout.
+   * The resources, groups or clones that the request acts on. If the cluster has no more actions
+   * for them but the request has not taken effect, the command fails without waiting for its
+   * timeout.
    */
   readonly affects?: readonly string[];
-  /** The command succeeds only if the health checks of `affects` pass. Others mention a failure. */
+  /**
+   * If true, the command succeeds only if the health checks of the affected resources pass.
+   * Otherwise a failing check causes only a warning.
+   */
   readonly needsChecks?: boolean;
-  /** The DC drops the request if it cannot carry it out. Other requests remain in effect. */
+  /**
+   * True if the DC drops the request when it cannot carry it out, as with a move. Otherwise the
+   * request stays in effect.
+   */
   readonly isOneShot?: boolean;
   /**
-   * Derives the progress from a status. It is called for each status in chronological order, so it
-   * may keep state.
+   * Derives the request's progress from a cluster status. It is called for each polled status in
+   * order, so it may keep state.
    */
   readonly judge: (document: StatusDocument) => RequestProgress;
 }
@@ -166,7 +188,7 @@ async (given, world) => {
     : await requestAndWait(order, given, world);
 };
 
-/** The value of --timeout. Prints an error and returns null if it is invalid. */
+/** Parses --timeout. Prints an error and returns null if the value is invalid. */
 export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | null {
   const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
   const bound = parseTime(typed);
@@ -251,15 +273,18 @@ async function isIdle(
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
   const answer = await fetchClusterState(given, world);
-  // Without quorum the cluster state is stale. The next status request reports an unreachable
-  // daemon.
+  // Treat the cluster state as unknown without quorum, because it is stale then. A failed fetch
+  // needs no error here, because the next status query reports an unreachable daemon.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
   return watch.isIdle({ document, picture }, world.now());
 }
 
-/** The cause may be a failed stop in another unit, which `obstacle` does not mention. */
+/**
+ * Builds the error message for a request that has not taken effect although the cluster is idle. It
+ * also lists failed stops of other resources, because they may be the cause.
+ */
 function explainIdle(
   { what, affects = [], isOneShot }: AwaitedRequest,
   obstacle: string,
@@ -279,7 +304,10 @@ function explainIdle(
   ];
 }
 
-/** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */
+/**
+ * Returns the request's progress. Without quorum, a cluster-wide request counts as waiting, because
+ * the local status cannot show whether it succeeded.
+ */
 function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument): RequestProgress {
   const isolated = describeMissingQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };

@@ -9,8 +9,8 @@ import type { World } from "../world.ts";
 const POLL: Millis = 200;
 
 /**
- * Returns an error message, or null on success. The resource `started` must be running at the end,
- * unless its target role is stopped.
+ * Waits until the cluster is idle. Returns an error message, or null on success. If `started` names
+ * a resource, that resource must then be running, unless its target role is stopped.
  */
 export async function awaitIdle(
   timeout: Millis,

@@ -63,7 +63,9 @@ export const ban: Command = {
     if (!lasts.ok) return reportUsageError("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
       reportFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
-    // An older local daemon cannot explain its refusal, or report the features of its peers.
+    // Check here that the local daemon supports bans, because an older daemon would reject the
+    // request without an explanation. Peers are not checked, because such a daemon does not report
+    // their features.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = whyBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
@@ -135,7 +137,7 @@ interface AwaitedBan {
   readonly name: string;
   readonly node: NodeName;
   readonly promoted: boolean;
-  /** Another node must take over the resource or its promoted role. */
+  /** True if the ban forces another node to take over the resource or its promoted role. */
   readonly moves: boolean;
 }
 

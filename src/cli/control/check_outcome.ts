@@ -1,4 +1,7 @@
-/** The health checks of the resources that a command has started or moved. */
+/**
+ * Describes the pending or failing health checks of the resources that a command has started or
+ * moved.
+ */
 import type { CheckStatus } from "../../model/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import { resolveTarget } from "../target.ts";

@@ -63,7 +63,10 @@ export class DowntimeMeter {
   #ended = false;
   readonly #polling: Promise<void>;
 
-  /** @param isServed sends one probe. Probes may overlap. */
+  /**
+   * @param isServed sends one request to the service and returns true if it responds. Calls may
+   * overlap.
+   */
   constructor(
     private readonly isServed: () => Promise<boolean>,
     private readonly interval: Millis,
@@ -81,7 +84,7 @@ export class DowntimeMeter {
     return longest;
   }
 
-  /** True if a probe that was sent after `moment` has succeeded. */
+  /** True if the service has responded to a request that was sent after `moment`. */
   isServedSince(moment: Millis): boolean {
     return this.#last > moment;
   }

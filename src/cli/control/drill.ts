@@ -80,7 +80,10 @@ export const drill: Command = {
   },
 };
 
-/** The status after all nodes have verified their readiness again. */
+/**
+ * Makes all nodes check again that they could start the resources, and returns the resulting
+ * status.
+ */
 async function verifiedStatus(
   given: ParsedArgs,
   world: World,
@@ -143,8 +146,8 @@ function whyUnsafe(
 }
 
 /**
- * Returns the unit's endpoint if it accepts connections now. Otherwise it cannot be used to measure
- * downtime.
+ * Returns the address and port of the unit's service if it accepts connections now. Otherwise
+ * returns null, because the port cannot be used to measure downtime.
  */
 async function findService(
   unit: UnitView,
@@ -190,7 +193,10 @@ async function rehearse(
     isInterrupted = true;
     interrupted.resolve(null);
   });
-  /** After Ctrl-C, the first move stops polling, so that it prints no further messages. */
+  /**
+   * A `World` whose pauses never end after Ctrl-C. This freezes the interrupted `hb move`, so that
+   * it prints nothing while the drill moves the resource back.
+   */
   const interruptible: World = {
     ...world,
     pause: (length) => isInterrupted ? new Promise(() => {}) : world.pause(length),

@@ -154,7 +154,8 @@ async function confirm(
     path: "/control/fence-confirm",
     body: { node },
   });
-  // The partition may wait for all of these nodes, so only the last request waits for the result.
+  // Submit all confirmations before waiting for the result, because recovery may be blocked until
+  // every one of these nodes is confirmed off.
   for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
     const taken = await postToDaemon(what, path, body, given, world);
     if (!taken.ok) return reportFailure(taken.problem, world);

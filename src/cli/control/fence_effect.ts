@@ -50,7 +50,7 @@ export function trackFencing(
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: describeAttempt(news) };
-    // A status action follows an off action to verify that the node is off.
+    // Report a final `status` action as `off`, because hb runs it only to verify a preceding `off`.
     const last = news.action === "status" ? "off" : news.action;
     const done = action === "on" ? "powered on" : `fenced (${last})`;
     return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };
@@ -112,7 +112,10 @@ export function fenceConfirmWarning(node: NodeName, document: StatusDocument): T
   ];
 }
 
-/** Waits until the cluster has accepted the confirmations, and no resource waits for the nodes. */
+/**
+ * Returns a function that derives the progress of `hb fence confirm` from the status. The command
+ * is done once the DC has accepted that the nodes are off and none of them is unclean.
+ */
 export const trackFenceConfirmation =
   (nodes: readonly NodeName[]) => (document: StatusDocument): RequestProgress => {
     const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
@@ -128,7 +131,8 @@ function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgre
   }
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
-  // Without quorum the confirmation stays stored, which `hb apply --without-quorum` requires.
+  // Without quorum, do not wait for the DC to accept the confirmation. It stays stored for a later
+  // `hb apply --without-quorum`, which requires it.
   if (!snapshot.quorum.held) {
     return isUnclean
       ? { kind: "waiting", what: "no node can take over its resources without quorum" }
@@ -144,6 +148,9 @@ function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgre
   };
 }
 
-/** A daemon of release 0.1.0 reports an offline node without evidence. */
+/**
+ * True if the cluster regards the node as fenced. A daemon of release 0.1.0 does not report
+ * `stopEvidence`, so the state `offline` is used instead.
+ */
 const isAccepted = ({ state, stopEvidence }: NodeView): boolean =>
   stopEvidence === undefined ? state === "offline" : stopEvidence === "fenced";

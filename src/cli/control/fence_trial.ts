@@ -53,8 +53,8 @@ export async function testFenceDevice(name: string, file: string, world: World):
 }
 
 /**
- * Returns a row only if the agent's metadata is unusable, because hb must then assume the standard
- * interface.
+ * Queries the fence agent's metadata. Returns a table row only if the query fails, to show that hb
+ * assumes the standard fence agent interface.
  */
 async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,
@@ -78,7 +78,8 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   if (device.agent.kind === "stonith") return [monitor];
   const targets = Object.keys(device.targets) as NodeName[];
   return [
-    // fence_scsi's monitor fails until the node is unfenced, and the daemon does not use it.
+    // Skip the monitor action for a device with unfencing: fence_scsi's monitor fails until the
+    // node is unfenced, and the daemon does not use it.
     ...device.unfencing ? [] : [monitor],
     ...targets.map((target, index): FenceOperation => ({
       ...{ id: index + 1, device, target, timeout },

@@ -12,8 +12,8 @@ export const FOR_OPTION: CommandOption = {
 };
 
 /**
- * Parses --for. The value is null if the setting does not expire. An error is a clause for a longer
- * message.
+ * Parses --for. Returns the duration, null if the option is absent, or the reason why the value is
+ * invalid.
  */
 export function parseForOption({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
@@ -27,8 +27,8 @@ export function parseForOption({ values }: ParsedArgs): Result<Millis | null, st
 }
 
 /**
- * Returns the request's expiry field. It is omitted if there is no expiry, because an older daemon
- * does not know it.
+ * Returns the request field `lasts` for the --for duration. Without --for the field is omitted,
+ * because an older daemon does not know it.
  */
 export const expiryField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };

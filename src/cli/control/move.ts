@@ -77,8 +77,8 @@ function judgeMove(
   const asked = before.snapshot.units.find((one) => one.name === name);
   const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
   /**
-   * The nodes on which the unit was already active. It may still be stopping there, or their
-   * reports may be late.
+   * The nodes on which the unit was active before the move. Activity there does not show that the
+   * move has begun, because the unit may still be stopping or the node's report may be late.
    */
   let leftOvers = asked === undefined ? [] : nodesRunning(asked, before);
   return (document) => {
@@ -90,7 +90,8 @@ function judgeMove(
     if (holder !== null && arrived) {
       return { kind: "done", text: describeNewLocation(unit, holder) };
     }
-    // Fencing may still complete the move, and a clone can be promoted beside a failed instance.
+    // A failed stop makes the move fail, with two exceptions: fencing may still recover the
+    // resource, and a clone can be promoted on another node despite a failed instance.
     const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : describeFailedStop(unit);
     if (stuck !== null) return { kind: "failed", text: stuck };
     const places = nodesRunning(unit, document);
@@ -98,8 +99,8 @@ function judgeMove(
     hasLeft ||= holder !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
       lastFailureBeside(unit, from) > failedBefore;
-    // A resource with `overlap` starts on the new node while it is still fully active on the old
-    // one.
+    // The move is still in progress if the unit is also active on a second node: with `overlap =
+    // true`, a resource starts on the new node before it stops on the old one.
     const isPrepared = places.some((node) => node !== holder);
     if (isTried && holder !== null && !isPrepared) {
       const came = holder !== from

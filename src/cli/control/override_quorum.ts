@@ -68,7 +68,10 @@ const risks = (proxy: NodeName): TextLines => [
   `${proxy} may lack configuration changes, bans and replicated data from the time when it was down.`,
 ];
 
-/** Waits for quorum, then for the confirmations, then for the resources. */
+/**
+ * Derives the progress of a quorum override from the status. The override is done once the
+ * partition has quorum, the nodes are confirmed off, and the resources have started.
+ */
 function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): RequestProgress {
   const { snapshot } = document;
   const confirmed = trackFenceConfirmation(nodes)(document);

@@ -8,8 +8,8 @@ import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/sta
 import { operationsInProgress } from "../target.ts";
 
 /**
- * The cluster at one moment. `picture` is the planner's input, and is null in Heartbeat 3 mode,
- * which has no planner.
+ * The cluster at one moment: its status, and its state as input for the planner. That state is null
+ * in Heartbeat 3 mode, which has no planner.
  */
 export interface ClusterObservation {
   readonly document: StatusDocument;
@@ -34,7 +34,8 @@ export function pendingWork(
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = schedule(initialScheduleInput(picture));
-  // The DC reports a temporary obstacle only after it has lasted for deadtime.
+  // A temporarily blocked unit counts as pending work until the status shows it as blocked, which
+  // happens only after the block has lasted for deadtime.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
   return [
     ...fences.map(({ node }) => `the fencing of ${node}`),
@@ -45,10 +46,16 @@ export function pendingWork(
   ][0] ?? null;
 }
 
-/** Reports of different nodes arrive separately, so a moment without work proves nothing. */
+/**
+ * The cluster counts as idle only after this long without work. The nodes' reports arrive
+ * separately, so a short gap between actions proves nothing.
+ */
 const SETTLE_TIME: Millis = 500;
 
-/** Decides when the cluster has finished all work on some resources, whatever the result. */
+/**
+ * Detects that the cluster has no more running or planned actions for the named resources, whether
+ * or not the actions succeeded.
+ */
 export class IdleWatch {
   #busyAt: Millis;
   #checkedAt: Millis;
@@ -58,7 +65,10 @@ export class IdleWatch {
     this.#checkedAt = now;
   }
 
-  /** Planning is expensive, so it is rate-limited and a fast command never does it. */
+  /**
+   * True if it is time to call `isIdle` again. The calls are rate-limited because each one runs the
+   * planner, which is expensive.
+   */
   isDue(now: Millis): boolean {
     return now - this.#checkedAt >= SETTLE_TIME / 2;
   }
@@ -78,13 +88,16 @@ export class IdleWatch {
   }
 }
 
-/** A node is about to join or to be declared dead, and the plan will change then. */
+/** True if a node is about to join or to be declared dead, which will change the plan. */
 const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): boolean =>
   snapshot.nodes.some(({ late, state, stopEvidence }) =>
     late || state === "joining" || (state === "silent" && stopEvidence === undefined)
   );
 
-/** If a running clone has no promoted instance, its agent may set a score in the next monitors. */
+/**
+ * Returns the extra time to wait if a running promotable clone has no promoted instance: two
+ * monitor intervals, in which its agent may still set a promotion score.
+ */
 function promotionDelay(
   { document: { snapshot }, picture }: ClusterObservation,
   related: ReadonlySet<string>,

@@ -53,7 +53,8 @@ export const start: Command = {
       target !== null && !hasTargetRoleStopped(target) &&
       nodesRunningTarget(target, before).length > 0
     ) {
-      // The request still overrides an earlier stop that an unreachable node may have stored.
+      // The resource is already running. Send the start request anyway, to override any earlier `hb
+      // stop` that an unreachable node may have stored.
       const failing = describeHealthCheck("failing", [name], before);
       const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`
@@ -168,8 +169,8 @@ function judgeRestart(
 }
 
 /**
- * Serializes the start times in the operation history. If the result is unchanged, no resource has
- * restarted.
+ * Serializes the times at which the target's resources started. Comparing two results shows whether
+ * a restart has happened.
  */
 const startsOf = ({ resources }: CommandTarget): string =>
   resources.flatMap(({ id, on }) =>
