@@ -24,7 +24,10 @@ const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 /** The timeout of each step of the demo. */
 const STEP_TIMEOUT = 30_000;
-/** The pause before and after each event, so that the response bar shows both states. */
+/**
+ * The pause before and after each failure or move, so that the demo's timeline of responses shows
+ * the state before and after it.
+ */
 const OBSERVATION_TIME = 1200;
 
 export const demo: Command = {
@@ -40,7 +43,10 @@ export const demo: Command = {
   run: ({ flags }) => runDemo(flags.has("keep")),
 };
 
-/** Runs the demo, or a lab helper if this process was started as one. Returns the exit status. */
+/**
+ * Runs the demo and returns the exit status. If this process was started as one of the demo's
+ * helper processes, such as its HTTP client, it runs that helper instead.
+ */
 async function runDemo(isKept: boolean): Promise<ExitCode> {
   if (await runLabHelper()) return ExitCode.done;
   const problem = await checkLabSupport();
@@ -50,8 +56,8 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
   }
   const hb = hbCommand();
   let lab: Lab | null = null;
-  // Catch SIGINT and SIGTERM to clean up in order. The lab also cleans itself up if this process
-  // dies.
+  // Catch SIGINT and SIGTERM to shut down the demo cluster in order. If this process is killed
+  // instead, the process that owns the cluster's namespaces cleans up.
   const interrupted = Promise.withResolvers<"interrupted">();
   const onSignal = () => interrupted.resolve("interrupted");
   for (const signal of ["SIGINT", "SIGTERM"] as const) Deno.addSignalListener(signal, onSignal);
@@ -187,7 +193,9 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   summarise(screen, measured);
 }
 
-/** Triggers an event and measures the client's longest gap between responses. */
+/**
+ * Triggers a failure or move with `event`, and measures the client's longest gap between responses.
+ */
 async function watch(
   screen: DemoScreen,
   probe: HttpProbe,

@@ -3,8 +3,8 @@ import { type Lab, type LabNode, PortForwarder } from "./lab/mod.ts";
 import { bold, type DemoScreen, dim } from "./screen.ts";
 
 /**
- * The first of the preferred local ports for the web pages. If a port is in use, any free port
- * replaces it.
+ * The first of the consecutive local ports that forward to the demo's web site and status pages. If
+ * a port is in use, any free port replaces it.
  */
 const FIRST_PORT = 7700;
 

@@ -3,7 +3,7 @@
  */
 import type { ProbeResponse } from "./lab/mod.ts";
 
-/** The milliseconds that one mark of the response bar represents. */
+/** The milliseconds that one character represents in the bar chart of the client's responses. */
 const MARK = 50;
 const MARKS = 60;
 
@@ -45,14 +45,17 @@ export class DemoScreen {
     this.print(indent(dim(output.trim())));
   }
 
-  /** Prints the response bar for the seconds before `to`. */
+  /**
+   * Prints a bar that shows which node responded to the client during the three seconds before
+   * `to`.
+   */
   strip(answers: readonly ProbeResponse[], to: number): void {
     this.print(indent(strip(answers, to)));
   }
 
   /**
-   * Redraws the response bar until `stop` is called. Does nothing unless the output is a color
-   * terminal.
+   * Keeps redrawing the bar chart of the client's responses until `stop` is called. Does nothing
+   * unless the output is a color terminal.
    */
   live(answers: () => readonly ProbeResponse[], now: () => number): { stop(): void } {
     if (!colourful) return { stop: () => {} };

@@ -1,6 +1,7 @@
 /**
- * Helper processes ("parts") that run inside the lab's namespaces. hb executes itself with the
- * helper's name and arguments in the environment, and the helper reports back in JSON lines.
+ * Helper processes, such as the HTTP client, that run inside the test cluster's namespaces. hb
+ * executes itself with the helper's name and arguments in the environment, and the helper reports
+ * back in JSON lines.
  */
 import { ReportFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
@@ -32,7 +33,9 @@ export const withInheritedRealTimePriority = (
   argv: readonly string[],
 ): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
-/** Returns the command that runs a helper. Pass it to `Namespace.enter`. */
+/**
+ * Returns the command line that runs hb as the named helper process. Pass it to `Namespace.enter`.
+ */
 export function helperCommand(
   hb: HbCommand,
   part: string,
@@ -57,7 +60,7 @@ export function helperArguments(): readonly string[] {
   return JSON.parse(Deno.env.get(ARGUMENTS) ?? "[]");
 }
 
-/** Sends a timestamped report from a helper process to the lab. */
+/** Prints a timestamped JSON line, which the parent of this helper process reads. */
 export function reportToLab(what: Record<string, unknown>): void {
   const line = new TextEncoder().encode(`${JSON.stringify({ at: labNow(), ...what })}\n`);
   // Write the line synchronously, so that it is not lost if the helper is killed afterwards.
@@ -79,7 +82,7 @@ export class HelperProcess<Told> {
     }).spawn();
   }
 
-  /** All reports so far. */
+  /** The JSON lines that the helper process has printed so far, parsed. */
   get told(): readonly Told[] {
     return this.#reports.read();
   }

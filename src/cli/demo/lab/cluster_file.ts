@@ -7,14 +7,17 @@ export interface LabGroup {
   readonly name: string;
   /** The virtual IP, without a prefix length. It must be in the first network. */
   readonly address: string;
-  /** The response if another host already has the address. By default, hb only warns. */
+  /**
+   * With "refuse", the virtual IP does not start if another host already has the address. By
+   * default, hb only warns.
+   */
   readonly conflict?: "refuse";
   /**
    * The agent of the group's service, e.g. `lsb:nginx`. If absent, the group has only the virtual
    * IP.
    */
   readonly agent?: string;
-  /** Lines of TOML for that agent's resource. */
+  /** Extra lines of TOML for the service's `[[resource]]` table. */
   readonly more?: string;
   readonly prefer?: readonly string[];
 }
@@ -30,7 +33,7 @@ export interface LabCluster {
   readonly noQuorum?: "stop" | "freeze" | "ignore" | "fence";
   /** The link type for each network. The first network also carries the service's traffic. */
   readonly links?: readonly ("bcast" | "ucast" | "mcast")[];
-  /** Further tables, as lines of TOML. */
+  /** Extra tables to add to cluster.toml, as TOML text. */
   readonly more?: string;
   /** Lines of TOML under `[defaults]`. */
   readonly defaults?: string;

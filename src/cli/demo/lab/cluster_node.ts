@@ -16,12 +16,12 @@ export abstract class ClusterNode {
     return this.ground.name;
   }
 
-  /** The links of eth0 (the service network), eth1 and so on. */
+  /** The node's veth links: eth0, which also carries client traffic, then eth1 and so on. */
   get cables(): readonly VethLink[] {
     return this.ground.cables;
   }
 
-  /** The host's path to the daemon's control socket. */
+  /** The path of the daemon's control socket, as seen from outside the node's namespaces. */
   abstract get socket(): string;
 
   /** Runs an hb command on this node. */
@@ -33,7 +33,7 @@ export abstract class ClusterNode {
     await Promise.all(this.cables.map((cable) => cable.cutSilently()));
   }
 
-  /** Removes all addresses except the node's own, as a power loss would. */
+  /** Removes all IP addresses except the node's static ones, as a power loss would. */
   protected async forgetAddresses(): Promise<void> {
     await Promise.all(this.cables.map((cable) => cable.forgetAddresses()));
   }

@@ -17,7 +17,10 @@ export interface LabOptions {
    * on.
    */
   readonly networks?: number;
-  /** Gives nginx the priority of the client, so that a busy machine does not cause downtime. */
+  /**
+   * If true, nginx runs at real-time priority like the measuring client, so that load on the
+   * machine does not appear as downtime.
+   */
   readonly realTimeService?: boolean;
 }
 
@@ -81,7 +84,10 @@ export class Lab {
     return this.attach(new HttpProbe(this.client, this.hb, address));
   }
 
-  /** Ends `part` when the lab is closed. */
+  /**
+   * Registers `part`, such as a helper process, so that its `end` method is called when the lab
+   * closes.
+   */
   attach<Part extends { end(): Promise<void> }>(part: Part): Part {
     this.#parts.push(part);
     return part;

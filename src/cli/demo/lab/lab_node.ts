@@ -21,7 +21,9 @@ const NOT_INHERITED = ["NOTIFY_SOCKET", "STATE_DIRECTORY", "RUNTIME_DIRECTORY", 
 const WITHOUT_REBOOT = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
 
 export class LabNode extends ClusterNode {
-  /** Processes in its namespaces that belong to the lab, not to the node. */
+  /**
+   * The PIDs of helper processes in the node's namespaces, which a simulated crash must not kill.
+   */
   readonly spared = new Set<number>();
   #daemon: Deno.ChildProcess | null = null;
   #crashing: Promise<number> | null = null;
@@ -145,7 +147,8 @@ export class LabNode extends ClusterNode {
     for (let left = victims; left.length > 0; left = this.processes()) {
       for (const pid of left) kill(pid, "SIGKILL");
     }
-    // Remove the addresses first, because another node may take them over within deadtime.
+    // Remove the virtual IPs before waiting for the daemon to exit, because another node may take
+    // them over within deadtime.
     await Promise.all([cut, this.forgetAddresses()]);
     await this.#daemon?.status;
     await this.shell(POWER_LOSS_SCRIPT);
@@ -200,7 +203,8 @@ export class LabNode extends ClusterNode {
 }
 
 /**
- * Identifies a process by its executable, so that an init script of the same name does not match.
+ * True if the process runs `program`. It checks the executable, so that an init script of the same
+ * name does not match.
  */
 function runsProgram(program: string, pid: number): boolean {
   try {

@@ -1,6 +1,6 @@
 /**
- * A set of network, mount and UTS namespaces, kept alive by one holder process. Root creates them
- * directly, and other users create them inside a user namespace.
+ * A set of network, mount and UTS namespaces, kept alive by one idle shell process (the holder).
+ * Root creates the namespaces directly, and other users create them inside a user namespace.
  */
 import { LabProblem, runLabCommand } from "./command.ts";
 
@@ -20,9 +20,9 @@ export class Namespace {
   }
 
   /**
-   * Creates the outer namespace, which isolates the lab from the host. Its holder runs the shell
-   * script `cleanup` with `args` as soon as this process closes the namespace or exits for any
-   * reason.
+   * Creates the outer namespace, which isolates the lab from the host. The shell that keeps it
+   * alive runs the script `cleanup` with `args` as soon as this process closes the namespace or
+   * exits for any reason.
    */
   static async outermost(cleanup: string, args: readonly string[]): Promise<Namespace> {
     const asUser = !(await mayUnshare([]));
@@ -53,7 +53,10 @@ export class Namespace {
     return ["nsenter", "-t", String(this.pid), ...user, "-n", "-m", "-u", "--", ...argv];
   }
 
-  /** Closes the namespace and waits until its holder has run the cleanup script and exited. */
+  /**
+   * Closes the namespace, and waits until the shell that kept it alive has run its cleanup script
+   * and exited.
+   */
   async close(): Promise<void> {
     await this.holder.stdin.close().catch(() => {});
     await this.holder.status;
@@ -71,7 +74,8 @@ export class Namespace {
       stdin: "piped",
       stdout: "piped",
       stderr: "inherit",
-      // Ctrl-C at the terminal must not reach the holder, because the holder does the cleanup.
+      // Detach the shell from the terminal, so that Ctrl-C cannot kill it before it runs the
+      // cleanup script.
       detached: true,
     }).spawn();
     const reader = holder.stdout.getReader();

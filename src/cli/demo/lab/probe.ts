@@ -24,7 +24,10 @@ export interface ProbeResponse {
   readonly at: number;
   /** The name of the responding node, taken from the response body. */
   readonly from: string;
-  /** The total time for which the client had been stalled when the response arrived. */
+  /**
+   * The total time, up to this response, for which the polling client itself was stalled, e.g. by a
+   * busy hypervisor.
+   */
   readonly stood: number;
 }
 
@@ -73,7 +76,7 @@ function quietly(close: () => void): void {
   try {
     close();
   } catch {
-    // Reading to the end has closed it already.
+    // The connection was already closed when its response was read to the end.
   }
 }
 

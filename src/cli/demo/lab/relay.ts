@@ -87,7 +87,7 @@ async function join(visitor: Deno.Conn, connect: () => Promise<Deno.Conn>): Prom
     try {
       visitor.close();
     } catch {
-      // It was closed by the pipe.
+      // `pipeTo` has already closed the connection.
     }
   }
 }

@@ -1,8 +1,9 @@
 /**
- * The JSON lines that a lab process prints, collected in a file in memory.
+ * Collects the JSON lines that a helper process prints, in a file in /dev/shm.
  *
- * A pipe can only be read asynchronously. A test that was delayed would then judge by old reports, and
- * mistake its own delay for downtime. This file is read up to its end on every access.
+ * A pipe can only be read asynchronously, so a test that was delayed would see outdated lines and
+ * mistake its own delay for downtime. The file is instead read synchronously to its end on every
+ * access.
  */
 export class ReportFile<Report> {
   readonly #path: string = Deno.makeTempFileSync({ dir: "/dev/shm", prefix: "hb-lab-" });
@@ -12,12 +13,15 @@ export class ReportFile<Report> {
   readonly #reports: Report[] = [];
   #partialLine: string = "";
 
-  /** Redirects the output of `argv` to the file, and unlinks the file so that a crash cannot leave it. */
+  /**
+   * Wraps `argv` so that its output goes to the report file. The wrapper unlinks the file once it
+   * is open, so that a crash cannot leave it behind.
+   */
   redirect(argv: readonly string[]): readonly string[] {
     return ["sh", "-c", 'exec >>"$0"; rm -f "$0"; exec "$@"', this.#path, ...argv];
   }
 
-  /** Returns every report that was written before this call. */
+  /** Returns every JSON line that the process has written so far, parsed. */
   read(): readonly Report[] {
     while (true) {
       const count = this.#file?.readSync(this.#buffer) ?? null;
@@ -29,13 +33,17 @@ export class ReportFile<Report> {
     }
   }
 
-  /** Call this after the process has exited. The reports remain readable. */
+  /**
+   * Reads the remaining lines and closes the file. Call it after the process has exited; `read`
+   * still works afterwards.
+   */
   async close(): Promise<void> {
     this.read();
     this.#decoder.decode();
     this.#file?.close();
     this.#file = null;
-    // The path still exists only if the process was killed before it began.
+    // The process normally unlinks the file when it starts, but it may have been killed before
+    // that.
     await Deno.remove(this.#path).catch(() => {});
   }
 }

@@ -29,13 +29,13 @@ export interface LabHostOptions {
 
 export class LabSite {
   private constructor(
-    /** The site's temporary directory, which `close` removes. */
+    /** The lab's temporary directory, which `close` removes. */
     readonly room: string,
     private readonly outside: Namespace,
     private readonly networks: readonly LabNetwork[],
   ) {}
 
-  /** A directory that every booted host can read. */
+  /** A directory that every host booted with systemd-nspawn can read. */
   get shared(): string {
     return `${this.room}/shared`;
   }
@@ -78,8 +78,8 @@ export class LabSite {
   }
 
   /**
-   * Kills every process in the site, including those that the lab did not start, and removes its
-   * files.
+   * Kills every process in the lab's namespaces, including those that the lab did not start, and
+   * removes the lab's files.
    */
   async close(): Promise<void> {
     await this.outside.close();
@@ -91,8 +91,8 @@ export const addClient = async (site: LabSite): Promise<Namespace> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**
- * Runs when the site closes or its process dies. It kills the processes in the site's namespaces
- * until none remain, then removes the cgroups and files.
+ * The shell script that runs when the lab closes or its process dies. It kills the processes in the
+ * lab's namespaces until none remain, then removes the cgroups and files.
  */
 const CLEANUP_SCRIPT = `
 killed=1

@@ -2,7 +2,7 @@
 import { runOrThrow } from "./command.ts";
 import type { Namespace } from "./namespace.ts";
 
-/** A switch in the lab's own namespace. */
+/** One test network: a Linux bridge in the lab's outer namespace, and its subnet. */
 export interface LabNetwork {
   /** The bridge's name: `sw0`. */
   readonly bridge: string;
@@ -98,7 +98,7 @@ export class VethLink {
     await this.#inside(`link del ${this.interface}`);
   }
 
-  /** Removes all addresses except the node's own, as a power loss would. */
+  /** Removes all IP addresses except the node's static one, as a power loss would. */
   async forgetAddresses(): Promise<void> {
     await this.#inside(
       `addr flush dev ${this.interface} scope global

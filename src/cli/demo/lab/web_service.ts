@@ -11,7 +11,7 @@ export interface WebService {
   readonly name: string;
   /** The init script's text. */
   readonly script: string;
-  /** Further files to be written, by path. */
+  /** The contents of other files that the web server needs, such as nginx.conf, keyed by path. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -19,8 +19,8 @@ export interface WebService {
 export const WEB_PID = "/run/web.pid";
 
 /**
- * Returns the web server for `node`, with its files in the directory `room`. `own` is the command
- * of the built-in server, which is used if nginx is not installed.
+ * Returns the init script and configuration of the web server for `node`: nginx if it is installed,
+ * and otherwise hb's built-in server. The configuration and logs go into the node's directory.
  */
 export function webService(
   node: string,
@@ -41,7 +41,7 @@ function nginxService(nginx: string, node: string, room: string, realTime: boole
     script: initScript({
       pid,
       start: `${server} -e ${room}/nginx.log -c ${config} || exit 1`,
-      // This signals the process in the PID file, and returns before nginx has exited.
+      // `nginx -s stop` signals the process in the PID file, and returns before nginx has exited.
       stop: `${nginx} -e ${room}/nginx.log -c ${config} -s stop`,
     }),
     files: {
