@@ -10,7 +10,10 @@ export const ExitCode = {
   usage: 64,
   noDaemon: 69,
   bug: 70,
-  /** The change is possible, but requires other steps first. */
+  /**
+   * The configuration change is valid, but is unsafe until other steps are done, such as stopping a
+   * removed node.
+   */
   otherOrder: 75,
   badConfig: 78,
   /** The status that a shell reports for a process that SIGINT killed. */

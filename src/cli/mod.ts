@@ -204,12 +204,14 @@ async function runCommand(args: readonly string[], world: World): Promise<number
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
   if (!given.ok) return reportUsageError(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
-  // The daemon handles its own uncaught errors.
+  // Report uncaught errors as bugs, except for `hb run`, whose daemon installs its own handler.
   if (name !== "run") world.onStray((error) => reportBug(error, args, world));
   return await command.run(given.value, world, { all: allCommands, run: runCommand });
 }
 
-/** The name of a command may have two words, as in `hb config edit`. */
+/**
+ * Joins the first two arguments into one if they name a two-word command, as in `hb config edit`.
+ */
 function joinSubcommand(args: readonly string[]): readonly string[] {
   const name = args.slice(0, 2).join(" ");
   return Object.hasOwn(COMMANDS, name) ? [name, ...args.slice(2)] : args;

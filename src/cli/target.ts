@@ -22,8 +22,8 @@ export interface CommandTarget {
 }
 
 /**
- * Resolves a name, or returns null if it is unknown. The daemon reports that error, with the valid
- * names.
+ * Looks up a resource, group or clone by name in the status. Returns null for an unknown name,
+ * which the daemon then rejects with a list of the valid names.
  */
 export function resolveTarget(name: string, { snapshot }: StatusDocument): CommandTarget | null {
   for (const unit of snapshot.units) {

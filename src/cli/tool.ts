@@ -51,7 +51,10 @@ export const tool: Command = {
   },
 };
 
-/** Emulates a command for a resource agent, and reports a refusal to the daemon's log. */
+/**
+ * Runs an emulated Pacemaker command that a resource agent has called. If hb rejects the command,
+ * this also logs the error through the daemon.
+ */
 async function emulateForAgent(
   resource: string,
   given: ParsedArgs,
@@ -128,7 +131,8 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
     const taken = await postToDaemon("apply the change", path + query, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
-  // Refresh continuously only on a color terminal. With NO_COLOR, the output is printed once.
+  // Let commands such as crm_mon refresh continuously only on a color terminal. Otherwise they
+  // print once.
   watched: world.colour,
   clock: world,
   describeAgents: async (config) => {
@@ -155,7 +159,10 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
   },
 });
 
-/** The read limit of a batch file in MiB. A CIB is about ten times as large as its cluster.toml. */
+/**
+ * The size limit in MiB for reading a CIB file that pcs edits. A CIB is about ten times as large as
+ * its cluster.toml.
+ */
 const MAX_BATCH = 128;
 
 const reasonOnly = <Value>(answer: Result<Value, CommandFailure>): Result<Value, string> =>

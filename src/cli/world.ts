@@ -84,7 +84,8 @@ export interface SystemIo {
     replace: boolean,
   ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
   /**
-   * Compares a file to install with the one on disk. An error is only the reason, as in `readFile`.
+   * Reports whether a file that hb installs is absent, identical or different on disk. An error is
+   * only the reason, without the path.
    */
   readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InstallState, string>>;
   /** Installs a file. Returns the reason for a failure, or null. */
@@ -111,10 +112,13 @@ export interface SystemIo {
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
   readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
   /**
-   * Creates a private temporary file for editing. An error is only the reason, as in `readFile`.
+   * Creates a private temporary file for the user to edit. An error is only the reason, without the
+   * path.
    */
   readonly createDraft: (name: string, text: string) => Promise<Result<EditorDraft, string>>;
-  /** Fetches a URL with a timeout of a few seconds. An error is a clause for a longer message. */
+  /**
+   * Fetches a URL with a timeout of a few seconds. Returns the body, or the reason for the failure.
+   */
   readonly getText: (url: string) => Promise<Result<string, string>>;
   /** True if the TCP port accepts a connection within a short timeout. */
   readonly answersOn: (address: string, port: number) => Promise<boolean>;
@@ -125,7 +129,7 @@ export interface SystemIo {
    */
   readonly onInterrupt: (act: () => void) => () => void;
   readonly hostFacts: (keysFile: string) => HostFacts;
-  /** One HTTP request to a daemon's control socket. */
+  /** Sends one HTTP request to a daemon's control socket. */
   readonly request: (
     socket: string,
     method: "GET" | "POST",
@@ -148,14 +152,14 @@ export interface SystemIo {
   ) => Promise<Outcome | null>;
   /** Returns the reason why a file cannot be executed, or null if no problem is found. */
   readonly whyNotRun: (file: string) => Promise<string | null>;
-  /** Queries a fence agent's metadata. An error is a clause for a longer message. */
+  /** Queries a fence agent's metadata. Returns the metadata, or the reason for the failure. */
   readonly queryFenceMetadata: (
     name: string,
     timeout: Millis,
   ) => Promise<Result<AgentMetadata, string>>;
   /** Runs a fencing operation with the real fence agent on this host. */
   readonly runFence: (operation: FenceOperation, cluster: string) => Promise<FenceOutcome>;
-  /** Checks that a poison pill from the device would reset this host. */
+  /** Checks that a poison pill written to the SBD device would reset this host. */
   readonly checkSbd: (
     device: FenceDeviceConfig,
     node: NodeName,

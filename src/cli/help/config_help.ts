@@ -52,7 +52,8 @@ export function describeConfigKey({ about, form, usual, needed }: KeyReference):
 }
 
 /**
- * Lists the table's keys that an earlier table already documents, grouped by that table's header.
+ * Lists the keys of a cluster.toml table that are documented under an earlier table, as pairs of
+ * that table's header and the key names.
  */
 export function keysDocumentedElsewhere(
   { keys }: TableReference,
@@ -77,7 +78,10 @@ const keyLines = (key: KeyReference): readonly string[] => [
   ...describeConfigKey(key).flatMap((sentence) => wrapped(sentence, "      ")),
 ];
 
-/** An example assignment, or null if `describeConfigKey` already shows a value. */
+/**
+ * Returns an example `key = value` line for a configuration key, or null if it has no example or
+ * its description already shows a value.
+ */
 export const configKeyExample = ({ key, needed, usual, example }: KeyReference): string | null =>
   needed !== null || usual?.isValue || example === undefined
     ? null

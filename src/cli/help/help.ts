@@ -14,7 +14,7 @@ export const groupByHeading = (
   ...Map.groupBy(commands, ({ heading }) => heading),
 ];
 
-/** Returns the overview, with a one-line summary of every command. */
+/** Returns the output of `hb help`: a one-line summary of every command. */
 export function overviewHelp(
   commands: readonly ListedCommand[],
   oldNames: readonly string[],
@@ -59,8 +59,8 @@ export function commandHelp(command: Command): readonly string[] {
 const TERMINAL_WIDTH = 100;
 
 /**
- * The purpose is a shell comment, so the whole example can be pasted. The comments precede their
- * commands if a line would otherwise wrap.
+ * Formats a command's examples. Each description is a shell comment, so the whole example can be
+ * pasted. If a line would be too long, the comments go above their commands.
  */
 export function exampleLines({ name, examples }: Command): readonly string[] {
   const rows = examples.map((

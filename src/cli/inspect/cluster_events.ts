@@ -1,4 +1,4 @@
-/** Reads the cluster's timeline for `hb why` and `hb history`. */
+/** Reads and merges the event histories of all nodes for `hb why` and `hb history`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
 import {
@@ -30,12 +30,15 @@ export const TIMELINE_OPTIONS: readonly CommandOption[] = [
   SOCKET_OPTION,
 ];
 
-/** A smaller clock offset is corrected without a notice. */
+/**
+ * A clock offset between nodes is reported from this size on. Smaller offsets are corrected
+ * silently.
+ */
 const NOTABLE_OFFSET: Millis = 500;
 
 /**
- * Merges the local events with those of the reachable peers. An error, and each entry of `missing`,
- * is a complete message.
+ * Merges this node's events with those of the reachable peers. If the daemon does not respond, it
+ * uses only the local history files. An error is a message that is ready to print.
  */
 export async function readTimeline(
   given: ParsedArgs,
@@ -61,7 +64,8 @@ export async function readTimeline(
     return ok({ self, events: stored.value, sources, missing: [] });
   }
   const { node: self, peers, lines } = own.value;
-  // Only root can read the files, which reach further back than the daemon's response.
+  // Prefer the history files, which go further back than the daemon's response but which only root
+  // can read.
   const history = stored.ok
     ? { lines: withRecentLines(stored.value.map(({ line }) => line), lines), truncated: false }
     : own.value;
@@ -74,7 +78,10 @@ export async function readTimeline(
   );
 }
 
-/** Warns of events that are missing from `since` on, and of clock offsets between the nodes. */
+/**
+ * Warns if the timeline lacks a node's events after the time `since`, or if the nodes' clocks
+ * differ.
+ */
 export function warnOfTimelineGaps(
   { sources, missing }: Timeline,
   since: WallTime,

@@ -43,8 +43,8 @@ export function simulatedClusterOf(picture: ClusterState): SimulatedCluster {
 }
 
 /**
- * Builds the cluster from a configuration file and a status. If `document` is null, all nodes are
- * online and no resource runs.
+ * Builds a simulated cluster from a cluster.toml and a status document. If `document` is null, all
+ * nodes are online and no resource runs.
  */
 export async function readSimulatedCluster(
   file: string,
@@ -58,8 +58,8 @@ export async function readSimulatedCluster(
 }
 
 /**
- * Reconstructs the planner's input from a configuration and a status. @param now seconds since
- * 1970.
+ * Reconstructs the planner's input from a configuration and a status document.
+ * @param now the current time in seconds since 1970.
  */
 export function clusterStateFromStatus(
   config: ClusterConfig,
@@ -98,8 +98,8 @@ export function clusterStateFromStatus(
 }
 
 /**
- * Derives the state from `standing` if the status comes from an older hb, which has no `state`
- * field.
+ * Returns the node's state. The status of an older hb has no `state` field, so the state is then
+ * derived from its `standing` field.
  */
 function stateOf(view: NodeView | undefined): NodeState {
   if (view === undefined) return "offline";

@@ -9,7 +9,10 @@ import { parseEvents, type StoredEvent } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
-/** The read limit in MiB, slightly above the maximum size of each of the two history files. */
+/**
+ * The size limit in MiB for reading history.jsonl or history.jsonl.old. It is slightly above the
+ * size that these files can reach.
+ */
 const MAX_FILE_MIB = 8;
 
 export const STATE_DIR_OPTION: CommandOption = {
@@ -27,7 +30,8 @@ export async function readStoredEvents(
   world: World,
   daemonState?: string,
 ): Promise<Result<readonly StoredEvent[], string>> {
-  // systemd separates several directories with colons. The daemon also uses the first one.
+  // $STATE_DIRECTORY may list several directories, separated by colons. Use the first one, as the
+  // daemon does.
   const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
   const state = values.get("state") ?? daemonState ?? (ofUnit || "/var/lib/hb");
   const path = `${state}/history.jsonl`;
@@ -46,8 +50,8 @@ export const recordingNodeOf = (events: readonly StoredEvent[], world: World): N
   events.at(-1)?.node ?? nodeName(world.hostname());
 
 /**
- * Parses a duration ago, a time of day within the last 24 hours, or a date. Returns null for any
- * other text.
+ * Parses a time argument: `2h` (two hours ago), `03:10` (within the last 24 hours) or a date.
+ * Returns null for any other text.
  */
 export function parseTimeArgument(typed: string, now: WallTime): WallTime | null {
   const ago = parseTime(typed);

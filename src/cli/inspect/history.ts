@@ -1,4 +1,4 @@
-/** `hb history`: the events of all nodes. */
+/** `hb history`: prints the recorded events of all nodes. */
 import type { WallTime } from "../../model/mod.ts";
 import type { Timeline } from "../../views/status/mod.ts";
 import { readTimeline, TIMELINE_OPTIONS, warnOfTimelineGaps } from "./cluster_events.ts";

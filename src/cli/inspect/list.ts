@@ -1,4 +1,7 @@
-/** `hb resource list` and `hb node list`: one row for each object, from the status. */
+/**
+ * `hb resource list` and `hb node list`: print a table of the resources or nodes in the cluster
+ * status.
+ */
 import type { TextLines } from "../../base/mod.ts";
 import { formatAgentRef } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
@@ -13,7 +16,7 @@ type Cell = string | number | boolean | null | readonly string[];
 
 interface Listing<Row> extends Pick<Command, "summary" | "details"> {
   readonly noun: string;
-  /** The heading for each JSON field. */
+  /** The column heading for each field of a row. */
   readonly columns: Readonly<Record<keyof Row, string>>;
   readonly rowsOf: (snapshot: Snapshot) => readonly Row[];
   readonly jsonOf: (rows: readonly Row[]) => TextLines;

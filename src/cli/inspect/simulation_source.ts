@@ -54,20 +54,24 @@ export const WHAT_IF_OPTIONS: readonly CommandOption[] = [
 ];
 
 /**
- * The read limit in MiB. A CIB with 10,000 resources on 32 nodes and its full history has 60 MiB.
+ * The size limit in MiB for reading a CIB. A CIB with 10,000 resources on 32 nodes and its full
+ * history has 60 MiB.
  */
 export const MAX_CIB_MIB = 128;
 
 export interface SimulationSource {
-  /** Runs the simulation. If `explain` is true, it records the named components of every score. */
+  /**
+   * Runs the simulation. If `explain` is true, it also records which constraints and settings
+   * contribute to each score.
+   */
   readonly simulate: (explain: boolean) => Simulation;
   /** The notice about the simulation's effective time, or null if that is the current time. */
   readonly date: string | null;
 }
 
 /**
- * Loads the CIB that --cib names, or else the hb cluster `cluster`. If `cluster` is null, --cib is
- * required.
+ * Loads the input of a simulation: the Pacemaker CIB that --cib names, or else the hb configuration
+ * and state that `cluster` specifies. Fails if there is neither.
  */
 export async function readSimulationSource(
   given: ParsedArgs,
@@ -119,7 +123,10 @@ async function readOwn(
   return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
 }
 
-/** Loads the cluster from the daemon's cluster state, or from its status if it has no planner. */
+/**
+ * Builds the simulated cluster from the daemon's planner input. In Heartbeat 3 mode, which has no
+ * planner, it uses the daemon's status and `file` instead.
+ */
 async function fetchCluster(
   file: string,
   given: ParsedArgs,
@@ -134,8 +141,8 @@ async function fetchCluster(
 }
 
 /**
- * Loads the cluster from the file that --state names. Without --state, all nodes are online and no
- * resource runs.
+ * Builds the simulated cluster from a cluster.toml and the saved status that --state names. Without
+ * --state, all nodes are online and no resource runs.
  */
 async function readSavedCluster(
   file: string,
@@ -158,7 +165,7 @@ async function readSavedCluster(
 
 const wrong = (text: string) => refuse({ text, code: ExitCode.usage });
 
-/** Only this many problems of one kind are printed in full. */
+/** Only this many CIB problems of one kind are printed in full. */
 const FEW = 3;
 const MAX_NAMES = 10;
 
@@ -179,8 +186,8 @@ function problemLines(file: string, problems: readonly CibProblem[]): readonly s
 }
 
 /**
- * A capitalized problem, such as one about the whole document, is a complete sentence and needs no
- * location.
+ * Formats a CIB problem with its location as a prefix. A text that starts with a capital letter is
+ * already a complete sentence, and gets no prefix.
  */
 const sentenceOf = ({ where, text }: CibProblem): string =>
   /^[A-Z]/.test(text) ? text : `${where} ${text}`;

@@ -73,8 +73,8 @@ async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
 }
 
 /**
- * Shows the last status that the daemon saved. Its age comes first, because the cluster may have
- * changed since.
+ * Shows the last status that the daemon saved, if the daemon is not running. A notice with the age
+ * of that status comes first, because the cluster may have changed since.
  */
 async function showLast(given: ParsedArgs, world: World): Promise<void> {
   const text = await world.readFile(

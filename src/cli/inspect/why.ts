@@ -12,7 +12,10 @@ import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 
-/** If a timeline has more steps, only its beginning and end are printed. */
+/**
+ * The maximum number of steps to print for one incident. The middle of a longer timeline is
+ * omitted.
+ */
 const MAX_STEPS = 60;
 
 export const why: Command = {
@@ -56,7 +59,10 @@ export const why: Command = {
   },
 };
 
-/** A daemon that has never had quorum records no failure, although its resources are down. */
+/**
+ * Returns a notice if this node has had no quorum since its daemon started, or null. The event
+ * history shows no failure in that case, although the resources are down.
+ */
 function startWithoutQuorum({ self, events: all }: Timeline): string | null {
   const events = all.filter(({ node }) => (node ?? self) === self);
   const [start, ...rest] = events.slice(

@@ -1,6 +1,7 @@
 /**
- * Opens and closes the heartbeat ports in firewalld. A reload would discard the administrator's
- * runtime rules, and firewalld loads a new service only at a reload, so hb opens plain ports.
+ * Opens and closes the heartbeat ports in firewalld. hb adds port rules and not a firewalld
+ * service, because a new service requires a firewalld reload, which would discard the
+ * administrator's runtime rules.
  */
 import {
   closedScopes,
@@ -20,7 +21,10 @@ import type { World } from "../world.ts";
 
 const DEFAULT_PORT = 694;
 
-/** Lists the permanent rules that hb added, so that uninstalling removes no other rules. */
+/**
+ * The file that lists the permanent firewalld rules that hb added, so that uninstalling removes no
+ * other rules.
+ */
 const RECORD = "/etc/hb/firewall-ports";
 
 const describe = ({ zone, port }: ZonePort): string => `${port}/udp in zone ${zone}`;

@@ -27,7 +27,7 @@ import type { World } from "../world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
 const GROUP = "haclient";
-/** RHEL reserves this ID for the group, and Pacemaker's packages use it. */
+/** RHEL reserves this GID for the group haclient, and Pacemaker's packages use it. */
 const GROUP_ID = "189";
 const SBD_REQUIREMENT = "/etc/systemd/system/hb.service.requires/hb-sbd.service";
 
@@ -84,7 +84,10 @@ async function runForAdministrator(
   return conflict ?? await (isRemoval ? uninstallAll : installAll)(job, commands);
 }
 
-/** The package's scripts control systemd themselves, and a package opens no port. */
+/**
+ * Runs the steps of `hb install --from-package`, which the RPM and deb scripts call. It skips the
+ * systemd reload, which those scripts do themselves, and opens no firewall port.
+ */
 async function runForPackage(
   job: InstallJob,
   commands: Commands,
@@ -94,7 +97,8 @@ async function runForPackage(
     return "Cannot use --from-package: the hb package is not installed";
   }
   if (isRemoval) {
-    // The package manager continues after a failure, so the firewall, which can fail, comes last.
+    // Close the firewall ports last. That step can fail, and the package manager would remove hb
+    // anyway, leaving any later step undone.
     const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
       await removeToolClients(job) ?? await removeRedirect(job) ?? await closeFirewall(job);
     if (problem === null) await printManagedUnits(job.world);
@@ -123,7 +127,8 @@ async function prepareHost(job: InstallJob, commands: Commands): Promise<StepErr
 
 async function refuseIfRunning(job: InstallJob): Promise<StepError> {
   const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
-  // In a chroot, systemctl ignores the command and exits with status 0.
+  // Check the output too, because in a chroot systemctl ignores the command and exits with status
+  // 0.
   if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
     return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
   }
@@ -147,8 +152,8 @@ async function installAll(job: InstallJob, commands: Commands): Promise<StepErro
 
 async function uninstallAll(job: InstallJob, commands: Commands): Promise<StepError> {
   const { world } = job;
-  // Close the firewall first, because firewalld rejects a zone that names a service whose file is
-  // missing.
+  // Remove the firewall rules before the files, because firewalld rejects a zone that refers to a
+  // service whose definition file is missing.
   const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
@@ -216,7 +221,10 @@ async function makeGroup(job: InstallJob): Promise<StepError> {
   return null;
 }
 
-/** Release 0.2.0 made hb.service require sbd. The link is in /etc, so the new unit does not remove it. */
+/**
+ * Replaces the symlink by which release 0.2.0 made hb.service require hb-sbd.service, and enables
+ * hb-sbd.service instead. Installing the new unit file does not remove that symlink from /etc.
+ */
 async function detachSbd(job: InstallJob): Promise<StepError> {
   if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
   if (!job.isTrial) {
@@ -237,7 +245,10 @@ async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<S
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
 }
 
-/** The daemon writes these scripts if /run is mounted `noexec`. */
+/**
+ * Removes the scripts through which resource agents call emulated Pacemaker commands. The daemon
+ * writes them to this directory if /run is mounted `noexec`.
+ */
 async function removeToolClients(job: InstallJob): Promise<StepError> {
   const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
@@ -248,7 +259,10 @@ async function removeToolClients(job: InstallJob): Promise<StepError> {
   return null;
 }
 
-/** fapolicyd identifies a trusted file by its size and hash, so each upgrade needs an update. */
+/**
+ * If fapolicyd is running, returns instructions for marking hb as trusted. They apply to every
+ * upgrade, because fapolicyd identifies a file by its size and hash.
+ */
 async function fapolicydAdvice(world: World): Promise<readonly string[]> {
   if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
   const { path } = EXECUTABLE;

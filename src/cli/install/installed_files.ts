@@ -15,7 +15,7 @@ export interface InstallLayout {
   readonly firewalld: string;
 }
 
-/** The layout of `hb install`. */
+/** The paths to which `hb install` writes if hb is not installed as a package. */
 export const STANDALONE_LAYOUT: InstallLayout = {
   executable: "/usr/local/bin/hb",
   units: "/etc/systemd/system",
@@ -23,7 +23,9 @@ export const STANDALONE_LAYOUT: InstallLayout = {
   firewalld: "/etc/firewalld",
 };
 
-/** The layout of the RPM and the deb. SELinux's default file contexts cover these directories. */
+/**
+ * The paths that the RPM and the deb use. SELinux's default file contexts cover these directories.
+ */
 export const PACKAGED_LAYOUT: InstallLayout = {
   executable: "/usr/bin/hb",
   units: "/usr/lib/systemd/system",
@@ -31,7 +33,10 @@ export const PACKAGED_LAYOUT: InstallLayout = {
   firewalld: "/usr/lib/firewalld",
 };
 
-/** Every release installs this unit, so it identifies an installation. */
+/**
+ * Returns the path of hb-resources.target. Every release installs this file, so its presence shows
+ * that hb is installed at these paths.
+ */
 export const resourcesTarget = ({ units }: InstallLayout): string => `${units}/hb-resources.target`;
 
 export const EXECUTABLE: InstalledFile = {
@@ -52,7 +57,12 @@ export const exampleConfigFile = (path: string): InstalledFile => ({
 
 const LOGROTATE = "/etc/logrotate.d";
 
-/** @param isThere checks for the directories of logrotate and firewalld, which are optional. */
+/**
+ * Returns the files that accompany the executable: systemd units, man pages, bash completion, and
+ * the logrotate and firewalld files.
+ * @param isThere checks whether the directory of logrotate or firewalld exists, since both are
+ * optional.
+ */
 export async function supportFiles(
   layout: InstallLayout,
   commands: readonly ListedCommand[],
@@ -93,14 +103,18 @@ const asTemplateUnit = (text: string): string =>
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 
-/** systemd sets these variables itself, except on RHEL before 8.7; see `legacy_instance.ts`. */
+/**
+ * Shell code that sets STATE_DIRECTORY and RUNTIME_DIRECTORY for an `hb@NAME` service if systemd
+ * has not set them, as on RHEL before 8.7. See `legacy_instance.ts`.
+ */
 const INSTANCE_DIRECTORIES = '[ -n "$$STATE_DIRECTORY" ] || export HB_OLD_SYSTEMD=1; ' +
   'export STATE_DIRECTORY="$${STATE_DIRECTORY:-/var/lib/hb-%i}" ' +
   'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
 
 /**
- * All of hb's services stop before this target, so they share its dependencies. The target stays
- * active, so a pending job of a dependency cannot delay the restart of a killed daemon.
+ * The text of hb-resources.target. hb's systemd services stop before this target, and therefore
+ * before its dependencies. The target stays active, so a pending job of a dependency cannot delay
+ * the restart of a killed daemon.
  */
 const TARGET = `[Unit]
 Description=Shutdown ordering for services managed by hb
@@ -111,8 +125,8 @@ After=dbus.service remote-fs.target rsyslog.service
 `;
 
 /**
- * The logrotate rule for the files that [log] names. It uses copytruncate, because SIGHUP would
- * also make hb reload its configuration at an arbitrary time.
+ * The logrotate rule for hb's log files. It uses copytruncate, because SIGHUP would also make hb
+ * reload its configuration at an arbitrary time.
  */
 const ROTATION = `/var/log/hb*.log {
     weekly

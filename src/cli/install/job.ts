@@ -9,7 +9,10 @@ export interface InstallJob {
   readonly isTrial: boolean;
   /** The paths that were written or removed. */
   readonly changed: string[];
-  /** True if any step has reported a change, including a link, the group or a firewall rule. */
+  /**
+   * True if any installation step has reported a change: to a file, a symlink, the group haclient
+   * or a firewall rule.
+   */
   hasChanges: boolean;
 }
 

@@ -16,13 +16,17 @@ import { PACKAGED_LAYOUT } from "./installed_files.ts";
 const DIRECTORY = "/usr/sbin";
 
 /**
- * Heartbeat keeps most of its commands outside the PATH and may still be running, and scripts take
- * pacemakerd as proof that Pacemaker is installed.
+ * The emulated commands that get no symlink. Heartbeat's are excluded because Heartbeat keeps most
+ * of them outside the PATH and may still be running. pacemakerd is excluded because scripts take it
+ * as proof that Pacemaker is installed.
  */
 const NOT_LINKED = /^(cl_status|haresources2cib|hb_.*|heartbeat|pacemakerd)$/;
 const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINKED.test(name))];
 
-/** A failure is only a warning, because /usr may be read-only and the daemon needs no link. */
+/**
+ * Creates symlinks to hb in /usr/sbin for hb itself and the emulated commands. A failure is only a
+ * warning, because /usr may be read-only and the daemon does not need the symlinks.
+ */
 export async function createLinks(job: InstallJob): Promise<void> {
   const { world, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
@@ -57,7 +61,10 @@ const isHb = async (
   { world, layout: { executable } }: InstallJob,
 ): Promise<boolean> => path === executable || await world.readLink(path) === executable;
 
-/** Searches the whole PATH, because a link could hide a program in another directory. */
+/**
+ * True if a program other than hb has this name anywhere on the PATH, so that a symlink in
+ * /usr/sbin could hide it.
+ */
 async function hasOtherProgram(name: string, job: InstallJob): Promise<boolean> {
   for (const directory of COMMAND_PATH) {
     const path = `${directory}/${name}`;

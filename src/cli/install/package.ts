@@ -20,7 +20,10 @@ export const hasPackage = async (world: World): Promise<boolean> =>
   await installPathExists(PACKAGED_LAYOUT.executable, world) &&
   await installPathExists(resourcesTarget(PACKAGED_LAYOUT), world);
 
-/** Only the package manager may replace or remove the package's files. */
+/**
+ * Returns an error if `hb install` would uninstall the RPM or deb, or install a different
+ * executable beside it. Only the package manager may change a packaged hb.
+ */
 export async function conflictWithPackage(world: World, isRemoval: boolean): Promise<StepError> {
   const path = PACKAGED_LAYOUT.executable;
   if (isRemoval) {
@@ -49,7 +52,8 @@ export async function replaceStandalone(
     world.complain(`warning: ${old} hides ${PACKAGED_LAYOUT.executable}; remove or rename it`);
     return null;
   }
-  // firewalld may drop a service from its zones when the file disappears, so that file stays.
+  // Keep the firewalld service file, because firewalld may drop the service from its zones if the
+  // file disappears.
   const obsolete = files.filter(({ path }) =>
     isUnit(path) || path.startsWith(STANDALONE_LAYOUT.share)
   );
@@ -59,7 +63,7 @@ export async function replaceStandalone(
     await removeFiles(job, obsolete.filter(({ path }) => path === target));
 }
 
-/** Removes the symlink that `replaceStandalone` created. */
+/** Removes the symlink from /usr/local/bin/hb to the packaged /usr/bin/hb, if it exists. */
 export const removeRedirect = async (job: InstallJob): Promise<StepError> =>
   await isRedirected(job.world)
     ? await removeInstalledFile(job, STANDALONE_LAYOUT.executable)
@@ -73,7 +77,7 @@ const isUnit = (path: string): boolean => path.startsWith(STANDALONE_LAYOUT.unit
 async function removeFiles(job: InstallJob, files: readonly InstalledFile[]): Promise<StepError> {
   for (const file of files) {
     const { path } = file;
-    // A masked unit is a symlink, and must stay masked.
+    // Skip missing files and symlinks. A masked systemd unit is a symlink, and must stay masked.
     if (!await installPathExists(path, job.world) || await job.world.readLink(path) !== null) {
       continue;
     }
@@ -84,7 +88,10 @@ async function removeFiles(job: InstallJob, files: readonly InstalledFile[]): Pr
   return null;
 }
 
-/** Backs up a unit that may have local changes, and keeps the unit and its instances enabled. */
+/**
+ * Prepares to remove a systemd unit file that the package replaces. It backs up a modified file,
+ * and points the symlinks that enable the unit at the packaged file.
+ */
 async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<StepError> {
   const { path } = file;
   const found = await job.world.whatIsInPlace(file);
@@ -97,7 +104,7 @@ async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<StepE
   return await redirectLinks(job, STANDALONE_LAYOUT.units, path, packaged);
 }
 
-/** Redirects every symlink below `directory` that points to `from`. */
+/** Changes every symlink below `directory` that points to `from` so that it points to `to`. */
 async function redirectLinks(
   job: InstallJob,
   directory: string,

@@ -1,12 +1,15 @@
-/** Names the systemd units that nothing starts once hb is uninstalled. */
+/**
+ * Warns, when hb is uninstalled, of the systemd units that hb used to start and that now stay
+ * stopped.
+ */
 import { parseConfig } from "../../config/mod.ts";
 import { shellWord } from "../../base/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
 
 /**
- * Prints the managed units that are disabled. hb does not enable them, because another node may
- * still run them.
+ * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not
+ * enable them, because another node may still run them.
  */
 export async function printManagedUnits(world: World): Promise<void> {
   const text = await world.readFile(CONFIG_FILE);
@@ -14,7 +17,8 @@ export async function printManagedUnits(world: World): Promise<void> {
   const disabled: string[] = [];
   for (const { agent } of resources) {
     if (agent.class !== "systemd" && agent.class !== "lsb") continue;
-    // For an init script, systemctl first prints a line about systemd-sysv-install.
+    // Match any line of the output, because for an init script systemctl first prints a line about
+    // systemd-sysv-install.
     const { output } = await world.runTool(["systemctl", "is-enabled", agent.type]);
     if (/^disabled$/m.test(output)) disabled.push(agent.type);
   }

@@ -1,4 +1,4 @@
-/** Transfers one host's files for `hb report`, which fetches them from the other nodes over ssh. */
+/** Transfers the diagnostic files of one node to the node that runs `hb report`, over ssh. */
 import { redactText } from "../../config/mod.ts";
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
@@ -21,8 +21,8 @@ export const serializeHostReport = (files: Files, secrets: readonly string[]): s
   });
 
 /**
- * Runs `hb report --here` on the node over non-interactive ssh. An error is a clause for a longer
- * message.
+ * Runs `hb report --here` on the node over non-interactive ssh. Returns the node's diagnostic
+ * files, or the reason for the failure.
  */
 export async function fetchHostReport(
   node: NodeName,
@@ -58,6 +58,9 @@ function read(line: string): Readonly<Record<string, string>> | null {
   }
 }
 
-/** Moves a path into the node's directory, unless it is already there. */
+/**
+ * Prefixes a path in the report archive with the node's directory, unless it already has that
+ * prefix.
+ */
 const pathUnderNode = (path: string, node: NodeName): string =>
   path.startsWith(`${node}/`) ? path : `${node}/${path}`;

@@ -76,7 +76,8 @@ export const report: Command = {
       ["config/check.txt", await output(["check", file, "--verbose", ...socket])],
       ["host/versions.txt", `${await output(["version"])}${await collectHostVersions(world)}`],
     ]);
-    // Without an active configuration, hb config prints the reason.
+    // If the active configuration is unavailable, store the output of `hb config`, which gives the
+    // reason.
     if (active === null) files.set("config/in_force.toml", await output(["config", ...socket]));
     const secrets: string[] = [];
     for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
@@ -89,7 +90,9 @@ export const report: Command = {
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
     for (const [path, content] of files) {
-      // The secrets of a file that parses are known, so its errors stay readable.
+      // Configuration errors may quote secrets, so they are redacted. The output of `hb check` is
+      // exempt if the file parses, because its secrets are then known and are redacted
+      // individually.
       const isSafe = path === "config/check.txt" && config !== null;
       if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }

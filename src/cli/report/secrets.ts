@@ -24,10 +24,15 @@ export async function knownSecrets(
   return [...new Set(secrets)];
 }
 
-/** A configuration error may quote a line that hb could not parse, so its secrets are unknown. */
+/**
+ * Matches the message of a configuration error. The whole message is redacted, because it may quote
+ * an unparsable line whose secrets hb cannot identify.
+ */
 const ERROR_IN_TEXT = /(:\d+:\d+: error: ).*/g;
 const ERROR_IN_JSON = /(:\d+:\d+: error: )(?:[^"\\\n]|\\.)*/g;
 
-/** Keeps only the position of each configuration error. */
+/**
+ * Redacts the message of each configuration error in `text`, and keeps only its line and column.
+ */
 export const redactConfigErrors = (path: string, text: string): string =>
   text.replace(/\.jsonl?$/.test(path) ? ERROR_IN_JSON : ERROR_IN_TEXT, "$1****");

@@ -3,7 +3,10 @@ import { formatProblem, parseConfig } from "../../config/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
-/** An expected failure. The message may have several lines. */
+/**
+ * An expected error that aborts `hb setup` or a related command, as opposed to a bug. The message
+ * may have several lines.
+ */
 export class SetupFailure extends Error {}
 
 /** A usage error that can be detected only after connecting to the hosts. */

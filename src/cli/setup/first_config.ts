@@ -8,7 +8,10 @@ export interface SetupNode extends LinkEnd {
   readonly witness: boolean;
 }
 
-/** The site's content is unknown, so redirects, logins and a missing index page count as healthy. */
+/**
+ * The HTTP statuses that the generated health check accepts. hb does not know the site's content,
+ * so redirects, login prompts and a missing index page count as healthy.
+ */
 const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403, 404];
 
 export function generateInitialConfig(

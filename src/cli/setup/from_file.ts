@@ -20,7 +20,11 @@ import { isWitness, phasesOf, prepareHost, provision, sharedKeys } from "./provi
 import { clientEndpoint, virtualIps } from "./services.ts";
 import { awaitNodes, awaitService, fetchHostSnapshot, fetchHostStatus } from "./verify.ts";
 
-/** @param starts false leaves the services, and any other cluster software, running. */
+/**
+ * Plans the steps that deploy the configuration `file` to the hosts.
+ * @param starts if false (--no-start), the hosts are only prepared: hb is not started, and services
+ * and other cluster software keep running.
+ */
 export async function planFromFile(
   file: string,
   starts: boolean,
@@ -67,7 +71,10 @@ async function readConfigFile(
   return { text: text.value, config };
 }
 
-/** `hb convert -o` and a backup of /etc/hb both have the keys file beside the configuration. */
+/**
+ * Reads the keys file from the directory of the configuration file, which is where `hb convert -o`
+ * and a backup of /etc/hb have it. Returns null if there is none.
+ */
 async function readKeysBeside(
   file: string,
   { keysFile }: ClusterConfig,
@@ -90,7 +97,10 @@ async function readKeysBeside(
   return text.value;
 }
 
-/** A cluster that starts without one of its nodes could fence that node, or run beside it. */
+/**
+ * Aborts unless the hosts are exactly the configured nodes. A cluster that starts without one of
+ * its nodes could fence that node, or run resources that the node still runs.
+ */
 function requireAllNodes(
   hosts: readonly SetupHost[],
   { nodes }: ClusterConfig,
@@ -107,7 +117,10 @@ function requireAllNodes(
   }
 }
 
-/** A corrected file may replace that of an earlier attempt, until any node has started. */
+/**
+ * Returns the step that backs up a different cluster.toml left by an earlier `hb setup`, so that a
+ * corrected file can replace it. Aborts if hb has already run on any node.
+ */
 function planReplacement(
   inventory: HostInventory,
   all: readonly HostInventory[],
@@ -128,7 +141,10 @@ function planReplacement(
   }];
 }
 
-/** Probes each virtual IP from a node in its subnet. A routed address has no such node. */
+/**
+ * Aborts if a virtual IP is already in use. Each address is pinged from a node in its subnet, or
+ * from the first node if no node is in that subnet.
+ */
 async function requireFreeAddresses(
   nodes: readonly HostInventory[],
   config: ClusterConfig,

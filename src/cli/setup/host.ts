@@ -17,27 +17,34 @@ export class SetupHost {
     return abortSetup(`${this.name}: ${problem}`);
   }
 
-  /** Returns the output of a script that must succeed. */
+  /**
+   * Runs a shell script on the host and returns its standard output. Aborts the command if the
+   * script fails.
+   */
   async run(script: string, input?: ScriptInput): Promise<string> {
     const { status, stdout, stderr } = await this.shell.run(script, input);
     if (status === 0) return stdout;
-    // Standard output is omitted because it may contain the keys.
+    // Omit standard output from the error message, because it may contain the cluster's secret
+    // keys.
     return this.fail(stderr.trim() || `exit status ${status} from: ${script}`);
   }
 
-  /** A lost connection is a failure, not a negative result. */
+  /**
+   * True if the script exits with status 0. A lost SSH connection aborts the command instead of
+   * returning false.
+   */
   async succeeds(script: string): Promise<boolean> {
     const { status, stderr } = await this.shell.run(script);
     if (status === SSH_FAILED) this.fail(`the connection failed: ${stderr.trim()}`);
     return status === 0;
   }
 
-  /** Returns null if the file is missing or empty. */
+  /** Reads a file on the host. Returns null if the file is missing or empty. */
   async read(path: string): Promise<string | null> {
     return await this.run(sh`if [ -e ${path} ]; then cat ${path}; fi`) || null;
   }
 
-  /** Writes the whole file or nothing. */
+  /** Writes a file on the host atomically. */
   async write(path: string, content: ScriptInput, mode: "600" | "644" | "700"): Promise<void> {
     await this.run(
       sh`part=${path}.part; mkdir -p "$(dirname "$part")"; rm -f "$part"; trap 'rm -f "$part"' EXIT
@@ -63,8 +70,11 @@ chmod ${mode} "$part"; sync "$part"; mv -f "$part" ${path}`,
 export interface SystemdUnitState {
   readonly name: string;
   readonly isLoaded: boolean;
-  /** True also while the unit is starting or stopping. */
+  /** True if the systemd unit is running, starting or stopping. */
   readonly isActive: boolean;
-  /** True also for an init script, which may have runlevel links. */
+  /**
+   * True if the systemd unit is enabled, or is generated from an init script, which may have
+   * runlevel links.
+   */
   readonly isEnabled: boolean;
 }

@@ -11,14 +11,14 @@ export interface HostAddress {
   readonly interface: string;
   readonly address: string;
   readonly prefix: number;
-  /** Assigned by DHCP or SLAAC. */
+  /** True if the address was assigned by DHCP or SLAAC. */
   readonly isDynamic: boolean;
 }
 
 export interface HostInventory {
   readonly host: SetupHost;
   readonly addresses: readonly HostAddress[];
-  /** Null if there is no cluster.toml, or only the unedited example. */
+  /** The text of the host's cluster.toml. Null if there is none, or only the unedited example. */
   readonly configText: string | null;
   readonly hasState: boolean;
   readonly isRunning: boolean;
@@ -72,7 +72,10 @@ const parseAddresses = (listing: string): readonly HostAddress[] =>
       isDynamic: flags.includes(" dynamic "),
     })).sort((one, other) => Number(one.isDynamic) - Number(other.isDynamic));
 
-/** Refuses a host that has no cluster.toml, but on which hb has run. */
+/**
+ * Aborts if hb is running on the host or has saved state there. It is called for hosts without a
+ * cluster.toml.
+ */
 export function refuseUsedHost(inventory: HostInventory): void {
   if (inventory.isRunning) refuseExistingCluster(inventory, "hb is running");
   if (inventory.hasState) {

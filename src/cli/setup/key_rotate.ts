@@ -142,7 +142,8 @@ function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | nul
 }
 
 /**
- * Waits until every node has loaded this round's keys, because only then is the next round safe.
+ * Waits until every node has loaded the keys file of this round of the key rotation, because only
+ * then is the next round safe.
  */
 async function verifyRound(
   round: number,

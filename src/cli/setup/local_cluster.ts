@@ -1,4 +1,7 @@
-/** The running cluster that `hb node` changes through this host's daemon. */
+/**
+ * Reads and changes the running cluster through this host's daemon, for `hb node add` and `hb node
+ * remove`.
+ */
 import { diffConfigs, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
@@ -54,7 +57,10 @@ export async function readLocalCluster(given: ParsedArgs, world: World): Promise
   return { snapshot, text: text.value, config, keys: keys.value };
 }
 
-/** Previews the new text, and returns the step that commits it. */
+/**
+ * Prints the changes that `text` makes to cluster.toml, and returns the step that applies them on
+ * all nodes.
+ */
 export function planCommit(
   what: string,
   cluster: LocalCluster,

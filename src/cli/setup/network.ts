@@ -5,7 +5,7 @@ import { runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
 import type { HostAddress, HostInventory } from "./inventory.ts";
 
-/** The host's own address in the subnet of `other`. */
+/** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const addressInSubnetOf = (
   { addresses }: HostInventory,
   other: string,
@@ -38,8 +38,9 @@ export const answersPing = (from: SetupHost, address: string): Promise<boolean> 
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
 /**
- * A host that drops ICMP still answers the ARP request or neighbor solicitation. A cached neighbor
- * entry can outlive the address, so the probe deletes it first.
+ * A shell function that prints an IP address if it is in use. It also checks the neighbor table,
+ * because a host that drops ICMP still answers ARP or neighbor solicitations. It first deletes any
+ * cached neighbor entry, which may be stale.
  */
 const PROBE_ADDRESS = `probe() {
   ip neighbor flush to "$1" || true

@@ -145,20 +145,25 @@ async function planAddition(
 }
 
 /**
- * True if the new node must start before the commit. If possible the commit comes first, so that a
- * failed commit leaves no daemon running.
+ * True if hb must start on the new node before the configuration that adds the node is committed.
+ * Otherwise the commit comes first, so that a failed commit leaves no daemon running.
  */
 function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
-  // After a failed commit, one of two nodes would gain quorum alone and could fence the other.
+  // In a two-node cluster, commit first. If the new node started first and the commit failed, it
+  // would gain quorum alone and could fence the other node.
   if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
   const needsNewVote = total(nodes.filter(isMember)) * 2 <= total(config.nodes);
-  // A restarted DC would fence a configured node that has not started yet.
+  // With fencing, start the new node first, because a DC that restarts would fence a configured
+  // node that has not started yet.
   return needsNewVote || isFencingEnabled(config.fencing);
 }
 
-/** Runtime settings belong to a node's name, so they also apply to a replacement. */
+/**
+ * Warns if the added node is in standby or maintenance mode. These settings are stored by node
+ * name, so a replacement host inherits them.
+ */
 function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): void {
   const node = nodes.find((one) => one.name === name);
   if (node?.standby) world.complain(`Warning: ${name} is in standby. Run: hb online ${name}`);
@@ -192,7 +197,10 @@ async function findEnd(
   return requireSubnet(inventory, address.replace(/\/.*/, ""));
 }
 
-/** Accepts a new host, the files of an interrupted command, or a former member, which it resets. */
+/**
+ * Returns the step that deletes the saved state of a former cluster member. A new host, or one left
+ * by an interrupted `hb node add`, needs no step. Aborts if the host belongs to another cluster.
+ */
 async function planReset(
   inventory: HostInventory,
   { config, keys }: LocalCluster,

@@ -162,7 +162,10 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
   return node;
 }
 
-/** An interrupted removal may already have deleted the files. */
+/**
+ * Aborts unless the host is the node to remove and belongs to this cluster. A stopped node may lack
+ * its cluster.toml and keys, because an interrupted removal may already have deleted them.
+ */
 async function requireIdentity(
   host: SetupHost,
   node: NodeView,
@@ -182,8 +185,8 @@ async function requireIdentity(
 }
 
 /**
- * Returns the steps that stop hb and remove its files. They precede the commit, so a removed node
- * can never start with its old configuration.
+ * Returns the steps that stop hb on the node and remove its files. They run before the new
+ * cluster.toml is committed, so a removed node can never start with its old configuration.
  */
 function retire(
   host: SetupHost,
@@ -201,7 +204,8 @@ function retire(
     where: host.name,
     what: "stop and disable hb, which moves its resources",
     run: async () => {
-      // The cluster may have changed while the confirmation prompt was open.
+      // Check again that the node can be removed, because the cluster may have changed while the
+      // confirmation prompt was open.
       requireRemovable(host.name, await localStatus(given, world));
       await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
       await waitUntilClear(hasNotLeft, 2 * config.deadtime, world);

@@ -20,7 +20,7 @@ import { haveQuorum } from "./votes.ts";
 
 const JOIN_TIMEOUT = 60_000;
 
-/** The progress messages are those of pcs. */
+/** The progress message for each action, worded as in pcs. */
 const SERVICE = {
   start: "Starting Cluster...",
   stop: "Stopping Cluster...",
@@ -48,7 +48,7 @@ export async function controlNodes(
     const names = selectNodes(request, members, snapshot?.node ?? world.hostname());
     if (request.action === "stop" && !request.force) requireQuorumWithout(names, snapshot);
     const hosts: SetupHost[] = [];
-    // As in pcs, an unreachable node does not keep the command from the other nodes.
+    // As in pcs, an unreachable node is reported, and the command continues with the other nodes.
     for (const name of names) {
       if (request.action === "start" && isOnline(name, snapshot)) {
         world.print(`${name}: ${SERVICE.start}`);
@@ -111,7 +111,8 @@ async function reach(
   world: World,
 ): Promise<readonly SetupHost[]> {
   const hosts = await connectToHosts([name], shells, { ...world, print: () => {} });
-  // A name that resolves to the wrong host must not stop that host.
+  // Verify the host name, so that a wrong DNS or SSH entry cannot make the command stop the wrong
+  // host.
   if (action !== "auth") hosts.forEach((host) => requireName(host, name));
   else world.print(`${name}: Authorized`);
   return hosts;
@@ -130,7 +131,10 @@ async function perform(
   });
 }
 
-/** All nodes stop before any file is removed. The configuration remains as a backup. */
+/**
+ * Implements `pcs cluster destroy`. It stops hb on all hosts before it removes any file, and keeps
+ * cluster.toml as a backup.
+ */
 async function destroy(hosts: readonly SetupHost[], world: World): Promise<void> {
   await runConcurrently(
     hosts,
@@ -149,8 +153,9 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
 }
 
 /**
- * `--all` always waits, because the next command of a script needs quorum. Fewer nodes may have no
- * quorum, so `--wait` then requires only their membership.
+ * Waits for the nodes after `pcs cluster start`. With `--all` it always waits for quorum, which the
+ * next command of a script needs. Otherwise it waits only with `--wait`, and only until the nodes
+ * have joined, because they may be too few for quorum.
  */
 async function awaitStart(
   { nodes, timeout }: NodesRequest,

@@ -55,7 +55,8 @@ async function planCluster(
   );
   const text = emptyCluster(request, all);
   const config = parseConfigOrAbort(text);
-  // The files of an interrupted run are accepted.
+  // Refuse a host that belongs to a cluster. An identical cluster.toml is accepted, so that an
+  // interrupted setup can be repeated.
   await runConcurrently(all, ({ host, configText, isRunning, hasState }) => {
     if (configText === null ? isRunning || hasState : configText !== text) {
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
@@ -85,7 +86,10 @@ async function planCluster(
   };
 }
 
-/** Queries all hosts, because a host often resolves its own name to a loopback address. */
+/**
+ * Resolves `name` to one of the host's addresses. The lookup runs on all hosts, because a host
+ * often resolves its own name to a loopback address.
+ */
 async function resolve(
   name: string,
   { host, addresses }: HostInventory,

@@ -9,7 +9,10 @@ export const acceptsConnection = (
   { host, port }: CheckEndpoint,
 ): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
 
-/** Sends the request of a plain HTTP check to `target`. Returns null for any other check. */
+/**
+ * Sends the request of an HTTP health check from the host `client` to `target`. Returns null for
+ * HTTPS and other kinds of check.
+ */
 export async function probeHttp(
   client: SetupHost,
   target: CheckEndpoint,

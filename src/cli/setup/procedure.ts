@@ -15,27 +15,33 @@ export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
 ];
 
 export interface SetupStep {
-  /** A node's name, or "cluster". */
+  /** The name of the node on which the step runs, or "cluster" for a cluster-wide step. */
   readonly where: string;
   readonly what: string;
   readonly run: () => Promise<unknown>;
 }
 
 export interface SetupPlan {
-  /** Phases run in order. Within a phase, the hosts run their steps concurrently. */
+  /**
+   * The steps, grouped into phases that run in order. Within a phase, the hosts run their steps
+   * concurrently.
+   */
   readonly phases: readonly (readonly SetupStep[])[];
-  /** Verifies and reports the result. */
+  /** Runs after all steps, to verify and print the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
 }
 
-/** ssh may pass a destination to a shell, as in a ProxyCommand. */
+/**
+ * The accepted form of an SSH destination. It excludes shell metacharacters, because ssh may pass
+ * the destination to a shell, as in a ProxyCommand.
+ */
 const DESTINATION = /^(ssh:\/\/)?(\w[\w.@-]*@)?[\w:][\w.:%-]*$/;
 
 const INTERRUPTED = "Interrupted";
 
 /**
- * Connects to the hosts, prints the plan, asks for confirmation and executes it. @param makePlan
- * must not change any host.
+ * Connects to the hosts, prints the planned steps, asks for confirmation and executes the steps.
+ * @param makePlan inspects the hosts and returns the steps. It must not change any host.
  */
 export async function runSetupProcedure(
   command: string,
@@ -73,7 +79,8 @@ export async function runSetupProcedure(
       outcome =
         "The completed steps remain in effect. Fix the problem and repeat the command to resume";
     }
-    // Install the handler after the prompt, because it would prevent Ctrl-C from ending the prompt.
+    // Install the Ctrl-C handler only after the confirmation prompt, because the handler would keep
+    // Ctrl-C from ending the prompt.
     restoreSignal = world.onInterrupt(() => interrupt.abort());
     await Promise.race([
       execute(phases, interrupt.signal, world).then(() => finish(timeout)),
@@ -84,7 +91,8 @@ export async function runSetupProcedure(
   } catch (error) {
     if (error instanceof SetupMisuse) return reportUsageError(command, error.message, world);
     if (!(error instanceof SetupFailure)) throw error;
-    // Ctrl-C also ends ssh, whose error would only mislead.
+    // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
+    // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
     const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
     world.complain([`Cannot complete hb ${command}:`, ...lines, outcome]);
@@ -138,7 +146,10 @@ async function execute(
   }
 }
 
-/** Polls until `obstacle` returns null. */
+/**
+ * Polls until `obstacle` returns null instead of a reason to keep waiting. After `timeout`, it
+ * aborts the command with the last reason.
+ */
 export async function waitUntilClear(
   obstacle: () => Promise<string | null>,
   timeout: Millis,

@@ -1,6 +1,6 @@
 /**
- * The steps that turn a host into a node. Each step can be repeated, and hb starts last, so a host
- * that runs hb is complete and any other host can start over.
+ * The steps that turn a host into a cluster node. Each step is idempotent and hb starts last, so a
+ * host on which hb runs is fully set up, and any other host can repeat all steps.
  */
 import { generateKeys, parseKeys } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
@@ -22,13 +22,16 @@ export interface ClusterFiles {
 }
 
 export interface Provision {
-  /** These steps disturb no service. */
+  /** The steps that install hb and its files, without interrupting any running service. */
   readonly prepare: readonly SetupStep[];
   readonly release: readonly SetupStep[];
   readonly start: readonly SetupStep[];
 }
 
-/** /tmp and home directories may be mounted noexec. */
+/**
+ * The temporary path to which the hb executable is uploaded. /tmp and home directories are
+ * unsuitable because they may be mounted noexec.
+ */
 const UPLOAD = "/usr/local/bin/hb-setup";
 
 export async function provision(inventory: HostInventory, files: ClusterFiles): Promise<Provision> {
@@ -44,7 +47,10 @@ export async function provision(inventory: HostInventory, files: ClusterFiles): 
   };
 }
 
-/** Combines the hosts' steps, so that no service stops before every host is prepared. */
+/**
+ * Groups the steps of all hosts into three phases (install hb, stop the services, start hb), so
+ * that no service stops before hb is installed on every host.
+ */
 export const phasesOf = (provisions: readonly Provision[]): SetupPlan["phases"] =>
   (["prepare", "release", "start"] as const).map((phase) =>
     provisions.flatMap((one) => one[phase])
@@ -53,7 +59,10 @@ export const phasesOf = (provisions: readonly Provision[]): SetupPlan["phases"] 
 export const isWitness = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
   nodes.some(({ name, witness }) => name === host.name && witness);
 
-/** Returns the steps that install hb and its files. They disturb no service and no other cluster. */
+/**
+ * Returns the steps that install hb and its files on a host. They do not interrupt running services
+ * or other cluster software.
+ */
 export async function prepareHost(
   inventory: HostInventory,
   { text, config, keys }: ClusterFiles,
@@ -75,7 +84,8 @@ export async function prepareHost(
     ...configText === text
       ? []
       : [step(`write ${CONFIG_FILE}`, () => host.write(CONFIG_FILE, text, "600"))],
-    // hb install reads the configuration to select the firewalld zones.
+    // Run `hb install` after cluster.toml is written, because it reads that file to select the
+    // firewalld zones.
     await needsExecutable(host)
       ? step(`install hb ${BUILD.version}${firewall}`, async () => {
         await host.write(UPLOAD, { executable: true }, "700");
@@ -95,14 +105,17 @@ const requireFreePorts = (host: SetupHost, { links }: ClusterConfig): Promise<un
     }
   });
 
-/** Returns a description of each heartbeat port. */
+/**
+ * Aborts if the host lacks an address that cluster.toml assigns to it. Returns a description of
+ * each heartbeat port, e.g. `694/udp for eth0`.
+ */
 const checkLinks = (
   { host, addresses }: HostInventory,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
   runConcurrently(links.filter((link) => link.kind !== "serial"), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
-    // The inventory omits link-local addresses.
+    // Skip link-local addresses, because `addresses` lists only those of global scope.
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
       host.fail(`cluster.toml gives this node the address ${own}, which the host does not have`);
     }
@@ -135,7 +148,10 @@ async function needsExecutable(host: SetupHost): Promise<boolean> {
   return true;
 }
 
-/** Returns the supplied keys, those of an interrupted run, or a new key. */
+/**
+ * Returns the text of the keys file for all hosts: `supplied`, or else a file that an interrupted
+ * setup left on the hosts, or else a new key.
+ */
 export async function sharedKeys(
   hosts: readonly SetupHost[],
   path: string,

@@ -4,16 +4,19 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 
 export interface SetupRequest {
-  /** The name of the cluster and of its group. */
+  /** The name of the cluster, which is also used for its resource group. */
   readonly name: string;
   readonly vip: string;
-  /** Null selects the prefix length of the subnet. */
+  /** The prefix length of the virtual IP, or null to use that of the nodes' subnet. */
   readonly prefix: number | null;
   readonly service: string | null;
   readonly check: { readonly kind: "http" | "tcp"; readonly port: number } | null;
 }
 
-/** A service that needs --port. If its unit does not exist, that is the error to report. */
+/**
+ * The error for a --service that also needs --port. It is not a plain message because `hb setup`
+ * first checks that the systemd unit exists, and reports a missing unit instead.
+ */
 export interface MissingPort {
   readonly service: string;
 }

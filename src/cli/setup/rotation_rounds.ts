@@ -1,6 +1,7 @@
 /**
- * The keys files of a rotation. A comment marks the new key, because the order of the keys alone
- * cannot show whether the nodes have finished the first round or the second.
+ * Generates the keys file for each round of a key rotation. The first key in the file signs, and
+ * all keys are accepted. A comment marks the new key, because the order of the keys alone cannot
+ * show whether the nodes have finished the first round or the second.
  *
  *     round 0    round 1      round 2      round 3
  *     old        old          new # mark   new
@@ -15,11 +16,14 @@ const MARK = "# new key; run hb key rotate to finish the rotation";
 
 export const LAST_ROUND = 3;
 
-/** The new key of an unfinished rotation. */
+/** Returns the key that a keys file marks as the new key of an unfinished rotation, if any. */
 export const markedKey = (text: string): ClusterKey | undefined =>
   parseKeys(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
 
-/** The last round that has been written to a file with these keys. */
+/**
+ * Returns the round of the key rotation (0 to 3) that a keys file has reached, from the position of
+ * the new key in it.
+ */
 export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(printKey).indexOf(printKey(newKey));
   if (index < 0) return 0;
@@ -37,9 +41,9 @@ export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: Clu
 }
 
 /**
- * Returns the round at which to resume. An interruption can fall between a write and its reload, so
- * the latest round is repeated. If a node is further behind, the rotation resumes at that node's
- * next round.
+ * Returns the round at which to resume a key rotation, given the round of each node's keys file.
+ * The latest round is repeated, because a node may have written the file but not reloaded it. If a
+ * node is more than one round behind, the rotation resumes at that node's next round.
  */
 export const roundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

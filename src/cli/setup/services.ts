@@ -26,7 +26,10 @@ import { WEB_SERVERS } from "./request.ts";
 export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(resourceAddressesOf).map(({ address }) => address);
 
-/** The target of the resource's health check, if that is a virtual IP. */
+/**
+ * Returns the address and port of the resource's health check if the address is a virtual IP, and
+ * null otherwise.
+ */
 export function clientEndpoint(
   { check }: ResourceConfig,
   vips: readonly string[],
@@ -43,7 +46,10 @@ export async function requireUnit(host: SetupHost, name: string): Promise<System
   );
 }
 
-/** Returns the steps that hand the systemd units over to hb. */
+/**
+ * Returns the steps that stop and disable the resources' systemd units, so that only hb starts
+ * them.
+ */
 export async function planUnitHandover(
   host: SetupHost,
   config: ClusterConfig,
@@ -80,7 +86,10 @@ const PROMPT_STOP =
 KillSignal=SIGTERM
 `;
 
-/** Returns the steps that keep a graceful stop from turning a move into an outage. */
+/**
+ * Returns the steps that set KillSignal=SIGTERM for systemd units that wait for their clients when
+ * they stop, because that wait causes an outage during a move.
+ */
 export async function planFastStops(
   host: SetupHost,
   config: ClusterConfig,
@@ -99,7 +108,10 @@ export async function planFastStops(
   });
 }
 
-/** hb must not stop a working service that it could not start again. */
+/**
+ * Aborts if a running service fails its preflight command or its HTTP health check. Otherwise `hb
+ * setup` would stop a working service that hb cannot start again.
+ */
 async function checkRestart(
   host: SetupHost,
   { id, preflight, check }: ResourceConfig,
@@ -114,7 +126,8 @@ async function checkRestart(
     }
   }
   if (check === undefined || endpoint === null) return;
-  // A service that is bound to the absent virtual IP cannot be tested yet.
+  // Skip the HTTP test if the service listens on the virtual IP, because that address is not
+  // assigned yet.
   if ((await listenersOn(host, "tcp", endpoint.port)).includes(endpoint.host)) return;
   const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
   const http = await probeHttp(host, { ...endpoint, host: loopback }, check);
@@ -141,7 +154,10 @@ async function checkPort(
   );
 }
 
-/** `hb install` opens the heartbeat ports, so these steps open only the services' ports. */
+/**
+ * Returns the steps that open the services' TCP ports in firewalld. The heartbeat ports are opened
+ * by `hb install`.
+ */
 export async function openServicePorts(
   inventory: HostInventory,
   config: ClusterConfig,
@@ -169,7 +185,10 @@ export async function openServicePorts(
   return [...new Map(steps.map((step) => [step.what, step])).values()];
 }
 
-/** Many zones list the same services, so each definition is read once. */
+/**
+ * Reads the host's firewalld configuration. It caches the service definition files, because many
+ * zones list the same services.
+ */
 function firewallOf({ shell }: SetupHost): ReturnType<typeof readFirewall> {
   const files = new Map<string, Promise<ScriptResult>>();
   return readFirewall({

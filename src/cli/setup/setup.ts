@@ -163,7 +163,8 @@ async function planSetup(
     }
     return await provision(inventory, { text, config, keys });
   });
-  // An existing file may contain passwords.
+  // Print cluster.toml only if it was just generated, because an existing file may contain
+  // passwords.
   world.print(
     existing === null
       ? ["", `${CONFIG_FILE}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
@@ -224,7 +225,10 @@ function requestedResources(
   return found.every((one) => one !== undefined) ? found : null;
 }
 
-/** Returns the configuration of an earlier run with these arguments, and refuses any other. */
+/**
+ * Returns the cluster.toml that an earlier `hb setup` with the same arguments left on the hosts, or
+ * null if there is none. Aborts if a host has any other configuration.
+ */
 async function existingConfig(
   request: SetupRequest,
   all: readonly HostInventory[],

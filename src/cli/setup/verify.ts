@@ -20,7 +20,10 @@ export const fetchHostStatus = async (host: SetupHost): Promise<StatusDocument> 
 export const fetchHostSnapshot = async (host: SetupHost): Promise<Snapshot> =>
   (await fetchHostStatus(host)).snapshot;
 
-/** Waits until the nodes have joined, and warns about those that could not take over. */
+/**
+ * Waits until the nodes have joined and have quorum, and warns of each resource that a node would
+ * fail to start.
+ */
 export async function awaitNodes(
   names: readonly string[],
   observe: () => Promise<Snapshot>,
@@ -52,7 +55,11 @@ export async function awaitNodes(
   );
 }
 
-/** Tests from a standby node, because a workstation may have no route to the virtual IP. */
+/**
+ * Waits until the resources run and the service responds on the virtual IP. It connects from a node
+ * that does not run the service, because the administrator's workstation may have no route to that
+ * address.
+ */
 export async function awaitService(
   vip: string,
   resources: readonly ResourceConfig[],

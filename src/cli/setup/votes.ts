@@ -1,4 +1,4 @@
-/** Predicts quorum before nodes stop. */
+/** Predicts whether the cluster keeps quorum if some nodes are stopped. */
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 
 /** True if `remaining` keep quorum after the other nodes have shut down cleanly. */
