@@ -69,7 +69,8 @@ export interface MajorityInit {
   readonly isolation: IsolationDetector;
   readonly override: QuorumOverride;
   /**
-   * The leases inherited from the previous generation. Null if there are none or they are unknown.
+   * The leases that the previous daemon process on this node saved. Null if there are none or they
+   * are unknown.
    */
   readonly left: InheritedLease | null;
   readonly leaseFraction: number;
@@ -84,13 +85,16 @@ export class MajorityLease {
   readonly #leaseFraction: number;
   readonly #waiting: WaitForAll;
   readonly #lastReceived: InheritedLease["heard"];
-  /** Each peer's loan of the arbiter's vote. */
+  /**
+   * For each peer that has the arbiter's vote and lends it to this node, the time until which this
+   * node may count it.
+   */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #inherited: InheritedGrants | null;
   #config: MajorityConfig;
   #quorumConfigs: VoteTables;
   #startedAt: Instant;
-  /** The time until which this generation has the arbiter's vote. Null if it does not have it. */
+  /** The time until which this node itself has the arbiter's vote. Null if it does not have it. */
   #arbiterUntil: Instant | null = null;
 
   constructor(
@@ -107,7 +111,8 @@ export class MajorityLease {
     this.#quorumConfigs = voteTablesOf(config);
     this.#startedAt = now;
     override.begin(inherited?.proxyFor ?? []);
-    // A predecessor that still had quorum had already satisfied `wait_for_all`.
+    // Skip `wait_for_all` if the previous daemon process still had quorum, because that process had
+    // already completed the wait.
     this.#waiting = new WaitForAll(
       inherited !== null && (now <= this.#majorityOf(inherited) || override.nodes.length > 0 ||
         Object.keys(inherited.peers).some((name) => this.#inheritsFailure(name as NodeName))),
@@ -121,7 +126,10 @@ export class MajorityLease {
     this.settle();
   }
 
-  /** A vote of one arbiter does not count for another arbiter. */
+  /**
+   * Discards the arbiter's vote, whether owned, lent or inherited, because the configuration now
+   * names another arbiter.
+   */
   #loseArbiter(): void {
     this.#loans.clear();
     this.#arbiterUntil = null;
@@ -140,8 +148,8 @@ export class MajorityLease {
   }
 
   /**
-   * Updates `wait_for_all`, the arbiter loans and the proxy votes. Call it whenever a peer has
-   * changed.
+   * Updates `wait_for_all`, the arbiter's vote that peers lend, and the votes of a quorum override.
+   * Call it whenever a peer's state has changed.
    */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
@@ -154,7 +162,9 @@ export class MajorityLease {
     this.#waiting.cancel();
   }
 
-  /** Ends the override once this node has leases from a majority without it. */
+  /**
+   * Ends the administrator's quorum override once this node has leases from a majority without it.
+   */
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
     const leaseEnd = (name: NodeName, peer: Peer): Instant => this.leaseEnd(name, peer);
@@ -165,14 +175,19 @@ export class MajorityLease {
     }
   }
 
-  /** The end of the peer's lease, or of the vote that a proxy casts for it. */
+  /**
+   * The time until which the peer's vote counts for this node: the end of the peer's lease, or
+   * later if another node casts that vote under a quorum override.
+   */
   #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
     const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), quorumConfig);
     return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
   }
 
-  /** The unreachable nodes whose votes this node or one of `members` casts. */
+  /**
+   * The unreachable nodes whose votes this node or one of `members` casts under a quorum override.
+   */
   proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
     return [...this.#peers].filter(([name, peer]) => {
       const vote = this.#override.voteOf(name);
@@ -199,15 +214,17 @@ export class MajorityLease {
   }
 
   /**
-   * The end of the arbiter's vote. An inherited vote counts, because no node releases it before it
-   * expires.
+   * The time until which this node has the arbiter's vote. A vote that the previous daemon process
+   * acquired counts too, because it is not released before it expires.
    */
   get #arbiterEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.arbiter ?? null;
     return latest(this.#arbiterUntil, inherited);
   }
 
-  /** The end of the latest loan of the arbiter's vote to this node. */
+  /**
+   * The time until which this node may count the arbiter's vote that a peer owns and lends to it.
+   */
   get #lentEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.lent ?? null;
     return Math.max(
@@ -217,9 +234,9 @@ export class MajorityLease {
   }
 
   /**
-   * Updates the loans of the arbiter's vote. A loan outlasts a restart of the lender's daemon,
-   * whose successor does not release the vote early. It ends if the lender withdraws it or declares
-   * this node dead.
+   * Records which peers lend the arbiter's vote to this node. A loan survives a restart of the
+   * lender's daemon, because the new process does not release the vote early. It ends if the lender
+   * withdraws it or declares this node dead.
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
@@ -242,7 +259,10 @@ export class MajorityLease {
     return advertised === null || digest === null || advertised.inForce === digest;
   }
 
-  /** The lease duration. During a configuration change it is based on the shorter deadtime. */
+  /**
+   * The lease duration. While the configuration is changing, it is based on the shorter of the old
+   * and new deadtime.
+   */
   get lease(): Millis {
     return Math.min(...this.#quorumConfigs.map(({ deadtime }) => deadtime)) * this.#leaseFraction;
   }
@@ -252,8 +272,8 @@ export class MajorityLease {
   }
 
   /**
-   * The start of the grace period for a peer whose heartbeats have just begun. A restart of this
-   * daemon does not renew it.
+   * The start of the grace period in which a peer whose heartbeats have just begun need not
+   * acknowledge this node yet. Restarting this node's daemon does not restart that period.
    */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
@@ -262,17 +282,18 @@ export class MajorityLease {
   }
 
   /**
-   * True if the previous daemon was the survivor of two nodes, and the peer has not returned. A peer
-   * that boots waits for `initdead`, whether or not this daemon restarts meanwhile.
+   * Whether the previous daemon process was running alone in a two-node cluster, and the peer has
+   * not returned since. A booting peer waits for `initdead` before it takes over, even if this
+   * daemon restarts meanwhile.
    */
   #isStillOff(name: NodeName): boolean {
     return this.#inherited?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
   }
 
   /**
-   * In a two-node cluster, whether the previous daemon would have become the survivor if the peer
-   * had sent nothing more. That is so if it was already missing the peer's heartbeats, or had an
-   * echo within `deadtime`.
+   * In a two-node cluster, whether the previous daemon process would have continued alone if the
+   * peer had sent nothing more. That is so if the peer's heartbeats were already late, or if the
+   * peer had acknowledged a message within the last `deadtime`.
    */
   #inheritsFailure(name: NodeName): boolean {
     const granted = this.#inherited?.peers[name];
@@ -283,16 +304,17 @@ export class MajorityLease {
   }
 
   /**
-   * Whether `#inheritsFailure` holds and the peer has sent nothing since the restart. This daemon
-   * accepts the peer's last generation without an echo, so the first heartbeat over a one-way link
-   * ends this state.
+   * Whether the peer of a two-node cluster appears to have failed around the time of this daemon's
+   * restart: `#inheritsFailure` is true and the peer has sent nothing since. Any heartbeat from the
+   * peer's last known generation ends this state, even over a one-way link.
    */
   #hasJustFailed(name: NodeName): boolean {
     return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
   }
 
   /**
-   * Each peer's generation and last sequence number, which the next daemon accepts without an echo.
+   * Each peer's generation and last sequence number. The next daemon process on this node trusts
+   * these generations without a new replay check.
    */
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
@@ -300,7 +322,7 @@ export class MajorityLease {
     return { ...Object.fromEntries(inherited), ...lastReceivedOf(this.#peers) };
   }
 
-  /** True if no peer is running, as far as this daemon or its predecessor knows. */
+  /** True if no peer is running, as far as this daemon process or the previous one knows. */
   get isAlone(): boolean {
     const arePairs = this.#quorumConfigs.every(isTwoNodeCluster);
     return [...this.#peers].every(([name, peer]) =>
@@ -318,8 +340,8 @@ export class MajorityLease {
   }
 
   /**
-   * The end of the lease inherited for this peer. It is capped at one lease duration, whatever the
-   * lease file contains.
+   * The end of the lease that this peer granted to the previous daemon process. It is capped at one
+   * lease duration from this process's start, whatever the lease file contains.
    */
   #inheritedLeaseEnd(name: NodeName): Instant {
     const inherited = this.#inherited?.peers[name] ?? this.#startedAt;
@@ -336,8 +358,8 @@ export class MajorityLease {
   }
 
   /**
-   * Counts the votes under each quorum configuration, and returns the count that is furthest from a
-   * majority.
+   * Counts the votes of this node and `members`. While the configuration is changing, it counts
+   * under the old and the new one, and returns the count that is further from a majority.
    * @param hasArbiter whether the arbiter's vote counts.
    */
   votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): VoteCount {
@@ -380,8 +402,8 @@ export class MajorityLease {
   }
 
   /**
-   * The fraction of all votes that these nodes have. During a configuration change, it is the
-   * smaller of the two fractions.
+   * The fraction of all votes that these nodes have. While the configuration is changing, it is the
+   * smaller of their fractions under the old and the new one.
    */
   shareOf(nodes: readonly NodeName[]): number {
     if (this.waitsFor.length > 0) return 0;
@@ -416,8 +438,8 @@ export class MajorityLease {
   }
 
   /**
-   * The leases that the next generation may inherit. They are unlimited for the survivor of two
-   * nodes, and empty during `wait_for_all`.
+   * The leases to save for the next daemon process on this node. They are unlimited if this node
+   * runs alone in a two-node cluster, and empty while `wait_for_all` is waiting.
    */
   inheritableLeases(): InheritedGrants {
     if (this.waitsFor.length > 0) return NO_GRANTS;
@@ -446,8 +468,8 @@ export class MajorityLease {
   }
 
   /**
-   * Whether the two-node rule applies, so that the survivor has quorum alone. It does not during
-   * `wait_for_all` or an isolation.
+   * Whether the two-node rule applies, under which the surviving node has quorum alone. It does not
+   * apply while `wait_for_all` is waiting, or during and shortly after this node's isolation.
    */
   #isPair(quorumConfig: QuorumConfig): boolean {
     return isTwoNodeCluster(quorumConfig) && this.waitsFor.length === 0 &&
@@ -521,8 +543,8 @@ function voteTablesOf({ terms: joint, nodes, arbiter, deadtime }: MajorityConfig
 const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(node) ?? 0;
 
 /**
- * Whether the peer's vote counts under this quorum configuration. A peer without a heartbeat
- * counts, so that an inherited lease applies.
+ * Whether the peer's vote counts under this quorum configuration. A peer that has sent no heartbeat
+ * yet counts, so that the lease it granted to the previous daemon process still applies.
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
   voteCountsUnder(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, quorumConfig);

@@ -50,7 +50,7 @@ export class Membership {
   /** The state of each link to each peer. */
   readonly links = new PeerLinks();
   #longestGaps = new LongestHeartbeatGaps();
-  /** Verifies the peers' generations. */
+  /** Checks that messages from a peer's new generation are not replays. */
   readonly identity: IdentityCheck;
   readonly isolation: IsolationDetector;
   readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
@@ -65,7 +65,7 @@ export class Membership {
     private readonly self: NodeName,
     private generation: number,
     now: Instant,
-    /** The leases inherited from the previous generation. Null if they are unknown. */
+    /** The leases that the previous daemon process on this node saved. Null if they are unknown. */
     inherited: InheritedLease | null,
     leaseFraction: number = LEASE_FRACTION,
   ) {
@@ -91,7 +91,8 @@ export class Membership {
 
   /** Applies a new configuration. Peers that remain in it keep their state. */
   configure(config: Config): void {
-    // Gaps that were measured under another deadtime are not comparable.
+    // Reset the heartbeat gap statistics, because gaps measured under another deadtime are not
+    // comparable.
     if (config.deadtime !== this.#config.deadtime) this.#longestGaps = new LongestHeartbeatGaps();
     this.#config = config;
     const names = config.nodes.map((node) => node.name).filter((name) => name !== this.self);
@@ -142,7 +143,10 @@ export class Membership {
     this.identity.noteSent(seq, now);
   }
 
-  /** Checks a message from an unverified generation. */
+  /**
+   * Checks whether a message from a peer generation that is not trusted yet is current, and not a
+   * replay.
+   */
   identify(received: ReceivedDatagram, now: Instant): IdentityCheckResult {
     const { message } = received;
     const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
@@ -151,8 +155,8 @@ export class Membership {
   }
 
   /**
-   * Records that two hosts send as the same generation. The echo notifies both, and each begins a
-   * new generation.
+   * Records that two hosts send under the same node name and generation, as after the cloning of a
+   * virtual machine. This node's next heartbeat notifies both, and each begins a new generation.
    */
   noteClonedHost(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
@@ -162,8 +166,8 @@ export class Membership {
   }
 
   /**
-   * Handles a message from a verified generation. Returns null if it is older than deadtime and
-   * must be ignored.
+   * Handles a message from a peer generation that has passed the replay check. Returns null if the
+   * message is older than deadtime and must be ignored.
    */
   receive(received: ReceivedDatagram, link: LinkName, now: Instant): readonly Event[] | null {
     const { from, generation, seq, hops, message } = received;
@@ -178,8 +182,8 @@ export class Membership {
     }
     if (hasShutDown(before, generation)) return [];
     const onLink = () => hops === 0 ? this.links.receive(from, link, now) : [];
-    // A duplicate may have been delayed, and a fragment has no timestamp, so these only show that
-    // the link works.
+    // A duplicate datagram may have been delayed, and a fragment has no timestamp. They show that
+    // the link works, but not that the peer is still alive.
     if (!isSign) return onLink();
     const events = [
       ...onLink(),
@@ -250,8 +254,9 @@ export class Membership {
     }
     const echo = liveEchoFor(heartbeat, this.self);
     const dated = echo?.generation === this.generation ? echoedAt : null;
-    // The peer has listened for a whole lease and sends no echo, so it has declared this node dead.
-    // If the lease still looks valid here, this virtual machine was paused together with its clock.
+    // A peer that has listened for a whole lease and does not acknowledge this node has declared it
+    // dead. The lease is then void even if it looks valid here, as it does after a virtual machine
+    // was paused together with its clock.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
@@ -316,7 +321,10 @@ export class Membership {
     return earliest(...moments, ...this.#majority.ends().map((end) => this.#afterTick(end)));
   }
 
-  /** The moment just after `end`, or `NEVER` if a tick has already passed it. */
+  /**
+   * One millisecond after a lease's `end`, when a timer must notice the expiry. `NEVER` if `tick`
+   * has already run since then.
+   */
   #afterTick(end: Instant): Instant {
     return later(end, 1) > this.#tickedAt ? later(end, 1) : NEVER;
   }
@@ -352,7 +360,8 @@ export class Membership {
   }
 
   /**
-   * The lease duration: how long this node may run resources after it sent the last echoed message.
+   * The lease duration: how long this node may run resources after it sent the last message that
+   * its peers acknowledged.
    */
   get lease(): Millis {
     return this.#majority.lease;
@@ -401,7 +410,7 @@ export class Membership {
     }
   }
 
-  /** The nodes whose votes this node casts. */
+  /** The absent nodes whose votes this node casts under an administrator's quorum override. */
   get proxyFor(): readonly NodeName[] {
     return this.#override.nodes;
   }
@@ -426,7 +435,10 @@ export class Membership {
     return this.#majority.votes(members, arbiter, now);
   }
 
-  /** The vote count for the status. It excludes proxy votes and ignores `wait_for_all`. */
+  /**
+   * The number of votes that `hb status` shows. It excludes the votes of a quorum override and
+   * ignores `wait_for_all`.
+   */
   presentVotes(members: readonly NodeName[], now: Instant): number {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
   }
@@ -438,28 +450,31 @@ export class Membership {
 
   /**
    * Whether this node may run resources: it has leases from a majority, so no other majority can
-   * declare it dead. In a two-node cluster it is enough that the peer echoes this node, sends
-   * nothing, or is isolated.
+   * declare it dead. In a two-node cluster it is enough that the peer acknowledges this node's
+   * messages, sends nothing, or reports that it is isolated.
    */
   hasQuorumLease(now: Instant): boolean {
     return this.#majority.hasQuorumLease(now);
   }
 
   /**
-   * The end of each lease if no further heartbeat arrives. The daemon saves this for the next
-   * generation to inherit.
+   * The end of each lease if no further heartbeat arrives. The daemon saves this, so that its next
+   * process can continue with these leases.
    */
   get inheritableLease(): InheritedLease {
     const updated = this.#majority.lastReceived;
     return { generation: this.generation, ...this.#majority.inheritableLeases(), heard: updated };
   }
 
-  /** The echoes for this node's heartbeats. */
+  /** The acknowledgements for this node's heartbeat: the last message received from each peer. */
   echoes(now: Instant): readonly PeerEcho[] {
     return [...peerEchoesOf(this.#peers, this.#config, now), ...this.identity.unverifiedEchoes()];
   }
 
-  /** The fields of the echoes whose change triggers an immediate heartbeat. */
+  /**
+   * A summary of each peer's generation and reachability. This node sends a heartbeat immediately
+   * if the summary changes.
+   */
   echoSummary(now: Instant): unknown {
     return [this.identity.latest(), echoSummaryOf(this.#peers, this.#config, now)];
   }
@@ -470,8 +485,8 @@ export class Membership {
   }
 
   /**
-   * Whether the peer appeared within the last keepalive interval, so that the echoes may not show
-   * its paths yet.
+   * Whether the peer appeared within the last keepalive interval. Heartbeats may then not show yet
+   * which nodes reach it directly.
    */
   hasJustAppeared(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);
@@ -483,7 +498,9 @@ export class Membership {
     return receivesDirectly(lastHeartbeat(this.peer(name)), this.self);
   }
 
-  /** How long this node has been listening since its start or its last long pause. */
+  /**
+   * How long this node has been listening for heartbeats since its start or its last long pause.
+   */
   listening(now: Instant): Millis {
     return since(this.#startedAt, now);
   }

@@ -26,11 +26,11 @@ export interface MessageAge {
 }
 
 /**
- * Returns the message's age and the updated clock offset.
- * @param before the previous offset, or null for the generation's first message.
+ * Returns the message's age and the updated offset between the sender's clock and this node's.
+ * @param before the previous offset, or null for the first message of the sender's generation.
  * @param at the sender's timestamp in the message.
- * @param echoedSentAt when this node sent the message that this one echoes, or null without an
- * echo.
+ * @param echoedSentAt when this node sent the message that this one acknowledges, or null if it
+ * acknowledges none.
  */
 export function estimateMessageAge(
   before: ClockOffset | null,

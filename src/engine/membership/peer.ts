@@ -22,7 +22,10 @@ export type Peer = UnseenPeer | AlivePeer | UnreachablePeer;
 export interface UnseenPeer {
   readonly kind: "unseen";
   readonly dead: boolean;
-  /** The node is being added, so no node waits for it. This is no evidence about its resources. */
+  /**
+   * The node is being added to the cluster, so no node waits for its heartbeats. This does not mean
+   * that it runs no resources.
+   */
   readonly isUnexpected?: boolean;
 }
 
@@ -41,29 +44,37 @@ export interface AlivePeer {
   readonly twins: boolean;
   /** The estimated offset between the peer's clock and this node's. */
   readonly offset: ClockOffset | null;
-  /** When this generation's heartbeats began, or resumed after a gap longer than a lease. */
+  /**
+   * When the heartbeats of the peer's current generation began, or resumed after a gap longer than
+   * a lease.
+   */
   readonly aliveSince: Instant;
   /**
-   * In a two-node cluster, the peer cannot take over within deadtime of this time, even without an
-   * echo.
+   * In a two-node cluster, the peer cannot take over until one deadtime after this time, even if it
+   * has acknowledged no message of this node.
    */
   readonly graceSince: Instant;
   readonly late: boolean;
-  /** This generation's latest heartbeat. Null if none has arrived yet. */
+  /** The latest heartbeat of the peer's current generation. Null if none has arrived yet. */
   readonly keepalive: Heartbeat | null;
   /**
    * The sequence number of the latest heartbeat. An older heartbeat that arrives later is ignored.
    */
   readonly keepaliveSeq: number;
-  /** The highest sequence number received from the peer, which this node echoes. */
+  /**
+   * The highest sequence number received from the peer, which this node acknowledges in its
+   * heartbeats.
+   */
   readonly seq: number;
   /**
-   * When this node sent the latest message that the peer has echoed, or null. The lease starts at
-   * this time, not when the echo arrives, so network delay can only shorten it.
+   * When this node sent the latest message that the peer has acknowledged, or null. The lease
+   * starts at this time, not when the acknowledgement arrives, so network delay can only shorten
+   * it.
    */
   readonly echoedSentAt: Instant | null;
   /**
-   * Whether the peer receives this node's heartbeats: its latest echo was at most one lease old.
+   * Whether the peer receives this node's heartbeats: its latest heartbeat acknowledged a message
+   * that was at most one lease old.
    */
   readonly hearsUs: boolean;
   /** When the peer sent its last heartbeat with `isolated`. Null if it has sent none. */
@@ -82,12 +93,16 @@ export interface UnreachablePeer {
   /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
   readonly report: number | null;
   /**
-   * After a clean shutdown, the start of the peer's last lease, which still counts. Otherwise null.
+   * If the peer shut down cleanly, the start of the last lease that it granted, which stays valid.
+   * Otherwise null.
    */
   readonly echoedSentAt: Instant | null;
 }
 
-/** True if no heartbeat is awaited from the peer. */
+/**
+ * Whether the peer is considered offline: declared dead, shut down, or still being added to the
+ * cluster.
+ */
 export const isPeerOffline = (peer: Peer): boolean =>
   peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || peer.isUnexpected === true));
 
@@ -124,8 +139,9 @@ export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): In
 }
 
 /**
- * The state of a peer at the first message of a generation. A lease from its previous generation
- * still counts, because the new one listens for deadtime before it takes over.
+ * The state of a peer at the first message of its new generation. A lease that its previous
+ * generation granted stays valid, because a restarted peer listens for deadtime before it takes
+ * over.
  */
 export const newAlivePeer = (
   before: Peer,
@@ -158,7 +174,10 @@ export const timeSinceHeartbeat = (peer: Peer, now: Instant): Millis | null =>
 export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
-/** The heartbeat's echo for `name`, if its sender considers that node alive. */
+/**
+ * The heartbeat's acknowledgement of the node `name`. Undefined unless the sender considers that
+ * node alive.
+ */
 export const liveEchoFor = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
   hears.find(({ node, alive }) => alive && node === name);
 
@@ -181,8 +200,9 @@ export class LongestHeartbeatGaps {
   }
 
   /**
-   * Records the gap of a peer that was wrongly declared dead. The gap is ignored if the peer kept
-   * sending throughout, because that was a network partition, which no deadtime would have covered.
+   * Records the heartbeat gap of a peer that was wrongly declared dead. The gap is ignored if the
+   * peer kept sending throughout, because that was a network partition, which no deadtime would
+   * have covered.
    */
   noteReturn(
     node: NodeName,

@@ -2,7 +2,10 @@
 import type { QuorumConfig } from "../../model/mod.ts";
 
 export interface VoteCount {
-  /** The votes of this node and its members, plus the arbiter's if this node has it. */
+  /**
+   * The votes of this node and the other members of its partition, plus the arbiter's vote if this
+   * node has it.
+   */
   readonly here: number;
   /** The total of the configured votes, including the arbiter's. */
   readonly of: number;

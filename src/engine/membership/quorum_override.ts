@@ -18,7 +18,10 @@ import type { Peer } from "./peer.ts";
 
 interface ProxyVote {
   readonly proxy: NodeName;
-  /** When the vote expires. On the proxy it is `NEVER` until the node returns. */
+  /**
+   * When the vote expires. On the node that casts it (`proxy`), this is `NEVER` until the absent
+   * node returns.
+   */
   readonly until: Instant;
 }
 
@@ -32,12 +35,15 @@ export class QuorumOverride {
     private readonly peers: ReadonlyMap<NodeName, Peer>,
   ) {}
 
-  /** Makes this node the proxy of `nodes`. */
+  /** Makes this node cast the votes of `nodes`, which an administrator has confirmed as off. */
   begin(nodes: readonly NodeName[]): void {
     for (const node of nodes) this.#votes.set(node, { proxy: this.self, until: NEVER });
   }
 
-  /** Ends this node's role as a proxy. Votes from another proxy expire with its lease. */
+  /**
+   * Stops casting the votes of absent nodes. Votes that another node casts still count until that
+   * node's lease expires.
+   */
   end(): void {
     for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);
   }
@@ -47,7 +53,7 @@ export class QuorumOverride {
     return [...this.#votes].filter(([, { until }]) => until === NEVER).map(([node]) => node);
   }
 
-  /** The vote that is cast for `node`, which may have expired. */
+  /** The vote that another node casts on behalf of `node`. It may have expired. */
   voteOf(node: NodeName): ProxyVote | undefined {
     return this.#votes.get(node);
   }
@@ -60,7 +66,8 @@ export class QuorumOverride {
     for (const node of this.nodes) {
       const peer = this.peers.get(node);
       if (peer === undefined) this.#votes.delete(node);
-      // The node's own vote counts only after a round trip, and quorum must last until then.
+      // The absent node has returned. Cast its vote for one more lease, because its own vote counts
+      // only after a heartbeat round trip.
       else if (peer.kind === "alive") {
         this.#votes.set(node, { proxy: this.self, until: later(peer.aliveSince, lease) });
       }
@@ -68,7 +75,8 @@ export class QuorumOverride {
     for (const [proxy, peer] of this.peers) {
       if (peer.kind !== "alive" || !peer.hearsUs || peer.echoedSentAt === null) continue;
       for (const node of peer.keepalive?.proxyFor ?? []) {
-        // If the command ran on two nodes concurrently, the first name remains the proxy.
+        // If `--override-quorum` ran on two nodes concurrently, the node whose name sorts first
+        // continues to cast the vote.
         if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
         this.#votes.set(node, { proxy, until: later(peer.echoedSentAt, lease) });
       }

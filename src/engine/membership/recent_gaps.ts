@@ -54,5 +54,5 @@ export class RecentGaps {
   }
 }
 
-/** Minutes before the host's start are negative. */
+/** The ring buffer index of a minute. `minute` is negative for times before the host booted. */
 const slotOf = (minute: number): number => ((minute % MINUTES_KEPT) + MINUTES_KEPT) % MINUTES_KEPT;

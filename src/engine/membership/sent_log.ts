@@ -1,15 +1,19 @@
 /**
- * The send times of this node's recent datagrams, which date the peers' echoes by the local clock.
+ * The send times of this node's recent datagrams. When a peer acknowledges a sequence number, its
+ * send time gives the start of the lease on the local clock.
  *
  * Consecutive datagrams with the same time share an entry. Otherwise a few long reports would push
- * out a heartbeat before its echo arrives, and this node would lose its lease.
+ * out a heartbeat before its acknowledgement arrives, and this node would lose its lease.
  */
 import type { Instant } from "../../model/mod.ts";
 
 const SIZE = 4096;
 
 export class SentLog {
-  /** A ring of entries: the first and last sequence number, and the time. */
+  /**
+   * Three parallel ring buffers. Each entry is a range of sequence numbers and the time at which
+   * they were sent.
+   */
   readonly #first = new Float64Array(SIZE);
   readonly #last = new Float64Array(SIZE);
   readonly #at = new Float64Array(SIZE);
@@ -30,7 +34,10 @@ export class SentLog {
     this.#at[index] = at;
   }
 
-  /** Returns null if the datagram was never sent or has left the log. */
+  /**
+   * When the datagram with this sequence number was sent. Null if it was never sent or is too old
+   * to be in the log.
+   */
   sentAt(seq: number): Instant | null {
     for (let entry = this.#entries - 1; entry >= Math.max(0, this.#entries - SIZE); entry -= 1) {
       const index = entry % SIZE;

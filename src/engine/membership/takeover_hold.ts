@@ -1,12 +1,13 @@
 /**
- * Delays a takeover in a two-node cluster while the peer sends heartbeats that cannot be verified.
+ * Delays a takeover in a two-node cluster while the peer sends heartbeats that this node cannot
+ * distinguish from replays.
  *
- * A peer that receives nothing cannot echo a message, so `IdentityCheck` never accepts it after
- * either node has rebooted. That peer considers itself the survivor and runs the resources.
+ * A peer that receives nothing cannot acknowledge a message, so `IdentityCheck` never accepts it
+ * after either node has rebooted. That peer considers itself the survivor and runs the resources.
  *
- * Its heartbeats could also be a replay. They therefore only keep the peer from counting as absent,
- * and never stop a resource or grant a lease. They must come from a later generation than the last
- * verified one, and each sequence number counts once, so they cannot be replayed in a loop.
+ * Because its heartbeats could be a replay, they only keep the peer from counting as absent, and
+ * never stop a resource or grant a lease. They must come from a later generation than the last
+ * accepted one, and each sequence number counts once, so they cannot be replayed in a loop.
  */
 import {
   type ClusterConfig,
@@ -22,22 +23,22 @@ import {
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
-/** The heartbeats of one unverified generation. */
+/** The heartbeats received from one peer generation that has not passed the replay check. */
 interface Stream {
   readonly node: NodeName;
   readonly generation: number;
   readonly seq: number;
   readonly firstAt: Instant;
-  /** The time until which this stream delays a takeover. Null if it does not. */
+  /** The time until which these heartbeats delay a takeover. Null if they do not. */
   readonly until: Instant | null;
 }
 
 /**
- * The limit on tracked generations. Adding one requires the cluster key, and the least recently
- * active one is dropped.
+ * The maximum number of peer generations whose heartbeats are tracked; the least recently active
+ * one is dropped. Only a sender with the cluster key can add one.
  */
 const MAX_STREAMS = 256;
-/** A healthy peer echoes this node within this fraction of deadtime. */
+/** A healthy peer acknowledges this node's messages within this fraction of deadtime. */
 const HANDSHAKE_FRACTION = 0.25;
 
 export class TakeoverHold {
@@ -54,8 +55,8 @@ export class TakeoverHold {
   }
 
   /**
-   * Records an unverified heartbeat. `isEcho` is true if it echoes this node, so that its sender is
-   * about to be verified.
+   * Records a heartbeat that has not passed the replay check. `isEcho` is true if it acknowledges a
+   * recent message of this node, so that it is about to pass.
    */
   note(
     { from: node, generation, seq, message }: ReceivedDatagram,
@@ -67,14 +68,18 @@ export class TakeoverHold {
     const before = this.#streams.find((one) => one.node === node && one.generation === generation);
     if (before !== undefined && seq <= before.seq) return;
     const firstAt = before?.firstAt ?? now;
-    // Every generation begins unverified, until this node's reply has reached it.
+    // Allow time for a round trip: even a healthy new peer can acknowledge nothing until this
+    // node's reply has reached it.
     const isOneWay = !isEcho && now >= later(firstAt, config.deadtime * HANDSHAKE_FRACTION);
     const until = isOneWay && mayRunResources(message, config) ? later(now, config.deadtime) : null;
     const stream = { node, generation, seq, firstAt, until };
     this.#streams = [...this.#streams.filter((one) => one !== before), stream].slice(-MAX_STREAMS);
   }
 
-  /** An operator has confirmed that these nodes are off, so their streams are replays. */
+  /**
+   * Stops delaying the takeover from nodes that an administrator has confirmed as off, because
+   * their heartbeats must be replays.
+   */
   assumeOff(nodes: readonly NodeName[]): void {
     this.#streams = this.#streams.map((one) =>
       nodes.includes(one.node) ? { ...one, seq: Infinity, until: null } : one
@@ -102,12 +107,18 @@ export class TakeoverHold {
   }
 }
 
-/** A majority or fencing makes the takeover safe, and `no_quorum = "ignore"` accepts the risk. */
+/**
+ * Whether heartbeats that may be replays must delay a takeover. They need not if a majority or
+ * startup fencing makes the takeover safe, or if `no_quorum = "ignore"` accepts the risk.
+ */
 const needsHold = (config: ClusterConfig): boolean =>
   isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
   !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
-/** False if the sender has no quorum and cannot gain it alone. */
+/**
+ * Whether the heartbeat's sender may run resources. False if it has no quorum and cannot gain it
+ * alone.
+ */
 function mayRunResources(
   { phase, isolated, coordinator }: Heartbeat,
   { waitForAll }: ClusterConfig,

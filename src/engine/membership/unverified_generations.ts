@@ -1,7 +1,7 @@
 /**
- * Tracks the generations that have not proved yet that they are current. Their messages may be
- * replays, so their content is ignored. This node still echoes them, because a generation needs a
- * reply before it can prove itself.
+ * Tracks the peer generations whose messages may be replays, and whose content is therefore
+ * ignored. This node still acknowledges them, because a peer proves that it is running by
+ * acknowledging that reply in turn.
  */
 import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
@@ -12,8 +12,8 @@ interface UnverifiedGeneration {
   readonly direct: boolean;
   readonly lastReceivedAt: Instant;
   /**
-   * When this generation proved current while another one of the same name was alive. Null if it
-   * has not.
+   * When this generation proved to be running while another generation of the same node was alive,
+   * which suggests two hosts with one name. Null if that has not happened.
    */
   readonly duplicateSince: Instant | null;
   /** Whether the `sameName` event has been emitted. */
@@ -21,8 +21,8 @@ interface UnverifiedGeneration {
 }
 
 /**
- * The number of generations kept for each node. The latest is always kept, so that replays cannot
- * evict it.
+ * The number of untrusted generations tracked for each peer. The highest is always kept, so that
+ * replays of old ones cannot evict it.
  */
 const MAX_GENERATIONS_PER_NODE = 3;
 
@@ -49,7 +49,8 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Records that the generation proved current while another generation of the same name is alive.
+   * Records that this generation proved to be running while another generation of the same node is
+   * alive.
    */
   noteDuplicate(node: NodeName, generation: number, now: Instant): void {
     this.#change(
@@ -60,9 +61,9 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Returns a second generation that is alive beside the verified one, once. Both are alive if the
-   * verified one has echoed a message that was sent (at `echoedSentAt`) after the second proved
-   * current. Null if there is none to report.
+   * Returns the generation of a second host that uses the node's name, or null. Each is returned
+   * only once. Both hosts are known to be alive if the trusted one has acknowledged a message sent
+   * (at `echoedSentAt`) after the second proved to be running.
    */
   duplicateOf(node: NodeName, echoedSentAt: Instant): number | null {
     const duplicate = this.#known.get(node)?.find(({ duplicateSince, isReported }) =>
@@ -82,7 +83,7 @@ export class UnverifiedGenerations {
     this.#known.set(node, known.map((one) => one.generation === generation ? change(one) : one));
   }
 
-  /** Removes a generation that has been verified. */
+  /** Stops tracking a generation, because it has passed the replay check. */
   forget(node: NodeName, generation: number): void {
     this.#keep(node, (one) => one.generation !== generation);
   }
@@ -103,7 +104,10 @@ export class UnverifiedGenerations {
     else this.#known.delete(node);
   }
 
-  /** The echoes for these generations, with each node's latest generation first. */
+  /**
+   * The acknowledgements that this node's heartbeat carries for untrusted generations, with each
+   * peer's latest generation first.
+   */
   echoes(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
       known.map(({ generation, seq, direct }) => ({
@@ -117,7 +121,10 @@ export class UnverifiedGenerations {
     );
   }
 
-  /** The latest generation of each node. A change triggers an immediate heartbeat. */
+  /**
+   * The latest untrusted generation of each peer. This node sends a heartbeat immediately if the
+   * result changes.
+   */
   latest(): readonly (readonly [NodeName, number])[] {
     return [...this.#known].flatMap(([node, [one]]) =>
       one === undefined ? [] : [[node, one.generation] as const]

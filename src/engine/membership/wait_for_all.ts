@@ -10,7 +10,10 @@ export class WaitForAll {
   #absent: readonly NodeName[] = [];
   #assumedOff: readonly NodeName[] = [];
 
-  /** @param isSatisfied whether the previous generation had already completed the wait. */
+  /**
+   * @param isSatisfied whether the previous daemon process on this node had already completed the
+   * wait.
+   */
   constructor(isSatisfied: boolean) {
     this.#isOver = isSatisfied;
   }

@@ -21,7 +21,7 @@ function storedNames(ban: BanName): [string, string] {
 
 export const banKey = (ban: BanName): string => SETTING_KINDS.ban.keyOf(storedNames(ban));
 
-/** Sorted, so that all nodes list the bans in the same order. */
+/** The bans in the runtime settings, sorted so that all nodes list them in the same order. */
 export const bansIn = (settings: Settings, config: ClusterConfig): readonly ResourceBan[] =>
   SETTING_KINDS.ban.entriesIn(settings).toSorted((one, other) => one.key < other.key ? -1 : 1)
     .map(({ names: [resource, id], value }) => ({
@@ -30,8 +30,9 @@ export const bansIn = (settings: Settings, config: ClusterConfig): readonly Reso
     }));
 
 /**
- * DRBD's handlers name their ban PREFIX-RESOURCE-CLONE. The ban belongs to the clone that manages
- * that DRBD resource now, because a replica is still outdated after its clone is renamed.
+ * Returns a ban's current ID and resource. DRBD's fence handlers name their ban
+ * PREFIX-RESOURCE-CLONE. If that clone was renamed, the ban moves to the clone that now manages the
+ * DRBD resource, because the banned replica is still outdated.
  */
 function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;
@@ -55,7 +56,10 @@ export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
   ...now
 ) => SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
-/** Like `setBan`, but the stamp exceeds only the ban's previous stamp, by one. */
+/**
+ * Like `setBan`, but raises the ban's last-writer-wins counter by only one instead of using the
+ * current time, so that a later command still wins.
+ */
 export function amendBan(
   settings: Settings,
   name: BanName,

@@ -1,6 +1,6 @@
 /**
- * Stores lease exemptions in the runtime settings, which every node replicates and saves. See
- * `node/safeguards/lease_exemption.ts` for the protocol.
+ * Stores lease exemptions, the resources that a node may keep running after its lease expires, in
+ * the runtime settings. See `node/safeguards/lease_exemption.ts` for the protocol.
  *
  *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
  */
@@ -24,14 +24,20 @@ export function exemptionOf(settings: Settings, node: NodeName): Exemption {
   return names.includes(WILDCARD) ? "all" : names as ResourceId[];
 }
 
-/** A string that identifies one write of the node's exemption. Null if it has no exemption. */
+/**
+ * A string that changes whenever the node's lease exemption is written. Null if the node has no
+ * exemption.
+ */
 export function exemptionRevision(settings: Settings, node: NodeName): string | null {
   const parts = SETTING_KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
   return parts.length === 0 ? null : parts.toSorted().join("\n");
 }
 
-/** Replaces the node's exemption. An empty list removes it. */
+/**
+ * Replaces the list of resources that the node may keep running without a lease. An empty list
+ * removes the setting.
+ */
 export function writeExemption(
   settings: Settings,
   node: NodeName,
@@ -46,7 +52,10 @@ export function writeExemption(
   );
 }
 
-/** Writes a node's own exemption, and records the generation that published it. */
+/**
+ * Writes the resources that this node may keep running without a lease, and records which
+ * generation wrote them.
+ */
 export const publishExemption = (
   settings: Settings,
   { node, generation }: NodeGeneration,
@@ -61,8 +70,8 @@ export const publishExemption = (
   );
 
 /**
- * The exemption that this generation published. An earlier generation's is ignored, because a
- * downgraded daemon would never withdraw it.
+ * The resources that the node may keep running without a lease. A list that an earlier generation
+ * of the node wrote is ignored, because a daemon downgraded to an older hb would never withdraw it.
  */
 export const currentExemptionOf = (
   settings: Settings,

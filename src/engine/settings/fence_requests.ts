@@ -1,13 +1,12 @@
 /**
- * Administrators' fence requests and confirmations in the runtime settings. Each names the
- * generation that accepted the command, and expires with it, because the cluster may have changed
- * since.
+ * Administrators' fence requests and confirmations in the runtime settings. Each expires when the
+ * daemon process that accepted the command exits, because the cluster may have changed since.
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
-/** Whether the generation that accepted a request is still running. */
+/** Whether the daemon process that accepted a fence request is still running. */
 export type IsGenerationAlive = (asker: NodeGeneration) => boolean;
 
 export interface FenceRequest {
@@ -17,8 +16,8 @@ export interface FenceRequest {
 
 export interface PendingFenceRequest extends FenceRequest {
   /**
-   * The time of the request, in seconds since 1970. It is the stamp's counter, so earlier writes
-   * can make it slightly later.
+   * The time of the request, in seconds since 1970. It is taken from the setting's last-writer-wins
+   * counter, which can run slightly ahead of the clock.
    */
   readonly requestedAt: number;
 }
@@ -66,7 +65,6 @@ export const fenceConfirmationsIn = (
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
     .map(({ names: [node], value: [generation] }) => ({ node, generation }));
 
-/** Removes the fence request for the node. */
 export const clearFenceRequest = (settings: Settings, node: NodeName, by: NodeName): Settings =>
   SETTING_KINDS.fence.change(settings, [node], null, by, 0);
 

@@ -47,7 +47,6 @@ export const requestMove: SettingWriter<[unit: UnitName, to: NodeName | null]> =
   ...now
 ) => SETTING_KINDS.move.write(settings, [unit], to ?? WILDCARD, ...now);
 
-/** Removes a pending move. */
 export const clearMove: SettingWriter<[unit: UnitName]> = (settings, unit, ...now) =>
   SETTING_KINDS.move.write(settings, [unit], null, ...now);
 
@@ -71,7 +70,10 @@ export interface DueCleanup {
   readonly counter: SettingStamp["counter"];
 }
 
-/** The cleanups for `node` that are not in `done`, or that were requested again since. */
+/**
+ * The requested cleanups that `node` must still perform: those that are not in `done`, or were
+ * requested again since.
+ */
 export const dueCleanups = (
   settings: Settings,
   node: NodeName,
@@ -98,7 +100,10 @@ export type Override =
   | { readonly kind: "maintenance"; readonly value: boolean | null }
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
-/** Always writes a new stamp, which overrides an earlier command that has not arrived yet. */
+/**
+ * Writes an override. It gets a new last-writer-wins stamp even if its value is unchanged, so that
+ * it wins over an earlier command that has not reached this node yet.
+ */
 export const setOverride: SettingWriter<[wish: Override]> = (settings, override, ...now) => {
   switch (override.kind) {
     case "target":

@@ -4,8 +4,9 @@ import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
- * Clears these settings for every name that matches. A promotion ban with its own ID remains, because
- * the replica that DRBD banned is still outdated if a rollback restores the clone.
+ * Clears the target role, managed flag and bans of every resource whose name matches. A promotion
+ * ban with a custom ID remains, because the replica that DRBD banned is still outdated if a
+ * rollback restores the clone.
  */
 export const clearResourceSettings: SettingWriter<[matches: (name: string) => boolean]> = (
   settings,

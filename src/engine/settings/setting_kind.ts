@@ -30,7 +30,10 @@ interface Entry<Names, Value> {
   readonly stamp: SettingStamp;
 }
 
-/** Caches the entries by key prefix. A settings map is immutable, so each is grouped only once. */
+/**
+ * Caches the runtime settings grouped by key prefix. A `Settings` object is immutable, so each is
+ * grouped only once.
+ */
 const entriesByPrefix = new WeakMap<Settings, ReadonlyMap<string, readonly [string, Setting][]>>();
 
 function entriesWith(prefix: string, settings: Settings): readonly [string, Setting][] {
@@ -64,7 +67,10 @@ export class SettingKind<Names extends readonly string[], Value> {
     return [this.#prefix, ...names].join("/");
   }
 
-  /** Parses the names in a key. Null if the key belongs to another kind. */
+  /**
+   * Returns the names in a setting's key, such as `db` and `n1` in `cleanup/db/n1`. Null if the key
+   * belongs to another kind of setting.
+   */
   namesIn(key: string): Names | null {
     const found: readonly string[] | undefined = this.#pattern.exec(key)?.slice(1);
     return found === undefined ? null : found as Names;
@@ -76,7 +82,10 @@ export class SettingKind<Names extends readonly string[], Value> {
     return text === null ? null : this.value.read(text);
   }
 
-  /** All valid entries of this kind whose names begin with `first`. */
+  /**
+   * All parsable settings of this kind whose key continues, after the prefix, with the names in
+   * `first`.
+   */
   entriesIn(settings: Settings, ...first: readonly string[]): readonly Entry<Names, Value>[] {
     const start = [this.#prefix, ...first, ""].join("/");
     return entriesWith(this.#prefix, settings).flatMap(([key, { value: text, stamp }]) => {
@@ -106,7 +115,7 @@ export class SettingKind<Names extends readonly string[], Value> {
     return writeSetting(settings, this.keyOf(names), text, ...now);
   };
 
-  /** Like `write`, but keeps the old stamp if the value is unchanged. */
+  /** Like `write`, but returns the settings untouched if the value is unchanged. */
   readonly change: SettingWriter<[names: Names, value: Value | null]> = (
     settings,
     names,

@@ -49,7 +49,10 @@ const GENERATION_CODEC: SettingCodec<number> = {
   read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
 };
 
-/** A value followed by the generation that accepted the request; see `fence_requests.ts`. */
+/**
+ * Extends a codec so that the value is followed by the generation of the daemon that accepted the
+ * command; see `fence_requests.ts`.
+ */
 const withRequester = <Value>(
   first: SettingCodec<Value>,
 ): SettingCodec<readonly [Value, number]> => ({
@@ -66,7 +69,10 @@ export type OverrideExpiry = "over" | {
   /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
   readonly length: Millis;
-  /** The stamp counter of the override that this expiry belongs to. */
+  /**
+   * The `SettingStamp.counter` of the override, which ties this expiry to one particular write of
+   * it.
+   */
   readonly of: number;
 };
 
@@ -82,7 +88,10 @@ const LIFETIME: SettingCodec<OverrideExpiry> = {
 };
 
 /** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
-/** "ending" replaces "except" during a lift. It has the same length, so the value still fits. */
+/**
+ * The keyword "ending" replaces "except" while the ban is being lifted. Both have the same length,
+ * so the value stays within the size limit.
+ */
 const BAN: SettingCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
     [
@@ -172,7 +181,7 @@ export const SETTING_KINDS = {
     FLAG,
     (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
   ),
-  /** The value is the node that the resource ran on and returns to. */
+  /** A restart in progress. The value is the node that the resource ran on and returns to. */
   restart: new SettingKind<[string], NodeName | Any>(
     "restart/NAME",
     TARGET_NODE,
@@ -209,15 +218,15 @@ export const SETTING_KINDS = {
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /**
-   * An `hb fence confirm`. The value is the confirmed generation and the generation that accepted
-   * the command.
+   * An administrator's `hb fence confirm`. The value is the generation of the node that is off,
+   * followed by the generation of the daemon that accepted the command.
    */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
     withRequester(GENERATION_CODEC),
     (text, node) => text === null ? null : `${node} is confirmed powered off`,
   ),
-  /** See `split_brains.ts`. */
+  /** A split brain that no administrator has acknowledged yet; see `split_brains.ts`. */
   splitBrain: new SettingKind<[string], SplitBrainRecord>(
     "splitBrain/UNIT",
     SPLIT_BRAIN,
@@ -226,9 +235,9 @@ export const SETTING_KINDS = {
         ? `split brain of ${unit === WILDCARD ? "further resources" : unit} is acknowledged`
         : null,
   ),
-  /** See `exemptions.ts`. */
+  /** The resources that a node may keep running without a lease; see `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
-  /** The generation that published the node's exemption. */
+  /** The generation of the node that wrote its `exemption` setting. */
   exemptionAuthor: new SettingKind<[NodeName], number>(
     "exemptionAuthor/NODE",
     GENERATION_CODEC,
@@ -246,7 +255,7 @@ export const SETTING_KINDS = {
     TEXT,
     (text, node, name) => `utilization ${name} of ${node} ${isNow(text)}`,
   ),
-  /** See `reconfiguration/records.ts`. */
+  /** The replicated records of configuration changes; see `reconfiguration/records.ts`. */
   revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
   /** A cluster property that an agent has set. */
   property: new SettingKind<[string], string>(

@@ -9,22 +9,34 @@ import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS, type SplitBrainRecord, WILDCARD } from "./setting_kinds.ts";
 
 export interface SplitBrain extends SplitBrainRecord {
-  /** Null stands for all resources beyond the limit of records. */
+  /**
+   * The affected unit. Null for the one record that covers all further units once `MAX_RECORDS` is
+   * reached.
+   */
   readonly unit: string | null;
 }
 
-/** Every report carries all settings, so a split brain of 1,000 resources must not add 1,000 of them. */
+/**
+ * The maximum number of units with a split-brain record of their own. Reports carry all runtime
+ * settings, so a split brain of 1,000 resources must not add 1,000 settings.
+ */
 const MAX_RECORDS = 16;
-/** Keeps a value below the length limit of a setting. */
+/**
+ * The maximum number of nodes listed in a split-brain record, so that it fits the length limit of a
+ * setting.
+ */
 const MAX_NODES = 8;
-/** Two DCs can record the same split brain, with slightly different clocks. */
+/**
+ * Records that are at most this far apart describe the same split brain, because two DCs can record
+ * it with slightly different clocks.
+ */
 const CLOCK_TOLERANCE: Millis = 2000;
 
 export const splitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
   SETTING_KINDS.splitBrain.entriesIn(settings)
     .map(({ names: [unit], value }) => ({ unit: unit === WILDCARD ? null : unit, ...value }));
 
-/** Adds the incidents, or updates those that are already recorded. */
+/** Adds split brains to the runtime settings, or updates those that are already recorded. */
 export const recordSplitBrains: SettingWriter<
   [incidents: ReadonlyMap<string, Omit<SplitBrainRecord, "count">>]
 > = (settings, incidents, ...now) => {

@@ -19,12 +19,12 @@ export interface TimedOverride {
   readonly node: NodeName | null;
   /** The override's key in the runtime settings. */
   readonly key: string;
-  /** The expiry time, on the wall clock of `by`. */
+  /** The expiry time, on the wall clock of the node that accepted the command (`by`). */
   readonly until: WallTime;
   readonly length: Millis;
   /** The node that accepted the command. */
   readonly by: NodeName;
-  /** The override's stamp counter, which changes if it is written again. */
+  /** The override's last-writer-wins counter, which changes if it is written again. */
   readonly counter: number;
 }
 
@@ -44,7 +44,8 @@ export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> =
     return SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
-  // Rewriting the override stamps it with the node that is responsible for its expiry.
+  // Write the override again, so that its stamp names this node, which is then responsible for
+  // expiring it.
   const rewritten = writeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
@@ -52,8 +53,8 @@ export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> =
 };
 
 /**
- * The overrides that have a time limit. An expiry that belongs to an earlier write of the key is
- * ignored.
+ * The active overrides that have a time limit. A limit is ignored if its override has been written
+ * again since.
  */
 export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   SETTING_KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {

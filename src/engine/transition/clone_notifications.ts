@@ -12,7 +12,7 @@ import {
 
 /** Returns a node's reported resources, or null if it has no current report. */
 export type ResourceReportsOf = (node: NodeName) => NodeReport["resources"] | null;
-/** Whether the node has an outstanding order for the resource. */
+/** Whether the DC has sent the node an action for the resource and still awaits the result. */
 export type HasOutstandingOrder = (resource: ResourceId, node: NodeName) => boolean;
 
 interface PendingPostNotification {
@@ -24,7 +24,10 @@ interface PendingPostNotification {
 
 interface SentPreNotification {
   readonly notice: PlannedAction;
-  /** The announced operations that have begun. A repetition of one needs a new notification. */
+  /**
+   * The operations announced by this notification that have begun. If one is repeated, it needs a
+   * new notification.
+   */
   readonly operations: PlannedAction[];
 }
 
@@ -49,7 +52,8 @@ export class CloneNotifications {
         this.#wasSent(action) && !isUnderWay(action.resource, action.node)
       ).map(({ id }) => id),
     );
-    // A node without a current report does not delay the others.
+    // The resources whose actions must wait for a post-notification. A notification that involves a
+    // node without a current report delays nothing.
     const owing = new Set(
       [...this.#pendingPost.values()].filter(({ notice, operations }) =>
         [notice, ...operations].every(({ node }) => reportOf(node) !== null)
@@ -144,7 +148,7 @@ export class CloneNotifications {
   }
 }
 
-/** An instance that is not active cannot be notified. */
+/** Whether the clone instance is stopped or missing, so that it cannot be notified. */
 const isInactive = (report: NodeReport["resources"][ResourceId] | undefined): boolean =>
   report === undefined || (report.state === "stopped" && report.busy === null);
 
@@ -155,7 +159,10 @@ const isPostNotification = ({ kind, meta }: PlannedAction): boolean =>
 
 const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
 
-/** Whether the result of the operation is still unknown. A node that returns must probe first. */
+/**
+ * Whether the result of the operation is still unknown: it is running, its node is unreachable, or
+ * that node has returned and not yet probed the resource.
+ */
 function isOpen(
   { resource, node }: PlannedAction,
   reportOf: ResourceReportsOf,

@@ -1,6 +1,6 @@
 /**
- * Tracks the outstanding orders of one epoch, each until its node acknowledges it and reports the
- * result.
+ * Tracks the orders (actions that the DC has dispatched) of one epoch, each until its node
+ * acknowledges it and reports the result.
  */
 import {
   compareEpochs,
@@ -35,19 +35,20 @@ export class InFlightActions {
   #serial = 0;
   #finished = 0;
   readonly #inFlight = new Map<string, InFlightAction>();
-  /** The serial of the last order for each resource on each node. */
+  /** The serial number of the last action dispatched for each resource on each node. */
   readonly #latest = new Map<string, number>();
 
   constructor(readonly epoch: Epoch) {}
 
-  /** Changes whenever an order begins or ends. */
+  /** A counter that increases whenever an action is dispatched or ends. */
   get version(): number {
     return this.#serial + this.#finished;
   }
 
   /**
-   * Dispatches and returns the actions that have no pending prerequisites. Under a limit, the
-   * resource with the oldest last order goes first, so that none starves.
+   * Dispatches and returns the actions that have no pending prerequisites. If `limits` restricts
+   * concurrent actions, the resource that has waited longest since its last action goes first, so
+   * that none starves.
    */
   dispatch(transition: Transition, limits: ActionLimits = NO_LIMITS): readonly PlannedAction[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
@@ -112,8 +113,8 @@ export class InFlightActions {
   }
 
   /**
-   * Ends the orders of a node that no longer follows this DC, if they were last sent by `before`.
-   * The node would reject an order of that age.
+   * Abandons the actions dispatched to a node that no longer follows this DC, if they were last
+   * sent at or before `before`. The node would reject them as too old.
    */
   giveUp(node: NodeName, before: Instant): void {
     for (const [key, entry] of this.#inFlight) {
@@ -140,8 +141,8 @@ export class InFlightActions {
 }
 
 /**
- * Whether a stop or demotion may replace a running order. The planner offers one only while that
- * operation waits for a health check.
+ * Whether a stop or demotion may replace a running start, promotion or migration. The planner
+ * schedules one only while the running operation waits for a health check.
  */
 const interrupts = (
   wanted: OrderAction,

@@ -22,7 +22,9 @@ import {
 
 /** A message and its header. */
 export interface AddressedMessage<Kind extends WireMessage = Message> {
-  /** The recipient's generation, which alone acts on the message. Null for a broadcast. */
+  /**
+   * The node and generation that the message is for; all others ignore it. Null for a broadcast.
+   */
   readonly to: NodeGeneration | null;
   /**
    * The sender's boot clock in whole milliseconds, from which the receiver estimates the message's

@@ -29,7 +29,10 @@ export class FragmentAssembler {
   /** The number of buffered fragments, over all messages. */
   #buffered = 0;
 
-  /** @param maxParts the limit on buffered fragments, which is the size of the longest message. */
+  /**
+   * @param maxParts the limit on buffered fragments, which equals the number of fragments in the
+   * longest allowed message.
+   */
   constructor(private readonly maxParts: number) {}
 
   /** Adds a fragment. Returns the message's body if it is now complete, otherwise null. */
@@ -38,7 +41,7 @@ export class FragmentAssembler {
     const id = idOf({ generation, seq, part, parts });
     const { have } = this.#pending.get(id) ?? this.#open(id, seq - part, parts);
     if (!have.has(part)) this.#buffered += 1;
-    // The receiver may use the datagram's buffer again.
+    // Copy the fragment, because the caller may reuse the datagram's buffer.
     have.set(part, body.slice());
     if (have.size === parts) {
       this.#drop(id);

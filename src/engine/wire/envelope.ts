@@ -142,7 +142,8 @@ export function openEnvelope(
   const view = new DataView(fixed.buffer, fixed.byteOffset);
   const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
   const body = bytes.subarray(reader.at);
-  // Numbers beyond these limits could not be echoed in a valid heartbeat.
+  // Reject a generation or sequence number that is too large for this node to acknowledge in a
+  // valid heartbeat.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
     (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD);
   if (!isGood) return refuse("malformed");

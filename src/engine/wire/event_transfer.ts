@@ -7,18 +7,18 @@ import * as v from "valibot";
 import { type Infer, WALL_TIME, WHOLE_NUMBER, wholeNumberUpTo } from "../../model/mod.ts";
 
 /**
- * The length of a chunk in characters. It fits into one datagram unless the cluster and node names
- * are very long.
+ * The length, in characters, of one chunk of a peer's event history. A chunk fits into one datagram
+ * unless the cluster and node names are very long.
  */
 export const EVENT_CHUNK_LENGTH = 880;
-/** The maximum length of a whole transfer, in characters. */
+/** The maximum length, in characters, of the event history that one peer transfers. */
 const MAX_EVENT_TRANSFER = 512 * 1024;
 
 export const GET_EVENTS = v.object({
   kind: v.literal("getEvents"),
   /** Identifies the transfer. The peer serves all its chunks from one copy of the history. */
   id: WHOLE_NUMBER,
-  /** The size of the most recent part of the history that is requested. */
+  /** How many bytes of the most recent event history are requested. */
   bytes: WHOLE_NUMBER,
   offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
 });
@@ -28,9 +28,12 @@ export const EVENT_CHUNK = v.object({
   kind: v.literal("events"),
   id: WHOLE_NUMBER,
   offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
-  /** The chunks form the history's lines, deflated and in base64. The last chunk is empty. */
+  /**
+   * One piece of the event history, whose lines are deflated and then encoded in base64. An empty
+   * piece marks the end.
+   */
   data: v.pipe(v.string(), v.maxLength(EVENT_CHUNK_LENGTH)),
-  /** True if the sender has earlier events. */
+  /** True if the sender has older events that this transfer omits. */
   truncated: v.boolean(),
   /** The sender's wall clock, from which the receiver estimates the clock offset. */
   wall: WALL_TIME,

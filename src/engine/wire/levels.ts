@@ -17,12 +17,13 @@ import {
  * The protocol levels that this version reads. It never writes a level that another node cannot
  * read.
  *
- * - Level 2 shortens the echoes, which are most of the traffic in a large cluster.
+ * - Level 2 shortens the per-peer acknowledgements in heartbeats, which are most of the traffic in
+ *   a large cluster.
  * - Level 3 sends an unchanged heartbeat as a `beat`, which is a fifth as long.
  */
 export const PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
 
-/** The release assumed for a version that does not advertise one. */
+/** The version and protocol levels assumed for a peer whose heartbeats have no `release` field. */
 const DEFAULT_RELEASE: Release = { version: null, lowest: 1, highest: 1 };
 
 /** The `release` field of a heartbeat. It has the same format in every protocol level. */
@@ -53,8 +54,9 @@ export class LevelNegotiation {
   }
 
   /**
-   * Records the levels in a peer's heartbeat. An unverified heartbeat may be a replay, so it cannot
-   * raise the level. It can lower it, which is harmless and lets its sender read the reply.
+   * Records the highest protocol level that a peer reads. A heartbeat that may be a replay
+   * (`isVerified` is false) cannot raise that level. It can lower it, which is harmless and lets
+   * its sender read the reply.
    */
   note(from: NodeName, { highest }: ProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);

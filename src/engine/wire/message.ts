@@ -54,20 +54,23 @@ const PEER_ECHO = v.object({
   ...NODE_GENERATION.entries,
   seq: WHOLE_NUMBER,
   /**
-   * Whether the sender considers that generation alive. If not, the echo grants no lease and serves
-   * only to verify identities.
+   * Whether the sender considers the acknowledged generation alive. If not, the acknowledgement
+   * grants no lease and serves only the replay check.
    */
   alive: v.boolean(),
   /** Whether the sender receives that node's datagrams directly, without a relay. */
   direct: v.boolean(),
-  /** Whether two hosts have sent as that generation, as after the cloning of a virtual machine. */
+  /**
+   * Whether two hosts have sent under this node name and generation, as after the cloning of a
+   * virtual machine.
+   */
   twins: v.boolean(),
 });
 export interface PeerEcho extends Infer<typeof PEER_ECHO> {}
 
 /**
- * The compact form of an echo: node, generation, seq and flags. The flags are `d` (not alive), `i`
- * (indirect) and `t` (cloned host).
+ * The compact form of a `PeerEcho`: node, generation, seq and flags. The flags are `d` (not alive),
+ * `i` (indirect) and `t` (cloned host).
  */
 const COMPACT_ECHO = v.pipe(
   v.tuple([node, GENERATION, WHOLE_NUMBER, v.string()]),
@@ -115,12 +118,13 @@ const HEARTBEAT = v.object({
   report: WHOLE_NUMBER,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
-   * How long the sender has been listening without a break. It may have forgotten earlier messages.
+   * How long the sender has been listening for heartbeats without a break. It may have forgotten
+   * messages from before that.
    */
   listening: duration,
   /**
-   * The generation that the sender directly succeeds in the same boot. Null if there is none or it
-   * is unknown.
+   * The generation of the sender's previous daemon process, if that ran since the same boot. Null
+   * if there was none or it is unknown.
    */
   succeeds: v.nullable(GENERATION),
   /**
@@ -159,7 +163,10 @@ const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
   /** The sequence number of the full heartbeat's first datagram. */
   as: WHOLE_NUMBER,
-  /** The new `seq` of each echo, in the order of the full heartbeat. */
+  /**
+   * The latest sequence number received from each peer, in the order of the full heartbeat's
+   * `hears`.
+   */
   hears: v.array(WHOLE_NUMBER),
   listening: duration,
   lent: v.optional(v.nullable(duration), null),
@@ -180,7 +187,9 @@ const REPORT = v.object({
   base: WHOLE_NUMBER,
   report: v.object({
     ...NODE_REPORT.entries,
-    /** The node attributes that changed since `base`. Null marks a deleted attribute. */
+    /**
+     * The node attributes that changed since report version `base`. Null marks a deleted attribute.
+     */
     attributes: recordByName(v.nullable(BOUNDED_TEXT)),
     /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */
     fencing: v.nullable(NODE_REPORT.entries.fencing),
@@ -211,7 +220,8 @@ const ORDER = v.object({
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 
 /**
- * The DC's orders to one generation of a node. They are resent until its report acknowledges them.
+ * The actions that the DC orders one generation of a node to run. They are resent until the node's
+ * report acknowledges them.
  */
 const INSTRUCT = v.object({ kind: v.literal("instruct"), epoch: EPOCH, orders: v.array(ORDER) });
 export interface OrdersMessage extends Infer<typeof INSTRUCT> {}
@@ -228,7 +238,7 @@ const ATTRIBUTE_WRITE = v.object({
   name: NAME,
   /** Null deletes the attribute. */
   value: v.nullable(BOUNDED_TEXT),
-  /** The new dampening in milliseconds. Absent if unchanged. */
+  /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
   delay: v.optional(WHOLE_NUMBER),
 });
 export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
@@ -253,11 +263,14 @@ const WANT = v.object({
   kind: v.literal("want"),
   /** The sequence numbers of the lost datagrams. If empty, the full report is requested. */
   lost: v.optional(v.pipe(v.array(WHOLE_NUMBER), v.maxLength(MAX_RESEND_SEQS)), []),
-  /** Requests an immediate heartbeat instead. An older node sends its report. */
+  /**
+   * Requests an immediate heartbeat instead of the report. An older hb ignores this field and sends
+   * its report.
+   */
   heartbeat: v.optional(v.boolean()),
   /**
-   * The highest sequence number received from each queried node. It shows whether the request
-   * crossed a full report in transit. An older node omits it.
+   * The highest sequence number that the sender has received from each node it queries. That node
+   * can then tell whether its full report is already in transit. An older hb omits this field.
    */
   received: v.optional(recordByName(WHOLE_NUMBER)),
 });

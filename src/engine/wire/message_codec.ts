@@ -32,8 +32,8 @@ export interface ReceivedDatagram {
   readonly generation: number;
   readonly seq: number;
   /**
-   * Whether the sender's generation is verified (`MessageCodec.admit`). If not, the datagram may be
-   * a replay. It then does not show that the sender is alive, and only its echoes are used.
+   * Whether the sender's generation has passed the replay check (`MessageCodec.admit`). If not, the
+   * datagram does not show that the sender is alive, and only its acknowledgements are used.
    */
   readonly verified: boolean;
   /** The number of relays that forwarded the datagram. 0 if it came directly. */
@@ -57,15 +57,19 @@ export interface ReceivedDatagram {
    * this generation.
    */
   readonly isTwin: boolean;
-  /** The sequence numbers of the missing full heartbeat to which this short one refers. */
+  /**
+   * If this is a short heartbeat whose full heartbeat was lost, the sequence numbers to request
+   * again.
+   */
   readonly lacks: readonly number[];
 }
 
-/** The receive state for a peer's verified generation. */
+/** The receive state for a peer generation that has passed the replay check. */
 interface VerifiedSender {
   readonly generation: number;
   /**
-   * The sequence number at which the generation was verified. Only later datagrams are accepted.
+   * The sequence number at which the peer's generation passed the replay check. Only later
+   * datagrams are accepted.
    */
   readonly from: number;
   readonly window: ReplayWindow;
@@ -86,19 +90,22 @@ interface VerifiedSender {
  */
 const PARTS_LIMIT = 16_384;
 /**
- * The maximum number of fragments in a message from an unverified generation. A heartbeat in the
- * largest cluster needs half as many.
+ * The maximum number of fragments in a message from a sender that has not passed the replay check
+ * yet. A heartbeat in the largest cluster needs half as many.
  */
 const UNVERIFIED_PARTS_LIMIT = 48;
 
 export class MessageCodec {
   #seq = 0;
   readonly #senders = new Map<NodeName, VerifiedSender>();
-  /** The assemblers for messages from unverified generations, by node. */
+  /**
+   * For each node, the reassembly of messages from generations that have not passed the replay
+   * check.
+   */
   readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
-   * The last full heartbeat of an unverified generation. If it verifies the sender, short
-   * heartbeats can refer to it.
+   * The last full heartbeat from a sender that has not passed the replay check. If this heartbeat
+   * passes it, the sender's short heartbeats can refer to it.
    */
   #candidate:
     | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
@@ -136,8 +143,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node. Peers must be verified again, and messages to the
-   * old generation are ignored.
+   * Switches to a new generation of this node. Peers must pass the replay check again, and messages
+   * to the old generation are ignored.
    */
   begin(generation: number): void {
     this.#senders.clear();
@@ -145,7 +152,10 @@ export class MessageCodec {
     this.continueAs(generation);
   }
 
-  /** Like `begin`, but the peers remain verified. */
+  /**
+   * Switches to a new generation of this node like `begin`, but peers need not pass the replay
+   * check again.
+   */
   continueAs(generation: number): void {
     this.generation = generation;
     this.#retransmitBuffer = new RetransmitBuffer();
@@ -163,8 +173,8 @@ export class MessageCodec {
   }
 
   /**
-   * Accounts for the early heartbeat that another codec sent for this generation, and returns its
-   * sequence number.
+   * Reserves and returns the sequence number of the heartbeat that was sent during startup, before
+   * this codec existed.
    */
   noteEarlyHeartbeat(): number {
     return this.#seq += 1;
@@ -222,7 +232,10 @@ export class MessageCodec {
     return lost;
   }
 
-  /** The highest sequence number received from each of these nodes, if it is verified. */
+  /**
+   * The highest sequence number received from each of these nodes. Nodes that have not passed the
+   * replay check are omitted.
+   */
   receivedFrom(nodes: readonly NodeName[]): Readonly<Record<NodeName, number>> {
     return Object.fromEntries(nodes.flatMap((node) => {
       const sender = this.#senders.get(node);
@@ -230,14 +243,20 @@ export class MessageCodec {
     }));
   }
 
-  /** Trusts the generations that this node's previous generation had verified in the same boot. */
+  /**
+   * Trusts, without a new replay check, the peer generations that the previous daemon process
+   * trusted since the same boot.
+   */
   admitInherited(lastReceived: Readonly<Record<NodeName, LastReceived>>): void {
     for (const [name, { generation, seq }] of Object.entries(lastReceived)) {
       this.admit(name as NodeName, generation, seq);
     }
   }
 
-  /** Marks this generation of the sender as the verified one, for datagrams after `seq`. */
+  /**
+   * Trusts this generation of the sender, which has passed the replay check, for datagrams after
+   * `seq`.
+   */
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);
     const candidate = this.#candidate;
@@ -269,7 +288,8 @@ export class MessageCodec {
     }
     const sender = this.#senders.get(from);
     if (sender?.generation !== generation) return this.#readUnverified(envelope, hops);
-    // The datagram predates the verification of its generation, so it is delayed or replayed.
+    // The datagram is older than the one with which its sender passed the replay check, so it is
+    // delayed or replayed.
     if (seq <= sender.from) return refuse("unproven");
     if (sender.window.conflictsWithSeen(seq, envelope.mark)) {
       return ok({ ...NOTHING, from, generation, seq, hops, verified: true, isTwin: true });
@@ -311,8 +331,8 @@ export class MessageCodec {
   }
 
   /**
-   * Reads a datagram from an unverified generation. Only small messages are assembled, because one
-   * may be the heartbeat that verifies it.
+   * Reads a datagram from a sender that has not passed the replay check. Small messages are still
+   * reassembled, because one may be the heartbeat with which the sender passes.
    */
   #readUnverified(envelope: Envelope, hops: number): Result<ReceivedDatagram, RejectReason> {
     const { from, generation, seq, parts } = envelope;

@@ -23,8 +23,8 @@ export class ReplayWindow {
   }
 
   /**
-   * Whether a different datagram had this sequence number, which means that two hosts send as one
-   * generation.
+   * Whether a datagram with another signature (`mark`) had this sequence number, which means that
+   * two hosts send under one node name and generation.
    */
   conflictsWithSeen(seq: number, mark: number): boolean {
     return this.#marks !== null && seq > this.#highest - ReplayWindow.MARKED && this.has(seq) &&

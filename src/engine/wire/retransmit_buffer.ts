@@ -1,6 +1,6 @@
 /** Keeps recently sent datagrams, so that a peer can request only the fragments that it lost. */
 
-/** The retention time in milliseconds. */
+/** How long sent datagrams stay available for retransmission, in milliseconds. */
 const RETENTION = 10_000;
 /** The limit on buffered datagrams over all messages, about 5 MB. */
 const MAX_DATAGRAMS = 4096;

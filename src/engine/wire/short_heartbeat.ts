@@ -43,8 +43,8 @@ export function toShortHeartbeat(
 }
 
 /**
- * Restores a heartbeat from its short form. Null if the number of echoes does not match the full
- * one.
+ * Restores a heartbeat from its short form. Null if the short form does not list the same number of
+ * peers as the full heartbeat.
  */
 export function expandShortHeartbeat(
   { hears, listening, lent }: ShortHeartbeat,
@@ -59,7 +59,10 @@ export function expandShortHeartbeat(
 /** The counters that change in every heartbeat. */
 const COUNTER_FIELDS = new Set(["seq", "listening", "lent"]);
 
-/** Whether two messages are equal except for their counters. */
+/**
+ * Whether two messages are equal except for the fields that change in every heartbeat
+ * (`COUNTER_FIELDS`).
+ */
 export function equalsIgnoringCounters(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (!isObject(one) || !isObject(other)) return false;

@@ -13,10 +13,13 @@ import {
   TTL,
 } from "./arbiter_simulation.ts";
 
-/** The time for two requests, rounded up to the simulation's steps. */
+/**
+ * The time in milliseconds for two requests to the arbiter, rounded up to the simulation's clock
+ * ticks.
+ */
 const SOON = 100;
 
-/** Two nodes, of which n1 has the vote and n2 has read the store. */
+/** A simulation of two nodes in which n1 has the arbiter's vote and n2 has read the store. */
 function wonByFirst(): ArbiterSimulation {
   const contest = new ArbiterSimulation(2, 1, NO_FAULTS);
   const [n1] = contest.nodes;
@@ -47,7 +50,7 @@ Deno.test("a node keeps the arbiter's vote for as long as it needs it, even if a
   assertEquals([gaps, contest.holders()], [0, ["n1"]]);
 });
 
-Deno.test("a released vote is acquired immediately, and the previous owner sees the new one", () => {
+Deno.test("a node acquires a released arbiter vote immediately, and the previous owner sees the new owner", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.want(n1!, false);
@@ -127,7 +130,7 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, a node counts the vote only a quarter of ttl after another last did", () => {
+Deno.test("under random faults, a node never counts the arbiter's vote until a quarter of ttl after another node last counted it", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,

@@ -42,12 +42,15 @@ export type PlantedArbiterBug = StoreFault | "countsFromAnswer";
 
 /** The rates of the injected faults. All zeros means no faults. */
 export interface FaultRates {
-  /** The messages that are lost, or `late`, out of every thousand. */
+  /** How many messages out of every thousand are lost (`lost`) or delayed (`late`). */
   readonly lost: number;
   readonly late: number;
   /** The maximum delay of a late message. */
   readonly lateBy: Millis;
-  /** This field and the following ones are occurrences per thousand seconds. */
+  /**
+   * How often the store expires a lease early. This and the following fields are occurrences per
+   * thousand seconds.
+   */
   readonly endsEarly: number;
   readonly pauses: number;
   readonly restarts: number;
@@ -206,14 +209,14 @@ export class ArbiterSimulation {
   }
 
   /**
-   * Delivers a request to the store, runs its two phases with separate delays, and delivers the
-   * response.
+   * Simulates a request: it reaches the store, which updates first the lease and then the vote's
+   * record, and the response returns. Each stage has its own delay.
    */
   #send(node: Contestant, request: ArbiterRequest): void {
     const { life } = node;
     const answer = (answer: ArbiterAnswer) => this.#answer(node, life, request.id, answer);
-    // Like the daemon, report a timeout whatever happens to the request. Sometimes that report is
-    // late.
+    // Like the daemon, always deliver a timeout result, which is ignored if the response came
+    // first. Sometimes the timeout is delivered late.
     const givenUpAt = this.time + CONFIG.timeout * this.#random.pick([1, 1, 1.9]);
     this.#queue.push({
       at: givenUpAt,
@@ -259,8 +262,9 @@ export class ArbiterSimulation {
   }
 
   /**
-   * Checks that a node begins to count the vote only a quarter of `ttl` after any other node did,
-   * which is the time to stop resources. A node that released the vote is exempt.
+   * Checks that a node begins to count the vote at least a quarter of `ttl` after any other node
+   * last counted it, which is the time allowed for stopping resources. A node that released the
+   * vote is exempt.
    */
   #checkExclusion(node: Contestant): void {
     const holds = this.#counts(node);

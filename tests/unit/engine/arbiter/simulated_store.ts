@@ -31,9 +31,9 @@ export class SimulatedStore {
   }
 
   /**
-   * Runs the first of a request's two phases: the lease, then the record (`endWith`). Returns the
-   * granted lease's ID. If `isDeposed` is set, a former etcd leader handles the renewal, so it has
-   * no effect.
+   * Runs the first phase of a request, which grants or renews the lease; `endWith` then handles the
+   * vote's record. Returns the granted lease's ID. If `isDeposed` is set, a former etcd leader
+   * handles the renewal, so it has no effect.
    */
   beginWith(request: ArbiterRequest, now: Millis, isDeposed: boolean): string {
     this.#endLeases(now);

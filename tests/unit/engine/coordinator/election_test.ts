@@ -76,7 +76,7 @@ Deno.test("a ready node without a DC claims an epoch above every counter that it
   assertEquals(decided({ highest: 2, peers: [peer(N2, { highest: 9 })] }), "claim 10");
 });
 
-Deno.test("the node with the arbiter's vote claims the epoch ahead of the first configured node", () => {
+Deno.test("the node with the arbiter's vote becomes DC in preference to the first configured node", () => {
   const voter = peer(N2, { lent: 500 });
   assertEquals(electCoordinator({ ...ALONE, peers: [voter] }), {
     kind: "apart",
@@ -86,7 +86,7 @@ Deno.test("the node with the arbiter's vote claims the epoch ahead of the first 
   assertEquals(decided({ hasVote: true, peers: [voter] }), "claim 1");
 });
 
-Deno.test("the node with the arbiter's vote outbids a DC that lacks quorum", () => {
+Deno.test("the node with the arbiter's vote takes over from a DC that lacks quorum", () => {
   const without = { ...leads(epoch(3)), leads: { members: [N2], quorum: false } };
   const peers = [peer(N2, without)];
   assertEquals(decided({ hasVote: true, peers }), "claim 4");
@@ -103,7 +103,7 @@ Deno.test("a node follows a peer that claims an epoch, even while it is starting
   );
 });
 
-Deno.test("a node follows the highest of several claims, and the later generation breaks a tie", () => {
+Deno.test("a node follows the DC with the highest epoch, and the DC with the later generation if two epochs are equal", () => {
   const peers = [peer(N2, leads(epoch(3))), peer(N3, leads(epoch(4, N3)))];
   assertEquals(decided({ peers }), "follow n3 in 4");
   const tied = [peer(N2, leads(epoch(3, N2, 2))), peer(N3, leads(epoch(3, N3, 1)))];
@@ -134,7 +134,7 @@ Deno.test("a DC claims a new epoch if a peer has seen a later one than its own",
   assertEquals(decided({ ...view, highest: 3, peers: [accepted] }), "claim 4");
 });
 
-Deno.test("without a claim, the first ready node in the configuration claims an epoch", () => {
+Deno.test("if there is no DC, the first ready node in the configuration becomes DC", () => {
   assertEquals(decided({ peers: [peer(N2), peer(N3)] }), "claim 1");
   assertEquals(
     decided({ order: [N2, N1, N3], peers: [peer(N2)] }),
@@ -144,7 +144,7 @@ Deno.test("without a claim, the first ready node in the configuration claims an 
   assertEquals(decided({ order: [N2, N1, N3], peers: [leaving] }), "claim 1");
 });
 
-Deno.test("the node that reaches more peers claims the epoch ahead of the first configured node", () => {
+Deno.test("the node that reaches more peers becomes DC in preference to the first configured node", () => {
   const peers = [peer(N2, { hears: [echoOf(N3)] })];
   assertEquals(decided({ peers }), "apart: this node is waiting for n2 to become DC");
   assertEquals(decided({ hears: 1, peers }), "claim 1");
@@ -155,7 +155,7 @@ Deno.test("a node that is still being added is not a candidate, however many pee
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 
-Deno.test("a DC does not outbid a later claim that only a peer has received so far", () => {
+Deno.test("a DC does not start a higher epoch if a peer follows a newer DC whose own announcement has not arrived yet", () => {
   const follower = peer(N3, { epoch: epoch(4), coordinator: N2, highest: 4 });
   const view = {
     leading: true,

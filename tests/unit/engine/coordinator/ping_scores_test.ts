@@ -14,7 +14,7 @@ const ping = (name: typeof GATE): PingConfig => ({
 });
 const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
 
-/** Scores in which both nodes have reached both ping nodes for deadtime. */
+/** `PingScores` in which both nodes have reached both ping nodes for deadtime. */
 function settled(): PingScores {
   const reach = new PingScores(CONFIG);
   for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));
@@ -67,7 +67,7 @@ Deno.test("a ping outage shorter than deadtime does not change the scores", () =
   assertEquals(numbers(reach), [2, 2]);
 });
 
-Deno.test("a node that has left has no ping score and does not restart the dampening", () => {
+Deno.test("a node that has left has no ping score, and its departure does not restart the dampening timer", () => {
   const reach = settled();
   reach.forget(N2);
   assertEquals(reach.deadline(), Infinity);
