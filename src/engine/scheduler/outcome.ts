@@ -1,8 +1,8 @@
 /**
- * Simulates a successful transition, to produce the input of the next plan.
+ * Simulates the successful execution of a plan, to produce the input of the next plan.
  *
- * Facts change only as agent results would change them. A request to another part of the cluster,
- * such as a shutdown or a cleanup, changes nothing, because no result confirms it.
+ * Resource states change only as agent results would change them. A request to another part of the
+ * cluster, such as a shutdown or a cleanup, changes nothing, because no result confirms it.
  */
 import { isTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
@@ -51,8 +51,8 @@ export function inputAfterPlan(
 }
 
 /**
- * Converts actions to history steps. Deletions, fail count resets and notifications are not
- * recorded.
+ * Converts executed actions to updates of the nodes' operation histories. History deletions, fail
+ * count resets and notifications are omitted.
  */
 const stepsOf = (order: readonly GraphAction[], names: HistoryNames): readonly HistoryStep[] =>
   order.flatMap((action): readonly HistoryStep[] => {
@@ -98,7 +98,10 @@ function switchedOff(node: NodeInput): NodeInput {
   };
 }
 
-/** The fact after a successful action. Null if the action is not recorded. */
+/**
+ * Returns the resource's state on a node after the action has succeeded. Null if the action leaves
+ * no record in the operation history.
+ */
 function outcomeOf(
   { task, interval, expects }: GraphAction,
   resource: Primitive,
@@ -143,7 +146,7 @@ function outcomeOf(
 const activeRole = (resource: Primitive): "started" | "unpromoted" =>
   cloneOf(resource)?.promotable ? "unpromoted" : "started";
 
-/** The fact after a probe that returns its expected result. */
+/** Returns the resource's state on a node after a probe that returned its expected result. */
 function probed(before: ResourceFact, expects: number | null): ResourceFact {
   const fact = { ...before, pending: null };
   if (expects === OCF.notRunning) return { ...fact, role: "stopped" };
@@ -182,7 +185,10 @@ function recovered(fact: ResourceFact): ResourceFact {
   };
 }
 
-/** A mutable table of facts by node and resource, which preserves their recorded order. */
+/**
+ * A mutable table of resource states by node and resource, which preserves the order in which they
+ * were recorded.
+ */
 class FactTable {
   readonly #byNode = new Map<string, Map<string, ResourceFact>>();
 

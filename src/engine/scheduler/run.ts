@@ -63,8 +63,8 @@ export function runToCompletion<Result>(stages: Generator<void, Result>): Result
 }
 
 /**
- * Makes actions that have an obstacle unrunnable. Flag propagation later blocks the actions that
- * need them.
+ * Makes the starts and promotions that `input.obstacles` blocks unrunnable. The ordering stage
+ * later blocks the actions that depend on them.
  */
 function applyObstacles({ input, byId }: WorkingSet): void {
   const held = Map.groupBy(input.obstacles ?? [], ({ task, resource }) => `${task} ${resource}`);

@@ -5,8 +5,9 @@ import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * Blocks the colocation dependents of an unrunnable start or promote, unless another instance can
- * still run that task.
+ * If `action` is an unrunnable start or promote, makes the resources that have a mandatory
+ * colocation with its resource unrunnable too. Does nothing if another instance can still run that
+ * task.
  */
 export function blockDependents(s: FlagPropagation, action: GraphAction): void {
   const { resource, task, runnable } = action;

@@ -1,4 +1,7 @@
-/** Propagates action flags along the edges until they reach a fixed point. */
+/**
+ * Propagates the flags `optional` and `runnable` along the action graph's edges until nothing
+ * changes any more.
+ */
 import type {
   GraphAction,
   OutgoingEdge,
@@ -17,8 +20,8 @@ export const CHANGED = { nothing: 0, first: 1, then: 2 } as const;
 const MAX_UPDATE_DEPTH = 150;
 
 /**
- * Cached flags of a group's or clone's action on a node, valid while `stateOf` still returns
- * `state`.
+ * The cached flags of a group's or clone's action on a node. They are valid as long as the action's
+ * version number (`FlagPropagation.stateOf`) equals `state`.
  */
 interface CachedFlags {
   readonly node: SchedulerNode | null;
@@ -27,8 +30,9 @@ interface CachedFlags {
 }
 
 /**
- * Drives flag propagation. It counts the flag changes of each action, so that an ordering is
- * evaluated again only if one of its actions has changed.
+ * Propagates the flags `optional` and `runnable` through the action graph. It counts the flag
+ * changes of each action, so that an ordering is evaluated again only if one of its two actions has
+ * changed.
  */
 export class FlagPropagation {
   /** A logical clock: the total number of flag changes. */
@@ -37,7 +41,9 @@ export class FlagPropagation {
   readonly #actions: Uint32Array;
   /** The number of flag changes within each group or clone, by resource index. */
   readonly #resources: Uint32Array;
-  /** By action id: the value of `clock` when the action's orderings were last found consistent. */
+  /**
+   * By action id: the value of `clock` when evaluating the action's orderings last changed nothing.
+   */
   readonly #settled: Float64Array;
   readonly #wholeFlags = new Map<GraphAction, CachedFlags>();
   readonly #nodeFlags = new Map<GraphAction, CachedFlags>();
@@ -90,8 +96,8 @@ export class FlagPropagation {
   }
 
   /**
-   * The flags of an action for an ordering whose other action is on `node`. A clone's action stays
-   * runnable if it is runnable on any node.
+   * Returns the flags that `action` has in an ordering with another action on `node`. A clone's
+   * action counts as runnable if it is runnable on any node.
    */
   flagsForOrdering(action: GraphAction, node: SchedulerNode | null): number {
     const flags = this.flagsOf(action, null);

@@ -52,7 +52,8 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
     orderTasks(working, resource, "demote", resource, "stop", ORDER.impliesFirstIfPromoted);
     orderTasks(working, resource, "start", resource, "promote", needsFirst);
   }
-  // A history that a probe is about to replace need not be deleted first.
+  // Delete the resource's history on a node before probing it there. A required probe cancels the
+  // deletion, because its result replaces the history.
   orderTasks(working, resource, "delete", resource, "monitor", sameNode | cancelsFirst);
   if (working.input.options.shutdownLock !== null) {
     orderTasks(working, resource, "lrm_delete", resource, "monitor", sameNode | cancelsFirst);
@@ -66,7 +67,10 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
 
 const isInPromotable = (resource: Resource): boolean => cloneOf(resource)?.promotable === true;
 
-/** A node is unfenced after the resource has stopped there, and before it starts there. */
+/**
+ * Orders the unfencing of each allowed node after the resource's stop there and before its start
+ * there.
+ */
 function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   for (const node of working.nodes) {
     if (resource.allowed.scores[node.index] === ABSENT) continue;
@@ -114,7 +118,8 @@ function orderGroup(working: WorkingSet, group: Group): void {
       orderAfter(working, previous, member);
     }
     if (member.runningOn.length > 0) {
-      // Active members must stop in order even if a member between them is inactive.
+      // Stop this member before the previous active member, even if an inactive member lies between
+      // them.
       const gap = group.ordered && previous?.runningOn.length === 0;
       if (gap && lastActive !== null) {
         orderTasks(working, member, "stop", lastActive, "stop", optional);
@@ -164,8 +169,8 @@ function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive)
 }
 
 /**
- * Orders the instances between the clone's pseudo actions. In an ordered clone, they also run in
- * sequence.
+ * Orders the instances' actions between the clone's pseudo actions, such as `start` and `running`.
+ * In an ordered clone, the instances also start and stop one after another.
  */
 function orderClone(working: WorkingSet, clone: Clone): void {
   orderTasks(working, clone, "stopped", clone, "start", optional);
@@ -200,7 +205,10 @@ function orderInstance(
   if (chained !== null) orderTasks(working, instance, "stop", chained, "stop", optional);
 }
 
-/** All demotes and stops come before any start or promote. */
+/**
+ * Orders the role changes of a promotable clone, so that all demotes and stops come before any
+ * start or promote.
+ */
 function orderRoles(working: WorkingSet, clone: Clone): void {
   orderTasks(working, clone, "stopped", clone, "start", optional);
   orderTasks(working, clone, "stopped", clone, "promote", optional);

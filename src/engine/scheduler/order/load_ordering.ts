@@ -1,4 +1,7 @@
-/** Utilization: stops free capacity before starts take it. */
+/**
+ * Orderings for utilization-based placement: on each node, resources stop and free their capacity
+ * before others start.
+ */
 import {
   ABSENT,
   type GraphAction,
@@ -10,8 +13,8 @@ import {
 import { newOrdering, pseudoAction } from "../graph/mod.ts";
 
 /**
- * Orders a resource's stops and starts around the `load_stopped` pseudo actions, if the placement
- * strategy uses utilization.
+ * If the placement strategy uses utilization, orders a resource's stops before, and its starts
+ * after, each node's `load_stopped` pseudo action.
  */
 export function addUtilizationOrderings(working: WorkingSet, resource: Primitive): void {
   if (working.input.options.placementStrategy === "default") return;

@@ -39,7 +39,8 @@ function add(action: GraphAction): void {
 }
 
 /**
- * Fast path: edges that are strictly ascending by action id, as most are, contain no duplicates.
+ * Whether the edges are sorted by strictly ascending action id. Most edge lists are, and then need
+ * no search for duplicates.
  */
 function isAscending(edges: readonly IncomingEdge[]): boolean {
   for (let index = 1; index < edges.length; index += 1) {
@@ -65,7 +66,10 @@ function mergeDuplicates(edges: IncomingEdge[]): void {
   }
 }
 
-/** Whether an action is executed, or is a pseudo action that orders executed actions. */
+/**
+ * Whether an action belongs in the plan: it will be executed, or it is a pseudo action that orders
+ * executed actions.
+ */
 function belongsToPlan(action: GraphAction): boolean {
   const { resource, node, task } = action;
   if (!action.runnable || (action.optional && !action.shown)) return false;
@@ -75,7 +79,7 @@ function belongsToPlan(action: GraphAction): boolean {
   }
   if (action.pseudo || task === "stonith" || task === "do_shutdown") return true;
   if (node === null) return false;
-  // The DC deletes histories, so the node need not be online.
+  // Deleting a resource's history does not need the node to be online, because the DC does it.
   return task === "delete" || task === "lrm_delete" || (node.online && !node.unclean);
 }
 
@@ -126,7 +130,10 @@ function antiColocationOrderingApplies(
   return !optional && (node === null || action.node === null || node === action.node);
 }
 
-/** A failed, unmanaged instance does not block the stop of its clone. */
+/**
+ * Whether an action of a clone would wait for the stop of a failed, unmanaged resource. Such a stop
+ * must not block the clone.
+ */
 function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolean {
   return resource !== null && resource !== action.resource && resource.failed &&
     !resource.managed && action.resource?.kind === "clone";

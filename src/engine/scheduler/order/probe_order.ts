@@ -33,8 +33,9 @@ const isUndoing = ({ task, pseudo, resource }: GraphAction): boolean =>
   (task === "stop" || task === "demote") && !pseudo && resource?.kind === "primitive";
 
 /**
- * Starting this resource may restart others. Orders their stops after its probes, which may find it
- * already running. Source: add_restart_orderings_for_probe.
+ * Starting `resource` may restart the resources that depend on it. This orders their stops after
+ * the probes of `resource`, which may find it already running. Source:
+ * add_restart_orderings_for_probe.
  */
 function orderBeforeRestarts(
   working: WorkingSet,
@@ -85,8 +86,9 @@ function undoing({ task }: GraphAction, resource: Primitive): readonly GraphActi
 }
 
 /**
- * The edges to actions that become required with this one. For a group or clone these include its
- * children's actions, and for an interleaved clone only those of the instance on the same node.
+ * Returns the outgoing edges to the actions that become required if `action` does. For a group or
+ * clone these include its children's actions; for an interleaved clone, only those of the instance
+ * on the same node as `probed`.
  */
 function followers(
   working: WorkingSet,
@@ -109,8 +111,8 @@ function followers(
 }
 
 /**
- * Actions that wait for a resource's stop also wait for its probes, which may show that the stop is
- * needed. Source: add_probe_orderings_for_stops.
+ * Makes the actions that are ordered after a resource's stop also wait for its probes, which may
+ * show that the stop is needed. Source: add_probe_orderings_for_stops.
  */
 function orderBeforeFollowers(
   ordering: Ordering,

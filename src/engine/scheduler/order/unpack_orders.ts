@@ -40,11 +40,14 @@ function inverse(action: OrderedAction): OrderedAction {
   }
 }
 
-/** `serialize` only prevents concurrent actions, so it has no reverse direction. */
+/**
+ * Returns whether an order constraint also applies in reverse. One of kind `serialize` never does,
+ * because it only prevents concurrent actions.
+ */
 const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSets): Symmetry =>
   symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
 
-/** The flags of an ordering (ordering_flags_for_kind). */
+/** Returns the `ORDER` flags for an order constraint of this kind (ordering_flags_for_kind). */
 function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
   switch (kind) {
     case "optional":
@@ -91,8 +94,8 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
 }
 
 /**
- * The number of instances of `first` that must be runnable (clone-min, require-all = false), or 0
- * for an ordinary ordering.
+ * Returns how many instances of the clone `first` must be runnable before the ordered action may
+ * run (clone-min, or 1 for require-all = false). Returns 0 if the constraint sets no such minimum.
  */
 function enoughInstances(first: Resource, order: OrderConstraint): number {
   if (first.kind !== "clone") return 0;
@@ -132,8 +135,8 @@ interface OrderedSet {
 }
 
 /**
- * Orders the members of each set, and adjacent sets. An unknown member skips the rest of the
- * constraint.
+ * Creates the orderings of a constraint with resource sets: within each set, and between adjacent
+ * sets. If a set names an unknown resource, the rest of the constraint is skipped.
  */
 function orderSets(working: WorkingSet, sets: OrderSets): void {
   let last: OrderedSet | null = null;
@@ -217,8 +220,8 @@ function orderBetween(
 }
 
 /**
- * The members that are ordered against an adjacent set: the first or last of a sequence, or
- * otherwise all.
+ * Returns the members of a resource set that are ordered against an adjacent set: only its first or
+ * last member if the set is a sequence, and otherwise all members.
  */
 function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
   if (!set.input.orderedByEnds) return set.members;

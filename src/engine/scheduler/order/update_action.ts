@@ -16,13 +16,17 @@ import { blockDependents } from "./block_dependents.ts";
 import { completionTaskOf, latestAction, orderActions, ownActionFlags } from "../graph/mod.ts";
 import { updateEdge } from "./update_edge.ts";
 
-/** Evaluates each ordering that ends at `then` once, and propagates changes immediately. */
+/**
+ * Evaluates once each ordering that ends at the action `then`, and immediately propagates any flag
+ * change to the neighboring actions.
+ */
 export function updateActionForOrderings(s: FlagPropagation, then: GraphAction): void {
   const wasRunnable = then.runnable;
   const before = allFlags(then);
   if (then.requiresAny) beginCount(then);
   let changed: number = CHANGED.nothing;
-  // Newest edge first. Edges that are added during the loop are not visited here.
+  // Visit the newest edge first, as Pacemaker does. Edges that are added during the loop are not
+  // visited.
   for (let index = then.before.length - 1; index >= 0; index -= 1) {
     const edge = then.before[index] as IncomingEdge;
     if (edge.type === ORDER.none) continue;
@@ -32,7 +36,8 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
     const seenThen = s.stateOf(then);
     if (edge.seenFirst === seenFirst && edge.seenThen === seenThen && !counts) continue;
     const now = updateOne(s, edge, then);
-    // Store the versions from before the update, so that a change causes one more evaluation.
+    // Store the two actions' version numbers from before the update, so that the edge is evaluated
+    // once more if the update changed either action.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
     changed = (changed & ~CHANGED.first) | now;
@@ -76,7 +81,7 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   if (end !== first) {
     if (!orderActions(end, then, edge.type)) return CHANGED.nothing;
     edge.type = ORDER.none;
-    // The replacement ordering has not been evaluated yet.
+    // Report `then` as changed, so that its new edge from the completion action is evaluated.
     s.touch(then);
     return CHANGED.then;
   }
@@ -102,9 +107,9 @@ function cancel(s: FlagPropagation, action: GraphAction): void {
 }
 
 /**
- * An ordering after a group's or clone's action must wait for its completion, or for its
- * post-notifications if it has any. Returns that completion action, or else `first`. Source:
- * action_for_ordering.
+ * Returns the action that `then` must really wait for. If `first` belongs to a group or clone, that
+ * is its completion action (such as `running` for `start`) or the end of its post-notifications;
+ * otherwise it is `first`. Source: action_for_ordering.
  */
 function completionActionFor(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;

@@ -7,8 +7,9 @@ import { isInterleaved, type OrderingUpdate, updateOrderedActions } from "./upda
 const BOTH = FLAG.optional | FLAG.runnable;
 
 /**
- * Returns the `CHANGED` bits. `firstFlags` and `thenFlags` are the actions' effective flags, which
- * include those of members and instances.
+ * Applies an edge's `ORDER` flags to its two actions, and returns `CHANGED` bits for those that
+ * changed. `firstFlags` and `thenFlags` are the actions' flags, including the effect of group
+ * members and clone instances.
  */
 export function updateEdge(
   s: FlagPropagation,
@@ -19,7 +20,7 @@ export function updateEdge(
 ): number {
   const first = edge.action;
   let changed: number = CHANGED.nothing;
-  // Limits the update of a clone to its instances on this node.
+  // If the action belongs to a clone, only the instances on this node are updated.
   let node = then.node;
   if (has(edge, ORDER.impliesThenThere)) {
     edge.type = (edge.type & ~ORDER.impliesThenThere) | ORDER.impliesThen;
@@ -73,7 +74,10 @@ export function updateEdge(
 
 const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
-/** Clears a flag. Returns the `CHANGED` bit `whose` if the flag was set. */
+/**
+ * Clears an action's flag. Returns `whose`, a `CHANGED` bit, if the flag was set, and otherwise
+ * `CHANGED.nothing`.
+ */
 const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
   clearFlag(action, flag, s.touch) ? whose : CHANGED.nothing;
 
@@ -86,15 +90,18 @@ function countRunnable(then: GraphAction): number {
 }
 
 /**
- * An optional ordering changes no flags, but must be passed on to interleaved instances and cloned
- * groups.
+ * Whether an optional ordering must be passed on to the instances of the clone that `then` belongs
+ * to. This is the case for interleaved clones and cloned groups.
  */
 function tiesInstances(first: GraphAction, then: GraphAction): boolean {
   if (then.resource?.kind !== "clone") return false;
   return then.resource.children[0]?.kind === "group" || isInterleaved(first, then);
 }
 
-/** Marks pseudo actions that enter the plan, even if optional, to bracket required actions. */
+/**
+ * Marks an optional pseudo action as `shown` if the edge links it to a required action, so that it
+ * still enters the plan.
+ */
 function showPoints(
   edge: IncomingEdge,
   then: GraphAction,
@@ -113,8 +120,8 @@ function showPoints(
 const CONSEQUENCES = ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart;
 
 /**
- * Whether the edge begins at the unrunnable stop of a blocked resource, which makes the next action
- * unrunnable.
+ * Whether the edge begins at the unrunnable stop of a blocked, unmanaged resource. The action at
+ * its other end must then become unrunnable.
  */
 function isStuckStop(edge: IncomingEdge): boolean {
   if (!has(edge, CONSEQUENCES)) return false;

@@ -37,8 +37,8 @@ export interface OrderingUpdate {
 }
 
 /**
- * Applies the ordering according to the kind of the affected resource, `whose`. Returns the
- * `CHANGED` bits.
+ * Applies one `ORDER` flag to a pair of actions, and also to the children's actions if the affected
+ * resource `whose` is a group or clone. Returns `CHANGED` bits for the actions that changed.
  */
 export function updateOrderedActions(
   s: FlagPropagation,
@@ -183,7 +183,8 @@ function updatePair(
   let changed: number = CHANGED.nothing;
   if (stateOf(then) !== thenBefore) {
     changed |= CHANGED.then;
-    // Update immediately, to order the stop and start of a member of a cloned group.
+    // Re-evaluate a child resource's action immediately. Otherwise the stop and start of a member
+    // of a cloned group would not be ordered.
     if ((then.resource?.parent ?? null) !== null) s.update(then);
   }
   if (stateOf(first) !== firstBefore) changed |= CHANGED.first;
@@ -215,7 +216,7 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
  */
 function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
   const wanted = (filter & FLAG.optional) !== 0 && !then.optional;
-  // A resource that cannot start again must still stop.
+  // If a resource's start is unrunnable, its stop must still happen.
   const stuck = (filter & FLAG.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;

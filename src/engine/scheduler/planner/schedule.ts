@@ -46,7 +46,8 @@ interface Plan extends Transition {
 /** Runs all stages of planning, including cycle detection and the final check. */
 export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
-  // All targets have been reached, so choose the best nodes again.
+  // The units have reached the target nodes that earlier plans chose. Plan again without those
+  // targets, in case better nodes exist now.
   if (input.targets.length > 0 && isIdlePlan(plan)) {
     return yield* checkedPlan({ ...input, targets: [] });
   }
@@ -109,8 +110,8 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     actions: [...actions, ...gratuitousArpActions(actions, input)],
     blocked: onePerUnit(withColocationBlocks(
       [
-        // Use the uncorrected plan, because a corrected one lacks the waiting starts and their
-        // reasons.
+        // Use the first scheduler run's result, because a corrected run omits the waiting starts
+        // and thus the reasons why they are blocked.
         ...blockedUnits(first, live, input, placements, actions),
         ...blockedByFencing(read.postponed, live, input),
         ...blocked,
@@ -137,8 +138,8 @@ const busyIn = ({ nodes }: ScheduleInput): BusyPredicate => (id, name, wanted) =
 };
 
 /**
- * Adds the units that a colocation blocks. Each block is temporary only if the other unit's block
- * is, or if the plan changes that unit.
+ * Adds the units whose start a colocation blocks. Such a block is temporary only if the
+ * colocation's other unit is itself temporarily blocked, or is changed by the plan.
  */
 const withColocationBlocks = (
   blocked: readonly BlockedUnit[],
@@ -154,13 +155,19 @@ const withColocationBlocks = (
 const onePerUnit = (blocked: readonly BlockedUnit[]): readonly BlockedUnit[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
-/** While the plan is paused, a block that waits for other units to change becomes permanent. */
+/**
+ * Marks a block that waits for other units to change as permanent, for use while a scheduling cycle
+ * pauses the plan.
+ */
 const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
   ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)
     ? { ...blocked, passing: false }
     : blocked;
 
-/** Pauses a cycle: no action of the plan begins. */
+/**
+ * Pauses the plan because of a scheduling cycle: removes all actions except gratuitous ARP, and
+ * reports the affected units as blocked.
+ */
 function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));
   const staying = [...unitsIn(changes, input)].map((unit): BlockedUnit => ({
@@ -171,8 +178,8 @@ function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   return {
     ...plan,
     actions: plan.actions.filter(({ kind, after }) => kind === "announce" && after.length === 0),
-    // The cycle reasons take precedence, because the plan's own reasons assume that its actions
-    // run.
+    // List the scheduling cycle first, so that it becomes each unit's reason. The plan's own
+    // reasons assume that its actions run.
     blocked: onePerUnit([...staying, ...plan.blocked.map(asPermanentBlock)]),
   };
 }

@@ -25,8 +25,8 @@ import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
 
 /**
- * `obstructed` lists the resources that cannot start on any node now. `mayMove` identifies those
- * that may leave their node despite stickiness.
+ * Describes which resources can move. `obstructed` has those that cannot start on any node now.
+ * `mayMove` is true for those that may leave their node despite stickiness.
  */
 interface MoveConditions {
   readonly obstructed: ReadonlySet<string>;
@@ -43,7 +43,10 @@ export const temporaryLocations = (
   ...unfencingBans(input),
 ];
 
-/** The name of each constraint appears in explanations, so it includes the command that lifts it. */
+/**
+ * Converts the administrator's runtime bans to location constraints. Each constraint's name is
+ * shown in explanations, so it includes the command that lifts the ban.
+ */
 const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocation[] =>
   bans.flatMap((ban) =>
     nodes.filter(({ name }) => bansNode(ban, name)).map(({ name }) => ({
@@ -124,12 +127,15 @@ function preferLastActiveNode(
 }
 
 /**
- * The score of a move. It exceeds the sum of all preferences, but is below INFINITY, which would
- * hide all other differences between nodes.
+ * The location score that `hb move` gives the target node. It exceeds the sum of all configured
+ * preferences, but is below INFINITY, which would hide all other differences between nodes.
  */
 const MOVE_SCORE: Score = INFINITY / 2;
 
-/** The locations for an administrator's move, either to a node or away from the active node. */
+/**
+ * Returns the location constraints for an administrator's move of the unit, either to a given node
+ * or away from the active node.
+ */
 function byMove(
   unit: Unit,
   activeNodes: readonly ClusterNodeState[],
@@ -196,7 +202,10 @@ function byPingNodes(
   });
 }
 
-/** A virtual IP prefers the nodes with the best connectivity. If none of them can run it, it stays. */
+/**
+ * Returns location constraints that make a unit with a virtual IP prefer the nodes whose interface
+ * has the best connectivity. No node is banned, so the unit stays if none of those can run it.
+ */
 function byConnectivity(unit: Unit, { nodes }: ScheduleInput): readonly PlannerLocation[] {
   const without = nodesWithWorseConnectivity(unit, nodes);
   const [worse] = without;
@@ -254,8 +263,8 @@ export function worsePingNodeThan(
 }
 
 /**
- * The score for each additional reachable ping node. Four times this score exceeds all preferences,
- * but not an administrator's move.
+ * The location score for each additional ping node that a node reaches. Four times this score
+ * exceeds all configured preferences, but not the score of an administrator's move.
  */
 const PING_NODE_SCORE: Score = INFINITY / 10;
 const MAX_PING_DIFFERENCE = 4;

@@ -59,12 +59,18 @@ export const configuredInstancesOf = (config: ClusterConfig): readonly Configure
   return instances;
 };
 
-/** A cache, because several stages of every plan need the instances. */
+/**
+ * Caches the result of `configuredInstancesOf` for each configuration, because several stages of
+ * every plan need it.
+ */
 const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredInstance[]>();
 
 const ONE: InstanceLimit = { active: 1, promoted: 0 };
 
-/** @param able the number of nodes that can run resources. */
+/**
+ * Returns how many nodes may run a resource of this clone, or a resource outside any clone, at the
+ * same time. `able` is the number of nodes that can run resources.
+ */
 const limitIn = (clone: CloneTraits | null, able: number): InstanceLimit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
@@ -73,7 +79,10 @@ const limitIn = (clone: CloneTraits | null, able: number): InstanceLimit =>
 
 export type InstanceLimitLookup = (id: ResourceId) => InstanceLimit;
 
-/** Returns a lookup of instance limits. An orphaned resource may be active on one node. */
+/**
+ * Returns a function that gives the number of nodes that may run a resource at the same time. For a
+ * resource that is no longer configured, it is 1.
+ */
 export function instanceLimitLookup(instances: readonly ConfiguredInstance[]): InstanceLimitLookup {
   const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
   return (id) => limits.get(id) ?? ONE;
@@ -104,7 +113,8 @@ export function resourceInputsOf(
   ): GroupInput => ({
     kind: "group",
     id: name,
-    // Set here, or it would be inherited from the clone, whose `ordered` is about its instances.
+    // Set `ordered` explicitly, or a cloned group would inherit it from its clone, where it refers
+    // to the instances instead of the members.
     meta: { ordered: true, ...applyOverrides(meta, [name, ...around], wishes) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),
@@ -202,8 +212,8 @@ const optional = <Fields extends object>(fields: Fields) =>
   ) as { [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
 
 /**
- * The stickiness of a resource that may move. It exceeds the sum of preferences, but not an
- * administrator's move.
+ * The maximum stickiness of a resource that is allowed to move. It exceeds the sum of the
+ * configured node preferences, but not the score of an administrator's move.
  */
 const LOW_STICKINESS: Score = 10_000;
 

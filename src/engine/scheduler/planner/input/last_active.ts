@@ -1,8 +1,8 @@
 /**
- * The DC's memory of the node on which each resource was last active or was last ordered to start.
+ * The DC's record of the node on which each resource was last active or was last ordered to start.
  *
- * Only `mayRunOn` uses it as evidence. All other uses are placement preferences. The memory ends
- * with the DC's epoch, so a new DC waits for every node whose state is unknown.
+ * Only `mayRunOn` relies on it for safety; all other uses are placement preferences. The record is
+ * discarded when the DC's epoch ends, so a new DC waits for every node whose state is unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
@@ -18,8 +18,9 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
   members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
 
 /**
- * Whether a node with an unknown state may run the resource. Only this DC can have started it since
- * it was last active, so an unreachable bystander delays no restart or move.
+ * Whether the resource may be running on a node whose state is unknown. If this DC knows where the
+ * resource was last active, no other node can have started it since, so an unreachable other node
+ * delays no restart or move.
  */
 export const mayRunOn = (
   id: ResourceId,

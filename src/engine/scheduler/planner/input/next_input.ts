@@ -1,7 +1,7 @@
 /**
- * Builds the input for the next plan. hb plans again after every step, and halfway through a move
- * another node may score higher than before. The previous plan's targets therefore persist until
- * they are reached or an external change occurs.
+ * Builds the input for the next plan. hb plans again after every completed action, and halfway
+ * through a move another node may score higher than before. The target nodes that the previous plan
+ * chose are therefore kept until they are reached or an external change occurs.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
@@ -24,8 +24,8 @@ export interface PreviousPlan {
 }
 
 /**
- * Combines the cluster state with the targets and history of the previous plan. `last` is null for
- * the first plan.
+ * Returns the planner's input: the cluster state, plus the target nodes and the cycle detection
+ * history from the previous plan. `last` is null for the first plan.
  */
 export function nextScheduleInput(
   last: PreviousPlan | null,
@@ -37,10 +37,11 @@ export function nextScheduleInput(
   }
   const { input, transition } = last;
   const wasIdle = isIdlePlan(transition);
-  // Only an external cause, such as a date rule, can end an idle state, so a new history begins.
+  // After a plan with nothing to do, only an external cause such as a date rule can lead to new
+  // actions, so cycle detection starts afresh.
   const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
-  // Changed attributes discard the targets: a newly started instance may now be the best one to
-  // promote.
+  // Discard the previous plan's target nodes if node attributes have changed, because a newly
+  // started instance may now be the best one to promote.
   const discardsTargets = wasIdle ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
@@ -56,8 +57,8 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
   textOf(one.attributes) === textOf(other?.attributes);
 
 /**
- * The targets that a plan passes to the next. A unit that is temporarily blocked and has no node
- * gets no target.
+ * Returns the target nodes that a plan passes on to the next plan. A unit that is temporarily
+ * blocked and would run nowhere gets no new target.
  */
 function targetsAfter(
   { input, transition: { actions, blocked } }: PreviousPlan,
@@ -82,8 +83,8 @@ export const hasExternalChange = (before: ScheduleInput, now: ScheduleInput): bo
 const textOf = (value: unknown): string => JSON.stringify(value);
 
 /**
- * A node that is briefly pending does not count as changed, because it reports its state
- * afterwards.
+ * Whether a node's state has changed in a way that hb's own actions cannot explain. Being briefly
+ * pending does not count, because the node reports its state afterwards.
  */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;

@@ -1,4 +1,7 @@
-/** The resources whose actions can wait for each other. */
+/**
+ * Finds the resources that constraints connect, whose actions may therefore have to wait for each
+ * other.
+ */
 import type { ClusterConfig } from "../../../../model/mod.ts";
 import { colocationClosureOf } from "./configured_input.ts";
 

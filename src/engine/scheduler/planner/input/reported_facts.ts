@@ -1,7 +1,7 @@
 /**
- * Converts the nodes' reports into the scheduler's nodes and resource facts. The scheduler needs a
- * role for every resource, so this file also decides how to represent a state that is still
- * unknown.
+ * Converts the nodes' reports into the scheduler's input about nodes and resource states. The
+ * scheduler needs a role for every resource, so this file also decides how to represent a state
+ * that is still unknown.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
@@ -301,7 +301,8 @@ function migrationFrom(
   );
   const there = target?.standing === "unclean" ? undefined : target?.resources?.[id];
   if (target === undefined) return { role: "started", fact: { failed: true } };
-  // Nothing is decided before the target has reported.
+  // The migration's target has not reported the resource's state yet, so the migration counts as
+  // neither completed nor failed.
   if (there === undefined || there.state === "unknown") {
     return { role: report.state === "stopped" ? "stopped" : "started", fact: {} };
   }
@@ -325,7 +326,8 @@ function migrationFrom(
 }
 
 /**
- * Whether the target has executed an action that was dispatched after the source's `migrate_to`.
+ * Whether the last action that the migration target executed (`there`) was dispatched after the
+ * source's `migrate_to` (`here`).
  */
 function isLater(there: OrderId | null, here: OrderId | null): boolean {
   if (there === null || here === null) return false;

@@ -116,7 +116,10 @@ export const isActiveStatus = ({ state, changing, migratedAway }: ResourceStatus
   state === "on" || state === "failed" || state === "stopFailed" ||
   (changing && state !== "unknown" && !migratedAway);
 
-/** The agent has succeeded, and its operation waits only for the health check. A stop may interrupt it. */
+/**
+ * Whether the resource's agent has finished a start, promote or migration, and the operation now
+ * waits only for the health check to pass. A stop may interrupt that wait.
+ */
 export function isAwaitingCheck({ resources, ordered }: ClusterNodeState, id: ResourceId): boolean {
   const { busy = null, check } = resources?.[id] ?? {};
   return check?.state === "pending" && (ordered[id] ?? busy) === busy &&

@@ -27,14 +27,20 @@ export interface ScheduleInput extends ClusterState {
  */
 export interface UnitTarget {
   readonly unit: UnitName;
-  /** The unit's name or, for a unique clone, the members of one instance. */
+  /**
+   * The scheduler resources that the target applies to: the unit itself or, for a unique clone, the
+   * members of one instance.
+   */
   readonly resources: readonly (UnitName | ResourceId)[];
   readonly nodes: ReadonlySet<NodeName>;
   /** The subset of `nodes` on which the unit should be promoted. */
   readonly promoted: ReadonlySet<NodeName>;
 }
 
-/** A fingerprint of the resource state, for cycle detection. */
+/**
+ * A fingerprint of the state of all resources, used to detect that plans have led back to an
+ * earlier state.
+ */
 export interface StateSummary {
   /** A hash of the state. Collisions are very unlikely. */
   readonly hash: number;
@@ -44,21 +50,27 @@ export interface StateSummary {
 
 export interface NodeSummary extends StateSummary, Pick<ClusterNodeState, "resources"> {
   /**
-   * The node's external conditions when it last accepted actions. Null if it has not accepted any
-   * yet.
+   * A comparison key of the node's membership state, configuration match, ping results and
+   * unfencing, from when it last accepted actions. Null if it has not accepted any yet.
    */
   readonly conditions: string | null;
 }
 
-/** The effects of hb's own actions since the last external change; see `rules/cycles.ts`. */
+/**
+ * The cluster states that hb's own actions have produced since the last external change.
+ * `rules/cycles.ts` uses them to detect plans that go in a loop.
+ */
 export interface PlanHistory {
-  /** The visited states, ending with the current one. */
+  /**
+   * The cluster states since the last external change, oldest first and ending with the current
+   * one.
+   */
   readonly states: readonly StateSummary[];
   /** The last reported state of each node. */
   readonly nodes: ReadonlyMap<NodeName, NodeSummary>;
-  /** Actions that were planned within this history and may still be running. */
+  /** Actions that were planned since the last external change and may still be running. */
   readonly pending: readonly PlannedAction[];
-  /** The number of times that the plan was retried after a cycle. */
+  /** How often the plan was retried after a scheduling cycle had paused it. */
   readonly retries: number;
 }
 

@@ -101,7 +101,10 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
   };
 }
 
-/** Adds probes and recurring monitors for display. In a running cluster each node schedules its own. */
+/**
+ * Adds probes and recurring monitors to the scheduler's input, so that simulations can show them.
+ * In a running cluster each node schedules its own.
+ */
 export function withMonitors(live: LiveSchedulerInput, { config }: ScheduleInput): SchedulerInput {
   return {
     ...live,

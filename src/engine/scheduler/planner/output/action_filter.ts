@@ -44,8 +44,8 @@ export interface FilteredActions {
   readonly actions: readonly PlannedAction[];
   readonly blocked: readonly BlockedUnit[];
   /**
-   * The starts that colocations block, in the order found, because a unit may wait for another
-   * blocked unit.
+   * The units whose start a colocation blocks. They are listed in the order found, because one may
+   * wait for a blocked unit that is listed earlier.
    */
   readonly separated: readonly ColocationBlock[];
 }
@@ -60,7 +60,9 @@ export interface ColocationBlock {
   readonly reason: Reason;
 }
 
-/** Removes the actions that break a rule, and all actions that depend on them. */
+/**
+ * Removes the planned actions that are unsafe or premature, and all actions that depend on them.
+ */
 export function filterActions(
   actions: readonly PlannedAction[],
   stalled: ExtractedPlan["stalled"],
@@ -89,7 +91,8 @@ export function filterActions(
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
-    // If a check depends on a delayed action, waiting for it would deadlock.
+    // Delay the actions that wait for a health check only if the check's own start stays in the
+    // plan. Otherwise each would wait for the other forever.
     if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
       left = delayed.left;
       separated = [...separated, ...delayed.separated];

@@ -85,7 +85,8 @@ export class ActionReasons {
   }
 
   #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
-    // Check the resource itself first, then the other members, because a group restarts together.
+    // Look for a fault in the resource itself first, then in the other members of its group, whose
+    // restart also restarts it.
     const members = this.#unitOf.get(resource.baseId)?.members ?? [];
     for (const id of [resource.baseId, ...members.map((member) => member.id)]) {
       const fault = this.#faultOf(id, node);

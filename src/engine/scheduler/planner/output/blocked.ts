@@ -24,7 +24,10 @@ import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { withNextAttempt } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-/** Returns the blocked units. A permanent reason takes precedence over a temporary one. */
+/**
+ * Returns the units that the plan cannot bring to their wanted state, each with one reason. A
+ * permanent reason takes precedence over a temporary one.
+ */
 export function blockedUnits(
   working: WorkingSet,
   live: SchedulerInput,
@@ -63,7 +66,10 @@ export function blockedUnits(
   });
 }
 
-/** The resource cannot be stopped, because its node does not accept actions at present. */
+/**
+ * The block reason for a resource that cannot be stopped because its node does not accept actions
+ * at present.
+ */
 const outOfReach = (resource: string, node: string): BlockReason => ({
   reason: { kind: "outOfReach", resource, node },
   passing: true,
@@ -90,7 +96,8 @@ const duplicatesOutOfReach = (
     : [];
 
 /**
- * The obstacles that block a start or promotion of the unit, or that pin it to its current node.
+ * Returns the reasons that currently block a start or promotion of the unit, or keep it on its
+ * current node because it cannot start elsewhere.
  */
 function heldByObstacles(
   instances: readonly Primitive[],
@@ -122,8 +129,9 @@ function isPinnedByBlockedStart({ node, candidates }: Placement): boolean {
 }
 
 /**
- * Reasons for members whose stop failed, or that failed with `on_fail = "block"`. Either the node
- * is fenced, or the resource stays blocked until an administrator intervenes.
+ * Returns a block reason for each member of the unit whose stop failed, or that failed with
+ * `on_fail = "block"`. Either its node is fenced, or it stays blocked until an administrator
+ * intervenes.
  */
 const leftFailed = (
   unit: Unit,
@@ -150,8 +158,8 @@ const leftFailed = (
   );
 
 /**
- * Reasons for members that have not been probed on the unit's node. They count as running until
- * then.
+ * Returns a block reason for each member of the unit that has not yet been probed on the unit's
+ * target node.
  */
 const notProbed = (
   unit: Unit,
@@ -168,8 +176,8 @@ const notProbed = (
   );
 
 /**
- * A temporary reason for an action that waits for a running operation. hb plans again when that
- * operation ends.
+ * Returns a temporary block reason if one of the unit's actions waits for a running operation. hb
+ * plans again when that operation ends.
  */
 const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockReason[] => {
   if (first === undefined) return [];
@@ -187,7 +195,8 @@ function noEligibleNode(
 ): readonly BlockReason[] {
   const { quorum, config } = input;
   const all = unitPrimitivesIn(working, unit);
-  // Members after one that an administrator has stopped are meant to be stopped too.
+  // Ignore the group members from the first one that an administrator has stopped, because they are
+  // meant to be stopped.
   const end = all.findIndex(({ meta }) => meta.targetRole === "stopped");
   const members = end < 0 ? all : all.slice(0, end);
   const unplaced = members.find((member) =>
@@ -220,9 +229,9 @@ const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
 });
 
 /**
- * Returns a reason if an assigned start or promotion depends on an unrunnable action. For a clone,
- * it does so only if no instance has or will get that role. `passing` is true if the action may
- * still become runnable.
+ * Returns a block reason if the unit's start or promotion on its assigned node depends on an
+ * unrunnable action. For a clone, it does so only if no instance has or will get that role.
+ * `passing` is true if the action may still become runnable.
  */
 function notRunnable(
   { clone }: Unit,

@@ -22,7 +22,10 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
-/** For each action that adds an instance or a promoted instance, the actions that remove one. */
+/**
+ * For each action that gives a node an instance or a promoted instance, the actions that take it
+ * away from a node again.
+ */
 const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
   start: ["stop", "migrate_to"],
   migrate_from: ["stop", "migrate_to"],
@@ -35,7 +38,10 @@ interface Violation {
   readonly node: NodeName;
 }
 
-/** Withholds unsafe actions and their dependents. Returns `plan` itself if it is safe. */
+/**
+ * Removes the actions that could run or promote a resource on more nodes than allowed, and the
+ * actions that depend on them. Returns `plan` itself if there are none.
+ */
 export function withholdUnsafeActions(
   plan: Transition,
   rules: Rules,
@@ -91,8 +97,8 @@ function violationsIn(
 }
 
 /**
- * Whether the resource may already have, on this node, the role that the action gives it on
- * another.
+ * Whether the resource may already be running on `node` while the action starts it on another node,
+ * or be promoted on `node` while the action promotes it elsewhere.
  */
 function mayConflict(
   { kind, resource }: PlannedAction,

@@ -51,7 +51,10 @@ const firstMember = (instance: Resource | undefined): Resource | undefined =>
 const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
-/** Without quorum, a unit has a node only if it already runs there and may keep running. */
+/**
+ * Returns the unit's node in a partition without quorum. It has one only if it already runs there
+ * and may keep running.
+ */
 function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
     task === "start" && !runnable
@@ -140,7 +143,8 @@ function failuresAgainst(
 }
 
 /**
- * Removes the constraint type that the scheduler prefixes to a name, where it would be redundant.
+ * Removes the redundant prefix `location ` or `colocation ` that the scheduler adds to a
+ * constraint's name.
  */
 const configuredName = (name: string): string =>
   name.replace(/^location /, "").replace(/^colocation colocation-/, "colocation-");

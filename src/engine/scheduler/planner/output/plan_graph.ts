@@ -48,8 +48,8 @@ export function conformToPlan(graph: WorkingSet, plan: Transition, input: Schedu
 }
 
 /**
- * Inserts fencing before all other actions, with the implied stops of the resources that `current`
- * shows on the fenced nodes.
+ * Inserts fencing actions before all other actions of the graph. It also adds the stops that
+ * fencing implies for the resources that run on the fenced nodes in `current`.
  */
 export function prependFencing(
   graph: WorkingSet,

@@ -25,8 +25,9 @@ const KINDS: ReadonlyMap<string, OrderAction> = new Map([
 ]);
 
 /**
- * Whether an action must wait for a running or dispatched operation of the resource on the node.
- * `wanted` is the action's task, or null if the action belongs to another resource.
+ * Returns whether an action must wait for a running or dispatched operation of `resource` on
+ * `node`. `wanted` is the waiting action's task, or null if that action belongs to another
+ * resource.
  */
 export type BusyPredicate = (
   resource: ResourceId,
@@ -39,7 +40,10 @@ export interface ExtractedPlan {
   readonly actions: readonly PlannedAction[];
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
   readonly postponed: readonly PostponedAction[];
-  /** Stops and demotions in `actions` that must not run, because a dependent cannot be stopped. */
+  /**
+   * The stops and demotions in `actions` that must not run because a resource that depends on
+   * theirs cannot be stopped, each with the reason.
+   */
   readonly stalled: ReadonlyMap<ActionId, Reason>;
 }
 
@@ -187,7 +191,10 @@ class PrerequisiteCollector {
   waits = false;
   /** A node that must be fenced first, or null. */
   fenced: NodeName | null = null;
-  /** Failed resources that keep an earlier group or clone from stopping. */
+  /**
+   * Failed, blocked resources that prevent the stop of a group or clone that this action must wait
+   * for.
+   */
   readonly unstoppable: Primitive[] = [];
   /** The visited actions, and whether each was reached through edges in the plan. */
   readonly #seen = new Map<GraphAction, boolean>();
@@ -198,8 +205,8 @@ class PrerequisiteCollector {
   ) {}
 
   /**
-   * Walks the action's predecessors. Beyond an edge that is not in the plan, only running
-   * operations count.
+   * Collects prerequisites by walking backwards from `action`. Once the walk has crossed an edge
+   * that is not in the plan, it looks only for operations that are still running.
    */
   collect(action: GraphAction, isPlanned = true): void {
     for (const { action: first, type, state } of action.before) {
@@ -223,8 +230,8 @@ class PrerequisiteCollector {
 }
 
 /**
- * The failed, blocked resources that make a "stopped" pseudo action unrunnable. Pacemaker's graph
- * keeps the actions that follow it, and its controller waits for them in vain.
+ * Returns the failed, blocked resources that make a group's or clone's `stopped` pseudo action
+ * unrunnable. Pacemaker keeps the actions that follow it in the graph, where they wait forever.
  */
 const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
   task === "stopped" && !runnable && resource !== null

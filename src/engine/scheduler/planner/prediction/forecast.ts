@@ -53,7 +53,8 @@ export function forecast(input: ScheduleInput): Forecast {
   const graph = runScheduler(withMonitors(withProbes(plan.schedulerInput, input), input), true);
   conformToPlan(graph, plan, state);
   const described = currentSchedulerInput(input);
-  // Clone instances are numbered in the order of the facts. Survivors must get the same numbers as in the plan.
+  // Clone instances are numbered in the order of `facts`. List the fenced nodes last, so that
+  // instances on the surviving nodes get the same numbers as in the plan.
   const facts = described.facts.toSorted((a, b) =>
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
   );
@@ -62,7 +63,10 @@ export function forecast(input: ScheduleInput): Forecast {
   return { current, graph, outcome: stateAfterActions(plan.actions, state) };
 }
 
-/** The current state as scheduler input, including duplicate instances. */
+/**
+ * Returns the cluster's current state as scheduler input, without hiding the extra copies of
+ * resources after a split brain.
+ */
 export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
   withMonitors(
     { ...liveSchedulerInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
@@ -86,7 +90,10 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
   return { ...input, nodes };
 }
 
-/** Marks the facts that `afterProbes` has supplied. */
+/**
+ * Marks as `assumed` each resource state that no node has reported and that the forecast only
+ * presumes to be stopped.
+ */
 function withProbes(live: LiveSchedulerInput, { nodes }: ScheduleInput): LiveSchedulerInput {
   const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));
   const facts = live.facts.map((fact) => ({

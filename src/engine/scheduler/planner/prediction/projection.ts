@@ -12,7 +12,10 @@ export interface Projection {
   readonly outcome: ClusterState;
 }
 
-/** Yields between the stages of planning, so that the caller can send heartbeats. */
+/**
+ * Computes the DC's plan and the cluster state after it has succeeded. It yields between the stages
+ * of planning, so that the caller can send heartbeats.
+ */
 export function* projectInStages(clusterState: ClusterState): Generator<void, Projection> {
   const first = initialScheduleInput(clusterState);
   const planned = yield* scheduleInStages(first);

@@ -45,8 +45,9 @@ export function stateAfterActions(
 }
 
 /**
- * A move without a node means "away from the active node", so each later plan would move the unit
- * again. The DC prevents that by storing the destination of the first plan, and so does this function.
+ * Returns the administrator's moves with their destinations filled in from these actions, as the DC
+ * does. A move without a destination means "away from the active node", so each later plan would
+ * otherwise move the unit again.
  */
 function withDestinations(
   actions: readonly PlannedAction[],
@@ -73,7 +74,8 @@ function reportAfter(
   switch (kind) {
     case "start":
     case "migrate_from": {
-      // A retry clears the failures, and the start is assumed to pass its health check.
+      // Starting a resource again after failures resets its fail count. Also assume that it passes
+      // its health check.
       const { retry, check: _, ...rest } = report;
       const failcount = retry?.cause === "failures" ? 0 : rest.failcount;
       return {
@@ -99,8 +101,8 @@ function reportAfter(
 }
 
 /**
- * The current nodes of the units that these actions affect, as targets for the next plans. Each
- * instance of a unique clone gets its own target.
+ * Returns targets that keep the units affected by these actions on the nodes where they run in the
+ * given state. Each instance of a unique clone gets its own target.
  */
 export function currentTargetsOf(
   actions: readonly PlannedAction[],

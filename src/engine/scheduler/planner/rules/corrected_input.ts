@@ -54,8 +54,9 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
   actions.filter(({ task, inPlan }) => task === "start" && inPlan);
 
 /**
- * Pins the promoted role to its node while the replacement cannot be promoted. A demote that has
- * already begun continues, because the new promotion waits only for that.
+ * Returns a location constraint that keeps the promoted role on its node while the instance that
+ * should replace it cannot be promoted. A demote that has already begun continues, because the new
+ * promotion waits only for that.
  */
 function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,

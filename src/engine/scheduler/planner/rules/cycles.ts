@@ -27,28 +27,34 @@ import {
   type StateSummary,
 } from "../input/schedule_input.ts";
 
-/** The maximum length of the history. A longer cycle is not detected. */
+/**
+ * The maximum number of past cluster states that are remembered. A longer scheduling cycle is not
+ * detected.
+ */
 const MAX_STATES = 1000;
 
 const FIRST_RETRY: Millis = 30_000;
-/** Each retry of a real cycle restarts resources, so retries must become rare. */
+/**
+ * The longest pause before a plan that led to a cycle is retried. Each retry restarts resources, so
+ * retries must become rare.
+ */
 const MAX_RETRY: Millis = 86_400_000;
 
-/** A history that begins with the current state. */
+/** Returns a new cycle detection history that contains only the current cluster state. */
 export const newPlanHistory = (input: ScheduleInput): PlanHistory =>
   withState(EMPTY_PLAN_HISTORY, input);
 
 /**
- * Extends the history with the state that followed `plan`. Begins a new history if the plan does
- * not explain that state.
+ * Appends the cluster state that followed `plan` to the cycle detection history. Begins a new
+ * history if the planned actions do not explain that state.
  */
 export function continuedPlanHistory(
   history: PlanHistory,
   plan: Transition,
   input: ScheduleInput,
 ): PlanHistory {
-  // This plan does not dispatch a waiting action, which may have been dispatched before the history
-  // began.
+  // Ignore actions that wait for a running operation: this plan does not dispatch them, and they
+  // may have been dispatched before the history began.
   const planned = new Map(
     [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
       .map((action) => [action.id, action]),
@@ -64,8 +70,8 @@ export function continuedPlanHistory(
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
-  // An action sent to an unreachable node may be lost, so a return to an earlier state proves
-  // nothing.
+  // An action sent to a node that is now unreachable may have been lost. A return to an earlier
+  // state then does not prove a cycle.
   const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newPlanHistory(input);
@@ -100,7 +106,10 @@ function mayBeRunning(
   return node.resources === null || resourceStatusOn(node, { id: action.resource }).busy;
 }
 
-/** Whether the cluster has completed a cycle and is in its state with the most running resources. */
+/**
+ * Whether the plans have led back to an earlier state, and no other state in that cycle has more
+ * running resources than the current one.
+ */
 export function isBestStateOfCycle({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
   if (now === undefined) return false;
@@ -110,7 +119,10 @@ export function isBestStateOfCycle({ history: { states } }: ScheduleInput): bool
   return before >= 0 && states.slice(before).every(({ services }) => services <= now.services);
 }
 
-/** How long the cluster pauses before it tries the plan again. */
+/**
+ * Returns how long the cluster pauses after a scheduling cycle before it tries the plan again. The
+ * delay doubles with each retry.
+ */
 export const cycleRetryDelay = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
@@ -118,13 +130,19 @@ export const cycleRetryDelay = ({ history }: ScheduleInput): Millis =>
 export const isPausedByCycle = ({ blocked }: Transition): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
-/** The input for another attempt, after which the same cycle would cause a longer pause. */
+/**
+ * Returns the planner's input for retrying a plan that a scheduling cycle has paused. It counts the
+ * retry, so that the same cycle causes a longer pause next time.
+ */
 export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
   isBestStateOfCycle(input)
     ? { ...input, history: { ...newPlanHistory(input), retries: input.history.retries + 1 } }
     : input;
 
-/** Appends the current state if it differs from the last. A node without a report counts as unchanged. */
+/**
+ * Appends the current cluster state to the history if it differs from the last one recorded. A node
+ * without a report counts as unchanged.
+ */
 function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
   const instances = configuredInstancesOf(input.config);
   const nodes = new Map(input.nodes.map((node) => {

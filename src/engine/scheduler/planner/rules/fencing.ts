@@ -137,8 +137,8 @@ function whyFenced({ name, unclean, resources }: ClusterNodeState, live: Schedul
 }
 
 /**
- * The units whose start or promotion waits for fencing. Those actions appear in the first plan
- * after it succeeds.
+ * Returns the units whose start or promotion waits for fencing. Those actions appear in the first
+ * plan after the fencing has succeeded.
  */
 export const blockedByFencing = (
   postponed: readonly PostponedAction[],

@@ -1,5 +1,6 @@
 /**
- * Ranks the nodes on which a resource has failed; `assign/last_resort.ts` applies the ranks.
+ * Ranks the nodes on which a resource has failed, so that it uses them only as a last resort. A
+ * lower rank is better, and `assign/last_resort.ts` applies the ranks.
  *
  * A resource whose health check fails moves to each node once per incident, and then stays on the
  * last of them. No rank forbids a node, so a check that fails everywhere never stops the resource.
@@ -18,15 +19,24 @@ const RANK = {
   healthy: 0,
   checkFailedEarlier: 1,
   retryOverdue: 2,
-  /** Staying is better than a move to a node that has just failed too. */
+  /**
+   * The health check is failing on the resource's current node. Staying there is better than moving
+   * to a node on which it has just failed too.
+   */
   checkFailingHere: 3,
   checkFailedRecently: 4,
   retry: 5,
-  /** The ranks must not hold a resource on a node that clients cannot reach. */
+  /**
+   * The node has worse network connectivity than others. This rank is the worst, so that failures
+   * elsewhere never keep a resource on a node that clients cannot reach.
+   */
   disconnected: 6,
 } as const;
 
-/** @param locations hb's temporary locations. A rank never overrides one that pins a resource. */
+/**
+ * Returns, by resource and node, the ranks that make nodes with recent failures a last resort. A
+ * resource that one of hb's temporary `locations` pins to its node gets no ranks.
+ */
 export function lastResortRanksOf(
   input: ScheduleInput,
   locations: readonly PlannerLocation[],

@@ -1,8 +1,8 @@
 /**
  * Resolves a split brain: a unit that is active on several nodes, for example after a network
  * partition. The DC chooses the node that keeps the unit (`kept`), and the unit is not restarted
- * there. The duplicates on the other nodes are hidden from the scheduler, and their stops are added
- * to its plan.
+ * there. The extra copies on the other nodes (duplicates) are hidden from the scheduler, and their
+ * stops are added to its plan.
  */
 import { baseResourceId, stopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
@@ -43,7 +43,10 @@ export function isMultipleActive(
   return twice.some((member) => !overlapping.includes(member));
 }
 
-/** The nodes' states, with the duplicates reported as stopped. */
+/**
+ * Returns the nodes' states, with the extra copies of units after a split brain reported as
+ * stopped.
+ */
 export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
@@ -61,8 +64,8 @@ export const reportAsStopped = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
- * Whether hb must stop the unit on this node as a duplicate. False if `multiple_active` is
- * configured, because the scheduler then applies that policy.
+ * Whether hb must stop the unit on this node because another node keeps it after a split brain.
+ * False if `multiple_active` is configured, because the scheduler then applies that policy.
  */
 function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];
@@ -92,13 +95,16 @@ type Conditions = Pick<PlannedAction, "after" | "waits">;
 
 interface DuplicateStops {
   readonly stops: readonly PlannedAction[];
-  /** The stops of duplicates that each other stop or demotion on the node must wait for. */
+  /**
+   * Pairs of an already planned stop or demotion on the node, and the stops of extra copies that it
+   * must wait for.
+   */
   readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
 
 /**
- * The stops of the duplicates on one node. They respect groups and order constraints, as local
- * stops without a DC do.
+ * Returns the stops of the extra copies that a split brain left on one node. They are ordered
+ * according to groups and order constraints.
  */
 function duplicateStopsOn(
   node: ClusterNodeState,
@@ -117,10 +123,14 @@ function duplicateStopsOn(
     planned,
     ({ kind, resource, node }) => actionId(kind, baseResourceId(resource), node),
   );
-  // A start may wait for a duplicate's stop, so that stop must not wait for anything after a start.
+  // A start may wait for the stop of an extra copy. To avoid a deadlock, that stop must not wait
+  // for any action that follows a start.
   const followsStart = (action: PlannedAction): boolean =>
     [...prerequisitesOf(action, byId)].some((id) => byId.get(id)?.kind === "start");
-  /** What the successors of each step wait for. A step without a stop passes its conditions on. */
+  /**
+   * For each step in the node's stop order, the conditions that later steps must wait for. A step
+   * that stops nothing passes on those of its predecessors.
+   */
   const conditions = new Map<StopStep, Conditions>();
   for (const step of stopOrder(input.config)) {
     const { resource, action } = step;
@@ -150,8 +160,9 @@ function duplicateStopsOn(
 const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**
- * Adds the stops of duplicates to the plan, and orders any start of the same resource after them.
- * If the plan already has such a stop, as after a failed migration, it is replaced.
+ * Adds stops to the plan for the extra copies of resources after a split brain, and orders any
+ * start of the same resource after them. If the plan already has such a stop, as after a failed
+ * migration, it is replaced.
  */
 export function withDuplicateStops(
   actions: readonly PlannedAction[],
@@ -174,7 +185,7 @@ export function withDuplicateStops(
   return inExecutionOrder([...stops, ...later]);
 }
 
-/** Lists every action after those that it waits for. */
+/** Sorts the actions topologically, so that each comes after the actions that it waits for. */
 function inExecutionOrder(actions: readonly PlannedAction[]): readonly PlannedAction[] {
   const open = new Map(actions.map((action) => [action.id, action]));
   const take = (id: ActionId): readonly PlannedAction[] => {

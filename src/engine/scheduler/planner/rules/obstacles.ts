@@ -61,8 +61,8 @@ function obstaclesOf(
       const why = clusterWideBlock(id, status, status.changing && status.promoted, node, input);
       if (why !== null) found.push({ resource: id, task: "promote", node: null, ...why });
     }
-    // The resource must be probed on this node. So must every instance of a unique clone, or the
-    // start could exceed clone-node-max.
+    // The resource may start on this node only after it has been probed there. For a unique clone
+    // all instances must have been probed, or the start could exceed clone-node-max.
     const other = baseResourceId(id) === id
       ? undefined
       : unknownOf.get(node.name)?.get(baseResourceId(id));
@@ -104,8 +104,8 @@ function clusterWideBlock(
 }
 
 /**
- * A group member waits until the earlier members have been probed on the same node. In a clone with
- * `notify` all members wait, because a partial plan would lack some notifications.
+ * Blocks the start of a group member on a node until the earlier members have been probed there. In
+ * a clone with `notify` all members wait, because a partial plan would lack some notifications.
  */
 const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly ActionObstacle[] =>
   nodes.flatMap((node) => {
@@ -124,8 +124,8 @@ const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly Act
   });
 
 /**
- * In a cloned group with `notify`, an unknown state that blocks one member on all nodes blocks
- * every member.
+ * In a cloned group with `notify`, blocks the start of every member if one member cannot start
+ * anywhere because its state on some node is unknown.
  */
 function notifyCloneObstacles(
   { clone, members }: Unit,

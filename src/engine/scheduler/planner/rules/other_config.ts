@@ -28,7 +28,10 @@ export const lacksDefinition = (
   id: ResourceId,
 ): boolean => !sameConfig && resources?.[id] === undefined;
 
-/** Whether the node's configuration rules out a start of the resource until an administrator acts. */
+/**
+ * Whether the node cannot start the resource until an administrator acts, because its cluster.toml
+ * lacks the resource or it failed to install the current revision.
+ */
 export const cannotStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   lacksDefinition(node, id) ||
   (node.outdated === "failed" && !isActiveStatus(resourceStatusOn(node, { id })));
@@ -48,15 +51,15 @@ export const outdatedObstacles = (
   );
 
 /**
- * Whether the node is expected to probe its resources. A restarted daemon has no usable report at
- * first, and a node with a different file may never probe.
+ * Whether the node can be expected to probe its resources. A node whose cluster.toml differs from
+ * the DC's may never do so, but one that is joining and has not sent a report yet is assumed to.
  */
 export const willProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /**
- * Translates the reports of nodes with a different configuration, so that later stages can read
- * them like any other.
+ * Adapts the reports of nodes whose cluster.toml differs from the DC's, so that later stages can
+ * treat them like any other report.
  */
 export function withTranslatedReports(input: ScheduleInput): ScheduleInput {
   if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
@@ -79,16 +82,19 @@ function translate(
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
     if (Object.hasOwn(definitions, baseResourceId(id))) {
-      // A restart would use the node's own definition again, so a difference must not cause one.
+      // Hide the definition's digest, so that a difference from the DC's definition causes no
+      // restart. The node would only restart the resource with its own definition again.
       reports[id] = { ...report, definition: null };
       continue;
     }
     if (report.definition !== null) foreign.push(report.definition);
-    // The node may have loaded a newer file that adopts a running service. That is not an orphan.
+    // A resource that the DC does not know may come from a newer cluster.toml that adopts a running
+    // service. Hide it, so that it is not stopped as an orphan.
     const mayBeNew = node.standing === "online" && lastActiveNode(id, input) === undefined;
     if (!mayBeNew) reports[id] = report;
   }
-  // A renamed resource would seem absent, and its group would move. It counts as being probed instead.
+  // A resource that the node runs under another name would seem absent, and its group would move.
+  // Report its state as unknown instead.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
     if (!Object.hasOwn(reports, id) && foreign.some((other) => sameDigest(digest, other))) {
       reports[id] = { ...STOPPED_REPORT, state: "unknown" };
@@ -98,9 +104,10 @@ function translate(
 }
 
 /**
- * The members that must be banned from the node because it cannot start them. A new resource
- * gets no ban, because that would move its group and its colocated resources away while the nodes
- * load the file. `obstacles.ts` prevents its start on such a node.
+ * Returns the members of the unit that must be banned from the node because its different
+ * cluster.toml keeps it from starting them. A newly added resource gets no ban, because that would
+ * move its group and its colocated resources away while the nodes load the file. `obstacles.ts`
+ * prevents its start on such a node.
  */
 export function bannedMembers(
   { members }: Unit,

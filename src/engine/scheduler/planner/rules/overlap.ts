@@ -27,7 +27,10 @@ export interface OverlapCopy {
   readonly unit: Unit;
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
-  /** The copy and the earlier overlapping members are healthy and use their current definitions. */
+  /**
+   * True if this resource and the earlier group members with `overlap` all run on the node without
+   * failure and with their current definitions.
+   */
   readonly isGood: boolean;
 }
 
@@ -37,7 +40,10 @@ export interface OverlappingUnit {
   readonly members: readonly ResourceConfig[];
 }
 
-/** The units that may use an overlapping move. Without quorum there are none. */
+/**
+ * Returns the units with members that may run on two nodes during a move (`overlap = true`).
+ * Without quorum there are none.
+ */
 export const overlappingUnits = (
   { units, config, kept, quorum }: ScheduleInput,
 ): readonly OverlappingUnit[] =>
@@ -54,7 +60,8 @@ export const overlapCopiesIn = (
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
     const primaryNodes = activeNodesOf({ ...unit, members: bound }, input.nodes);
-    // This is a split brain, and the DC has yet to choose the node that keeps the unit.
+    // Members without `overlap` run on several nodes. This is a split brain, and the DC has yet to
+    // choose the node that keeps the unit.
     if (primaryNodes.length > 1) return [];
     const primaryNode = primaryNodes[0] ?? primaryNodeOf(unit, input);
     return input.nodes.flatMap((node) =>
@@ -80,8 +87,8 @@ function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: Schedul
 }
 
 /**
- * The unit's primary node if only overlapping members run. It prefers the unit's target, then its
- * last active node.
+ * Returns the node that counts as the unit's own while only members with `overlap` are running. It
+ * prefers the unit's target node, then its last active node.
  */
 function primaryNodeOf(
   unit: Unit,
@@ -95,7 +102,7 @@ function primaryNodeOf(
     activeNodes.find((name) => last.includes(name)) ?? activeNodes[0];
 }
 
-/** The input for the scheduler, with all copies reported as stopped. */
+/** Returns the planner's input with the extra copies of `overlap` resources reported as stopped. */
 export function withoutOverlapCopies(
   input: ScheduleInput,
   copies: readonly OverlapCopy[],

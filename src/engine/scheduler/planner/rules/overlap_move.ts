@@ -38,7 +38,10 @@ export function withOverlappingMoves(
   return changed === actions ? actions : inTopologicalOrder(changed);
 }
 
-/** The changes to the order of a unit's actions. */
+/**
+ * How a unit's actions must be reordered, so that its `overlap` resources start on the new node
+ * before they stop on the old one.
+ */
 interface Changes {
   /** Starts to remove, because a healthy copy already runs on the node. */
   readonly done: ReadonlySet<ActionId>;
@@ -46,7 +49,7 @@ interface Changes {
   readonly early: ReadonlySet<ActionId>;
   /** Stops to move after all starts. */
   readonly late: ReadonlySet<ActionId>;
-  /** Actions that must wait for the early starts: the unit's stops and their prerequisites. */
+  /** Actions that must wait for the starts in `early`: the unit's stops and their prerequisites. */
   readonly held: ReadonlySet<ActionId>;
   readonly starts: readonly ActionId[];
 }
@@ -70,7 +73,10 @@ function reorderedForOverlap(
   return inNewOrder(plan, { ...changes, held }, new Set(mine.map(({ id }) => id)));
 }
 
-/** Classifies the unit's actions. Returns null if their order does not change. */
+/**
+ * Determines which of the unit's actions an overlapping move removes, runs earlier or runs later.
+ * Returns null if their order does not change.
+ */
 function changesTo(
   actions: readonly PlannedAction[],
   { members: all }: Unit,
@@ -128,7 +134,8 @@ function inNewOrder(
 }
 
 /**
- * Adds stops for the copies that are not needed, ordered after the unit's starts on other nodes.
+ * Adds stops for the extra copies of `overlap` resources that are no longer needed, ordered after
+ * the unit's starts on other nodes.
  */
 function withStops(
   plan: readonly PlannedAction[],
@@ -159,8 +166,8 @@ function withStops(
 }
 
 /**
- * Whether a copy's stop must precede an action on the same node: its own start, or the stop of an
- * earlier member.
+ * Whether the stop of an extra copy of an `overlap` resource must precede an action on the same
+ * node. It must if that action starts the same resource or stops an earlier group member.
  */
 function comesBefore(
   copy: ResourceId,

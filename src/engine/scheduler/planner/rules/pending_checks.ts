@@ -1,7 +1,8 @@
 /**
- * `ocf:hb:check` has no attribute until its start completes. A location rule would read that as a
- * success or a failure, and move a resource to a broken node or off a healthy one. Those actions
- * therefore wait for the first result, which the check's start timeout bounds.
+ * Delays actions until a health check resource (`ocf:hb:check`) has its first result. The check
+ * sets its node attribute only when its start completes. A location rule would read the missing
+ * attribute as a success or a failure, and move a resource to a broken node or off a healthy one.
+ * The check's start timeout bounds the wait.
  */
 import {
   baseResourceId,
@@ -25,7 +26,10 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 interface PendingCheck {
   readonly check: ResourceConfig;
   readonly node: NodeName;
-  /** Absent if the check is already being probed or started. */
+  /**
+   * The planned action that starts the check resource. Absent if it is already being probed or
+   * started.
+   */
   readonly start?: ActionId;
 }
 
@@ -52,12 +56,14 @@ export function actionsAwaitingChecks(
     const used = pending.filter((one) => usesCheck(unit, one));
     const targets = new Set(actions.filter(isActivation).map(({ node }) => node));
     const isSingle = unit.clone === null;
-    // The plan lacks the start while the target node is still probing the resource.
+    // If the plan has no start for the unit, any node may be its target, because the start is
+    // missing while the target is still probing the resource.
     const mayBeTarget = (node: NodeName): boolean => targets.size === 0 || targets.has(node);
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
         isActivation(action)
-          // The first placement compares all nodes. Otherwise the fastest check would win.
+          // A resource's first placement waits for the checks on all nodes. Otherwise the node with
+          // the fastest check would get it.
           ? node === action.node ||
             (isSingle && onlyPossibleNodeOf(action.resource, input) === undefined)
           : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
@@ -72,7 +78,10 @@ export function actionsAwaitingChecks(
   });
 }
 
-/** Assumes for a forecast that the pending checks pass. Returns null if there are none. */
+/**
+ * Returns the input as if all health checks that have no result yet had passed, for use in
+ * forecasts. Returns null if there are no such checks.
+ */
 export function withPassedChecks(
   plan: readonly PlannedAction[],
   input: ScheduleInput,
@@ -97,7 +106,7 @@ function pendingChecks(
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
       if (Object.hasOwn(node.attributes, checkAttributeName(check))) return [];
-      // A start that keeps failing must not block other resources.
+      // Do not wait for a check whose start has failed, or it could block other resources forever.
       if (node.resources?.[check.id]?.lastFailure?.action === "start") return [];
       const { state, changing } = resourceStatusOn(node, check);
       if (state === "unknown" || changing) return [{ check, node: node.name }];

@@ -16,7 +16,10 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 interface Probe {
   readonly resource: ResourceId;
   readonly node: NodeName;
-  /** False if the result matters only to dependents on the same node. */
+  /**
+   * True if the probe's result matters to dependent resources on all nodes, and false if only to
+   * those on the probing node.
+   */
   readonly affectsAllNodes: boolean;
 }
 
@@ -94,7 +97,10 @@ function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] 
 
 const isMandatory = ({ kind }: { readonly kind: string }): boolean => kind === "mandatory";
 
-/** Makes all resources of a set constraint depend on each other. */
+/**
+ * Returns dependency pairs that link the resources of a set constraint in a ring, so that each
+ * transitively depends on all others.
+ */
 function ringOf(sets: readonly ResourceSet[]): readonly (readonly [string, string])[] {
   const names = sets.flatMap(({ resources }) => resources);
   return names.map((name, index) => [names.at(index - 1) ?? name, name]);

@@ -1,9 +1,10 @@
 /**
- * Retries a resource on nodes that its fail counts ban, if it runs nowhere or fails its check.
+ * Retries a resource on nodes from which its fail counts ban it, if it runs nowhere or fails its
+ * health check.
  *
- * Each node reports the stage of its back-off. This stage hides a fail count whose back-off has
- * ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node clears the count when
- * it begins the start. Bans, constraints and promotion scores apply as usual.
+ * Each node reports the stage of its retry back-off. This function hides a fail count whose
+ * back-off has ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node
+ * clears the count when it begins the start. Bans, constraints and promotion scores apply as usual.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
@@ -40,7 +41,10 @@ export function withRetries(input: ScheduleInput): ScheduleInput {
   return nodes.every((node, at) => node === input.nodes[at]) ? input : { ...input, nodes };
 }
 
-/** Adds the time of the next attempt to the reason why failures ban a node, if one is planned. */
+/**
+ * If `reason` is that failures ban a resource from a node, adds the time of the next start attempt
+ * there, if one is planned.
+ */
 export function withNextAttempt(
   reason: Reason,
   working: WorkingSet,
@@ -82,8 +86,8 @@ export const retriesOn = (
 };
 
 /**
- * Whether no node runs the resource or, if it is promotable, has it promoted. Copies for which
- * `isUseless` is true do not count.
+ * Whether no node runs the resource or, if it is promotable, has it promoted. A node does not count
+ * if `isUseless` is true for its report.
  */
 function isDown(
   id: ResourceId,
@@ -99,8 +103,9 @@ function isDown(
 }
 
 /**
- * Whether an attempt on `target` could take a running resource from another node. A virtual IP
- * without its service serves nobody, so it moves unless the target is known to be unready.
+ * Whether retrying the failed resource on `target` could pull a running colocated resource away
+ * from another node. A virtual IP is useless without its service, so it counts only if `target` is
+ * known not to be ready.
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;

@@ -39,8 +39,8 @@ export function* targetsPinningUnstableMoves(
   const then = stateAfterActions(plan.actions, untargeted);
   if (yield* converges(then, planOf)) return [];
   yield;
-  // Allow a move that increases the number of running resources, if the result can be pinned. Such
-  // moves cannot repeat forever.
+  // Allow a move that increases the number of running resources, if the cluster is stable once they
+  // are pinned to their new nodes. Such moves cannot repeat forever.
   const isMore = servicesIn(then) > servicesIn(now);
   if (
     isMore && isIdlePlan(yield* planOf({ ...then, targets: currentTargetsOf(plan.actions, then) }))

@@ -24,8 +24,9 @@ export const unfencingObstacles = (
   );
 
 /**
- * A stopped resource waits for a pending unfencing, so that it starts on its preferred node. A running
- * resource does not stop for such a node, and no resource waits for a blocked unfencing.
+ * Returns bans for nodes that are not unfenced. While the unfencing is only pending, a stopped unit
+ * gets no ban and waits, so that it starts on its preferred node. A unit that runs elsewhere gets a
+ * ban, as does every unit that is not active on a node whose unfencing is blocked.
  */
 export const unfencingBans = ({ nodes, units }: ScheduleInput): readonly PlannerLocation[] =>
   nodes.flatMap(({ name, unfencing }) =>

@@ -25,14 +25,18 @@ import { lastActiveNode } from "../input/last_active.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-/** Runs the scheduler. Returns its final input and the result. */
+/**
+ * Runs the scheduler, and runs it again with bans if the plan uses a node that failed its readiness
+ * verification. Returns the input and the result of the chosen run.
+ */
 export function* runAvoidingUnready(
   live: LiveSchedulerInput,
   input: ScheduleInput,
 ): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => readinessKey(node) === "")) return [live, plain];
-  // The administrator's choice of a node was checked, or forced, when the move was accepted.
+  // Units that an administrator has moved to a specific node are exempt, because that node's
+  // readiness was checked or overridden when the move was accepted.
   const directed = colocationClosureOf(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
@@ -78,7 +82,8 @@ function bansFor(
   const isHealthy = nodes.some(({ resources }) =>
     isFullyActive(wanted.map(({ id }) => resources?.[id]), false)
   );
-  // A failback waits for the first result of a node that has just started.
+  // Do not move a healthy unit to a node that has just started until that node reports its first
+  // readiness result.
   if (isHealthy && target?.readiness?.state === "starting") {
     const why = `waiting for the readiness of ${target.name}`;
     return others.map(({ name }) => locationAtNode(why, first.id, name, -INFINITY));
@@ -97,7 +102,10 @@ const isViolated = ({ resource, where }: PlannerLocation, { byId }: WorkingSet):
 const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
   assignedTo !== null && runningOn.includes(assignedTo);
 
-/** Resources that the bans would stop, move off their node, or deprive of a promotion. */
+/**
+ * Returns the resources that banning the unready nodes (`trial`) would stop, move or leave
+ * unpromoted, compared with the plan without those bans (`plain`).
+ */
 const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   [...plain.byId].flatMap(([id, before]) => {
     const after = trial.byId.get(id);
@@ -108,7 +116,10 @@ const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
     return isWorse ? [before.baseId] : [];
   });
 
-/** Resources that the bans would keep in place despite a requested move or lost connectivity. */
+/**
+ * Returns the units that banning the unready nodes would keep in place despite a requested move, or
+ * would put on a node with worse connectivity.
+ */
 function stranded(
   plain: WorkingSet,
   trial: WorkingSet,
