@@ -38,16 +38,22 @@ export const SAVED_STATE = v.object({
   epoch: wholeNumberUpTo(MAX_SAVED_EPOCH),
   settings: recordByName(settingSchema(v.string(), v.string(), stamp)),
   /**
-   * For each one-shot setting, the counter of the last write that this node has executed. Cleanups
-   * are one kind of such settings.
+   * For each one-shot runtime setting, such as a cleanup, the logical timestamp of the last write
+   * that this node has executed.
    */
   cleaned: recordByName(stamp),
   resources: SAVED_RESOURCES,
-  /** See `LeaseExemption`. Absent if a version without lease exemptions saved the state. */
+  /**
+   * The resources whose exemption from the lease the peers had not acknowledged (`LeaseExemption`).
+   * Absent if an hb version without exemptions saved the state.
+   */
   unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),
-  /** See `NodeEntries`. Absent if a version without them saved the state. */
+  /**
+   * Each peer's last generation and how it ended (`NodeEntries`). Absent if an older hb saved the
+   * state.
+   */
   nodes: v.optional(recordByName(NODE_ENTRY, nameSchema<NodeName>())),
-  /** Absent if a version without transactions saved the state. */
+  /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
   revision: v.optional(SAVED_REVISION),
 });
 export interface SavedState extends Infer<typeof SAVED_STATE> {}

@@ -18,12 +18,18 @@ import {
 } from "../../model/mod.ts";
 import { constraintClosureOf } from "../scheduler/mod.ts";
 
-/** The DC may delay a plan for `deadtime`, and a large plan takes seconds at any `deadtime`. */
+/**
+ * The minimum time without progress before a shutdown counts as stalled. The usual limit is twice
+ * `deadtime`, but a large plan takes seconds even if `deadtime` is short.
+ */
 const MIN_STALL_TIME: Millis = 5000;
 
 export class ShutdownProgress {
   #lastProgressAt: Instant | null = null;
-  /** The active resources at the last call, and the resources that their stops can wait for. */
+  /**
+   * The active resources at the last call of `hasStalled`, and the resources on whose operations
+   * their stops may depend.
+   */
   #active = "";
   #related: ReadonlySet<string> = new Set();
 
@@ -33,7 +39,10 @@ export class ShutdownProgress {
     private readonly reports: PeerReports,
   ) {}
 
-  /** Must be called in every step while the node waits for the DC. */
+  /**
+   * True if the shutdown has made no progress for too long. Call this in every `Node.step` while
+   * the node waits for the DC to stop its resources.
+   */
   hasStalled(config: ClusterConfig, now: Instant): boolean {
     const active = this.executor.active();
     const hasChanged = active.join() !== this.#active;

@@ -16,7 +16,9 @@ export type AgentRef = Infer<typeof AGENT_REF>;
 export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>
   agent.class === "hb";
 
-/** Whether the agent is `hb:vip`. `isAddress` also accepts the external address agents. */
+/**
+ * Whether the agent is `hb:vip`. `isIpAddressAgent` also accepts external agents such as IPaddr2.
+ */
 export const isVirtualIp = (agent: AgentRef): boolean =>
   runsInProcess(agent) && agent.type === "vip";
 
@@ -30,13 +32,13 @@ export const isIpAddressAgent = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
 /**
- * Whether agents of this class are told their instance number, which a unique clone needs. Like
- * Pacemaker, hb runs a clone as an anonymous clone if one of its agents is not.
+ * Whether agents of this class receive their instance number, which a unique clone needs. Like
+ * Pacemaker, hb treats a clone as anonymous if any of its agents does not.
  */
 export const supportsUniqueClones = (agentClass: string): boolean =>
   ["ocf", "hb", "stonith"].includes(agentClass);
 
-/** Source: systemd.unit(5). */
+/** Matches the type suffix of a systemd unit name. Source: systemd.unit(5). */
 const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;
 
 /**
@@ -48,10 +50,16 @@ export const fullSystemdUnitName = (name: string): string =>
 
 const AGENT_CLASSES = ["hb", "ocf", "lsb", "systemd", "heartbeat"] as const;
 
-/** A file name, never a path, because `..` or `/` would run an agent from another directory. */
+/**
+ * Matches a valid agent or provider name. Paths are rejected, because `..` or `/` would run an
+ * agent from another directory.
+ */
 const FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$/;
 
-/** Parses `class:…`. An error message describes the valid syntax. */
+/**
+ * Parses an agent name such as `ocf:heartbeat:IPaddr2`. An error message describes the valid
+ * syntax.
+ */
 export function parseAgentRef(text: string): Result<AgentRef, string> {
   const [agentClass, ...rest] = text.split(":");
   switch (agentClass as (typeof AGENT_CLASSES)[number]) {

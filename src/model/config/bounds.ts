@@ -11,7 +11,10 @@ export const MAX_NODES = 64;
  */
 export const MAX_INSTANCES = 10_000;
 
-/** A configuration with more resources gets a warning; see docs/reference/limitations.md. */
+/**
+ * The largest number of resource instances that hb is tested with. A configuration with more gets a
+ * warning; see docs/reference/limitations.md.
+ */
 export const TESTED_INSTANCES = 2000;
 
 /** The maximum length of an attribute's or setting's name. Receivers reject longer ones. */
@@ -47,29 +50,30 @@ export const MAX_SETTINGS_BYTES = 4 * 1024 * 1024;
 export const MAX_REQUEST_BYTES = 66 * 1024;
 
 /**
- * The maximum length of a reason that is sent to other nodes. The originating node logs the full
- * text.
+ * The maximum length of an error message or explanation that is sent to other nodes. The
+ * originating node logs the full text.
  */
 export const MAX_REASON_LENGTH = 1000;
 
 /**
- * Limits of monotonic counters. A saved value above `MAX_SAVED_EPOCH` means a corrupt file, and a
- * message with a value above `MAX_EPOCH` is rejected. At a thousand increments per second the gap
- * lasts millennia, so a correct node never overflows.
+ * Limits of the epoch counter. A saved value above `MAX_SAVED_EPOCH` means a corrupt file, and a
+ * message with a value above `MAX_EPOCH` is rejected. At a thousand increments per second, getting
+ * from one limit to the other takes millennia.
  */
 export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
 
 /**
- * Limits of a setting's stamp, which is the seconds since 1970 or one more than the highest known
- * stamp. 2^40 seconds are 34,000 years.
+ * Limits of a runtime setting's logical timestamp, which is the seconds since 1970 or one more than
+ * the highest known timestamp. 2^40 seconds are 34,000 years.
  */
 export const MAX_SAVED_STAMP = 2 ** 40;
 export const MAX_STAMP = 2 ** 48;
 
 /**
- * Generations are milliseconds since 1970. This limit is the year 10889, and Linux's clock ends in
- * 2262. A saved generation must be smaller, because its successor needs a greater one.
+ * The upper limit of a generation. Generations are milliseconds since 1970, so this is the year
+ * 10889. A saved generation must be below the limit, because the next daemon process needs a
+ * greater one.
  */
 export const MAX_GENERATION = 2 ** 48;
 

@@ -31,7 +31,10 @@ export interface ClusterConfig {
   readonly udpport: number;
   /** If true, a unit moves back to its preferred node when that node returns. */
   readonly autoFailback: boolean;
-  /** How long the nodes must be stable before a failback. Null for an immediate failback. */
+  /**
+   * How long the nodes must be stable before a unit moves back to its preferred node. Null for an
+   * immediate failback.
+   */
   readonly failbackDelay: Millis | null;
   /** If true, a resource that no node can run because of earlier failures is retried with back-off. */
   readonly retryFailed: boolean;
@@ -46,7 +49,10 @@ export interface ClusterConfig {
    */
   readonly waitForAll: boolean;
   readonly options: ClusterOptionsConfig;
-  /** At least one node, in the file's order, which breaks ties. */
+  /**
+   * The cluster's nodes, at least one. They are in the order of cluster.toml, which breaks ties
+   * between nodes.
+   */
   readonly nodes: readonly NodeConfig[];
   readonly links: readonly LinkConfig[];
   readonly groups: readonly GroupConfig[];
@@ -91,7 +97,7 @@ export interface AlertConfig {
   readonly headers: Readonly<Record<string, string>>;
   /** Email addresses, reached through this host's sendmail. */
   readonly mail: readonly string[] | null;
-  /** The program runs once per recipient, or once if there are none. */
+  /** The alert program runs once for each of these recipients, or once if there are none. */
   readonly recipients: readonly string[];
   /** The kinds of events that trigger the alert. */
   readonly on: readonly (typeof ALERT_KINDS)[number][];
@@ -214,7 +220,10 @@ export interface NodeHealthConfig {
   readonly green: Score;
 }
 
-/** Source: Pacemaker Explained 2.1, "Cluster Options". */
+/**
+ * The default cluster options, which are Pacemaker's. Source: Pacemaker Explained 2.1, "Cluster
+ * Options".
+ */
 export const DEFAULT_OPTIONS: ClusterOptionsConfig = {
   symmetric: true,
   stopAllResources: false,
@@ -232,11 +241,14 @@ export interface ArbiterConfig {
   readonly kind: "etcd";
   /** URLs such as `http://host:2379`. If one does not respond, the next is tried. */
   readonly endpoints: readonly string[];
-  /** The key that names the node with the vote. `KEY/turn` names the node that had it last. */
+  /**
+   * The etcd key that names the node with the arbiter's vote. `KEY/turn` names the node that had
+   * the vote last.
+   */
   readonly key: string;
   /**
-   * How long other nodes wait to take the vote after the store has expired a node's lease. A node
-   * counts the vote for ¾ of this time, and the store expires the lease after half of it.
+   * How long other nodes wait to take the arbiter's vote after etcd has expired its holder's lease.
+   * The holder counts the vote for ¾ of this time, and etcd expires the lease after half of it.
    */
   readonly ttl: Millis;
   /** The timeout for one request. */

@@ -8,8 +8,8 @@ export type Role = "unknown" | "stopped" | "started" | "unpromoted" | "promoted"
 export interface LocationConstraint {
   readonly id: string;
   /**
-   * One resource, group or clone. A source constraint that names several is split into one for
-   * each.
+   * The name of one resource, group or clone. An imported constraint that names several is split
+   * into one constraint for each.
    */
   readonly resource: string;
   /** The score, and the nodes that it applies to: one node, or every node that matches the rule. */
@@ -40,8 +40,8 @@ export interface ColocationConstraint {
   /** Nodes with the same value of this attribute count as one location. The default is `#uname`. */
   readonly nodeAttribute: string;
   /**
-   * If true, the preferences of `resource` affect the placement of `with`. If null, `critical`
-   * decides.
+   * If true, the location preferences of `resource` affect the placement of `with`. If null, the
+   * `critical` meta attribute of `resource` decides.
    */
   readonly influence: boolean | null;
 }
@@ -56,7 +56,10 @@ export interface OrderConstraint {
   readonly thenAction: OrderedAction;
   readonly kind: "mandatory" | "optional" | "serialize";
   readonly symmetrical: boolean;
-  /** If false, one active resource of an unordered set is enough. */
+  /**
+   * If false, one active resource of `first` is enough for `then` to proceed (Pacemaker:
+   * require-all).
+   */
   readonly requireAll: boolean;
 }
 
@@ -68,8 +71,8 @@ export interface ResourceSet {
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * In an order constraint, true if only the end of this sequence is ordered with the next set, as
-   * Pacemaker does if `sequential` is explicitly true. If absent, every member is.
+   * In an order constraint, true if the next set waits only for the last member of this set, as in
+   * Pacemaker if `sequential` is explicitly true. If absent, it waits for every member.
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
@@ -82,8 +85,9 @@ export interface ResourceSet {
 export interface OrderSets {
   readonly id: string;
   /**
-   * The number of simple order constraints that precede this one in the source, or absent if all
-   * do. If several constraints order the same two actions, the first one wins.
+   * The number of order constraints without sets that precede this one in the configuration; absent
+   * if all of them do. The position matters because the first of several constraints on the same
+   * two actions wins.
    */
   readonly ordersBefore?: number;
   readonly sets: readonly ResourceSet[];

@@ -19,7 +19,7 @@ export function disabledDependencyFinder(
   units: readonly Unit[],
   overrides: Overrides,
 ): (unit: UnitName) => string | null {
-  // Built lazily, because most callers never query a unit.
+  // The dependency graph is built lazily, because most callers never query a unit.
   let known:
     | { readonly needs: DependencyGraph; readonly parts: ReadonlyMap<string, ConfigPart> }
     | null = null;

@@ -3,13 +3,14 @@ import type { ClusterConfig } from "./cluster.ts";
 import type { LocationConstraint } from "./constraint.ts";
 import { INFINITY } from "../score.ts";
 
-/** The constraint ID that pcs generates for `avoids`. */
+/** Returns the constraint ID that `pcs constraint location DEVICE avoids NODE` would generate. */
 export const deviceBanId = (device: string, node: string): string =>
   `location-${device}-${node}--INFINITY`;
 
 /**
- * Bans each device from the nodes that may not run it. A device that is split over several tables
- * has the same `from` in each, so only the first is used.
+ * Returns location constraints that ban each fence device from the nodes that may not run it. If a
+ * device is split over several [[fence]] tables (`NAME.part2`, …), only the first is used, because
+ * all have the same `from`.
  */
 export const deviceBans = ({ fencing, nodes }: ClusterConfig): readonly LocationConstraint[] =>
   fencing.devices.filter(({ name }) => !/\.part\d+$/.test(name)).flatMap((device) =>

@@ -18,15 +18,21 @@ import type { FenceDeviceName, NodeName } from "../names.ts";
 export interface FenceConflict {
   readonly device: FenceDeviceName;
   readonly target: NodeName;
-  /** Null if the device is a management controller. */
+  /**
+   * The plug that refers to the wrong node. Null if the device is a management controller (BMC),
+   * which has no plugs.
+   */
   readonly plug: string | null;
-  /** A node that the call may switch instead. */
+  /** A node that may be powered off instead of `target`. */
   readonly victim: NodeName;
 }
 
 const CONFLICTS = new WeakMap<FencingConfig, readonly FenceConflict[]>();
 
-/** At most one conflict for each device and target. */
+/**
+ * Returns the cases in which a fence device would power off the wrong node, at most one for each
+ * device and target.
+ */
 export const fenceConflicts = (fencing: FencingConfig): readonly FenceConflict[] =>
   getOrInsertComputed(CONFLICTS, fencing, ({ devices }) => {
     const nodes = [...new Set(devices.flatMap((device) => [...targetsOf(device), ...device.from]))];
@@ -77,7 +83,7 @@ export function nodeNamedBy<Name extends string>(
   label: string,
   nodes: readonly Name[],
 ): Name | null {
-  // A number is an outlet, even if nodes have numbers as names.
+  // A label that starts with a digit is an outlet number, even if nodes have numbers as names.
   if (!/^[a-z]/i.test(label)) return null;
   const isPrefix = (short: string, long: string): boolean =>
     `${long}.`.toLowerCase().startsWith(`${short}.`.toLowerCase());
@@ -88,7 +94,7 @@ export function nodeNamedBy<Name extends string>(
 
 /** A plug or management controller that a device switches when it fences `target`. */
 interface Outlet {
-  /** Equal for the same outlet, even if two [[fence]] tables describe the device. */
+  /** Identifies the outlet. It is the same even if two [[fence]] tables describe the device. */
   readonly id: string;
   readonly target: NodeName;
   readonly plug: string | null;
@@ -128,17 +134,24 @@ function outletsOf(
 }
 
 /**
- * Agents that switch the host at their address, whichever plug they receive. Source: the programs of
- * fence-agents 4.12 and cluster-glue 1.0.12. The meta-data cannot decide this, because it describes
- * the plug of fence_powerman and fence_vmware in the same words, and those agents do use it.
+ * Matches the fence agents for management controllers, which switch the host at their address and
+ * ignore the plug. Source: the programs of fence-agents 4.12 and cluster-glue 1.0.12. Agent
+ * meta-data cannot identify them, because fence_powerman and fence_vmware describe their plug in
+ * the same words but do use it.
  */
 const CONTROLLERS =
   /^(fence_(alom|amt|drac|idrac|ilo\d?(_ssh|_mp)?|imm|ipmilan(plus)?|redfish|rs[ab])|external\/(drac5|hetzner|ibmrsa|ipmi|riloe))$/;
 
 const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip"];
 
-/** These agents select the target by its node name, or switch nothing. */
+/**
+ * Matches the fence agents that ignore the plug, because they select the target by its node name or
+ * switch nothing.
+ */
 const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
 
-/** Parameters that do not identify the device, and often differ between two of its tables. */
+/**
+ * Matches the fence agent parameters that do not identify a device, and often differ between two
+ * [[fence]] tables for the same device.
+ */
 const NO_ADDRESS = /^(delay|verbose.*|retry_on|.*_(timeout|wait)|hostlist)$/;

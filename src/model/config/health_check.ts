@@ -3,7 +3,7 @@ import * as v from "valibot";
 import { CERTIFICATE_VALIDITY, type CertificateValidity } from "../state/certificate.ts";
 import { BOUNDED_TEXT, type Infer, recordByName, SAVED_STRICTNESS } from "../schema.ts";
 
-/** Exactly one of `http`, `tcp` and `command` is set. */
+/** The schema of a health check. Exactly one of `http`, `tcp` and `command` is set. */
 export const HEALTH_CHECK = v.object({
   /** An HTTP or HTTPS URL. */
   http: v.optional(v.string()),
@@ -28,10 +28,10 @@ export const HEALTH_CHECK = v.object({
 });
 export interface HealthCheck extends Infer<typeof HEALTH_CHECK> {}
 
-/** The settings that a single attempt needs. */
+/** The settings that are needed to run a health check once. */
 export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
 
-/** The result of one attempt. `detail` is one line without secrets. */
+/** The result of running a health check once. `detail` is one line without secrets. */
 export type CheckResult =
   | {
     readonly verdict: "passed";
@@ -42,7 +42,10 @@ export type CheckResult =
   }
   | {
     readonly verdict: "failed";
-    /** `unreachable` includes a connect timeout; `timeout` means no complete response. */
+    /**
+     * The cause of the failure. `unreachable` includes a connect timeout; `timeout` means that no
+     * complete response arrived.
+     */
     readonly cause:
       | "refused"
       | "unreachable"
@@ -57,7 +60,7 @@ export type CheckResult =
     readonly isTemporary?: true;
   }
   | {
-    /** The attempt proves nothing about the service. */
+    /** The check could not be run properly, so it proves nothing about the service. */
     readonly verdict: "unknown";
     /** `exhausted`: this host is overloaded. `setup`: a program, user or CA file is unusable. */
     readonly cause: "exhausted" | "setup" | "dns" | "cancelled";
@@ -90,19 +93,25 @@ export function checkEndpoint(
   };
 }
 
-/** Names a check in messages. It omits a query and arguments, which may contain secrets. */
+/**
+ * Returns the name of a health check for messages. It omits the URL's query string and the
+ * command's arguments, which may contain secrets.
+ */
 export const checkName = (
   { http, tcp, command }: Pick<HealthCheck, "http" | "tcp" | "command">,
 ): string => http?.replace(/\?.*/, "") ?? command?.[0] ?? `tcp://${tcp}`;
 
-/** The state of the rise and fall counter. */
+/** Tracks a health check's consecutive results against its `rise` and `fall` thresholds. */
 export interface CheckCount {
   readonly healthy: boolean;
   /** The number of consecutive results that contradict `healthy`. */
   readonly streak: number;
 }
 
-/** Counts one result. An unknown result changes nothing. */
+/**
+ * Applies one result to a health check's state, which flips after `rise` consecutive passes or
+ * `fall` consecutive failures. An unknown result changes nothing.
+ */
 export function countCheckResult(
   count: CheckCount,
   { verdict }: Pick<CheckResult, "verdict">,

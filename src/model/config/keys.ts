@@ -1,7 +1,8 @@
 /** The shared cluster keys, and the parsing of the keys file. */
 export interface ClusterKey {
   /**
-   * 1 to 32 characters from `A-Z a-z 0-9 . _ -`. It distinguishes the keys during a key rotation.
+   * The key's ID: 1 to 32 characters from `A-Z a-z 0-9 . _ -`. It distinguishes the keys during a
+   * key rotation.
    */
   readonly id: string;
   readonly secret: Uint8Array;

@@ -28,11 +28,14 @@ interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
   readonly active: ReadonlySet<ResourceId>;
 }
 
-/** One missing interface can affect a thousand virtual IPs. Further events wait for the next result. */
+/**
+ * The maximum number of events that one readiness verification logs, because one missing interface
+ * can affect a thousand virtual IPs. The remaining events follow the next verification.
+ */
 const EVENTS_PER_RESULT = 10;
 
 export class Readiness {
-  /** Undefined until the driver schedules the first verification. */
+  /** This node's readiness report. Undefined until the first verification is scheduled. */
   #report: ReadinessReport | undefined;
   #config: ClusterConfig | null = null;
   #isDue = false;
@@ -71,8 +74,8 @@ export class Readiness {
   }
 
   /**
-   * Schedules a verification after a failed start, because it may explain the failure. The ban then
-   * ends when a later verification passes.
+   * Schedules a readiness verification if a start has failed, because it may reveal the cause. If
+   * it does, the resource may run on this node again once a later verification passes.
    */
   noteResults(effects: readonly ExecutorEffect[]): void {
     this.#isDue ||= effects.some((effect) =>
@@ -81,7 +84,10 @@ export class Readiness {
     );
   }
 
-  /** Requests a verification on all nodes. Returns its number, or null before `schedule`. */
+  /**
+   * Requests a readiness verification on all nodes. Returns the request's number, or null if
+   * `schedule` has never been called.
+   */
   requestAll(): number | null {
     if (this.#report === undefined) return null;
     this.#update({ request: this.#report.request + 1 });
@@ -127,7 +133,13 @@ export class Readiness {
     return [{ kind: "verifyReadiness", resources }];
   }
 
-  /** @param excluded returns the resources whose failure raises no alarm. */
+  /**
+   * Records the result of a readiness verification. Returns an event for each resource that has
+   * become ready or unready.
+   *
+   * @param excluded returns the resources that this node is not expected to run, which cause no
+   * event.
+   */
   finish(
     findings: readonly ReadinessFinding[],
     excluded: () => ReadonlySet<ResourceId>,

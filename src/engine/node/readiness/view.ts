@@ -1,4 +1,7 @@
-/** A node's readiness in the status. */
+/**
+ * A resource whose readiness verification on a node failed or was inconclusive, as shown in the
+ * status.
+ */
 import type { ObservedNode } from "../../coordinator/mod.ts";
 import {
   CONNECTIVITY_LOSSES,
@@ -17,15 +20,25 @@ export interface ReadinessEntry {
 }
 
 export interface ReadinessView {
-  /** False until the node has verified its active configuration. */
+  /**
+   * False until the node has verified that it could start the resources of its active
+   * configuration.
+   */
   readonly verified: boolean;
   readonly failed: readonly ReadinessEntry[];
   readonly inconclusive: readonly ReadinessEntry[];
-  /** Disabled or banned resources, groups and clones, which the other lists omit. */
+  /**
+   * The resources, groups and clones that are disabled or banned from the node. `failed` and
+   * `inconclusive` omit them.
+   */
   readonly excluded: readonly UnitName[];
 }
 
-/** @param now seconds since 1970. */
+/**
+ * Builds the status section that shows which resources a node could not start.
+ *
+ * @param now seconds since 1970.
+ */
 export function viewReadiness(
   node: Pick<ObservedNode, "name" | "attributes" | "readiness" | "standing">,
   view: ClusterView,
@@ -40,7 +53,8 @@ export function viewReadiness(
         return reason === undefined || excluded.has(resource) ? [] : [{ unit, resource, reason }];
       })
     );
-  // Lost connectivity already affects placement, and is not a failure.
+  // List a disconnected network interface as inconclusive instead of failed, because placement
+  // already accounts for it.
   const disconnected = Object.fromEntries(view.config.resources.flatMap(({ id }) => {
     const connectivity = connectivityOf(id, node.attributes);
     return connectivity === "full"

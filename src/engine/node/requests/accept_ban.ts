@@ -30,15 +30,15 @@ import type { BanRequest, ClearRequest } from "../input.ts";
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
 /**
- * True if the ban's keys fit the length limit. The key of its expiry is the longest, because it
- * contains the ban's key.
+ * True if the ban's keys in the runtime settings fit the length limit. The key of its expiry time
+ * is the longest, because it contains the ban's key.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
 
 /**
- * Resolves a name, mapping a cloned resource or instance to its clone, because agents know only
- * their own name.
+ * Finds the resource, group or clone with this name. For a cloned resource or an instance it
+ * returns the clone, because agents know only their own name.
  */
 function partNamed(name: string, { config }: OverrideRequestView): ConfigPart | undefined {
   const part = configPartsByName(config).get(stripInstanceSuffix(name));
@@ -73,10 +73,11 @@ export function acceptBan(
   const ban = existing ?? { resource, id: banId };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
   const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
-  // The new stamp must exceed that of a lift which another node has committed meanwhile.
+  // If the ban is being lifted, first write its removal locally. The new ban then gets a higher
+  // logical timestamp than a removal that another node may have committed meanwhile.
   const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
-  // Peers would reject every report that contains a longer setting.
+  // Refuse a ban whose value is too long, because peers would reject every report that contains it.
   if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT_LENGTH) {
     return refuse(
       `the list of nodes is too long; a ban is limited to ${MAX_TEXT_LENGTH} characters`,
@@ -93,8 +94,8 @@ export function acceptBan(
 
 /**
  * Lifts the matching bans and returns the new settings, or null if the resource is neither
- * configured nor banned. A ban with its own ID may protect data, as DRBD's does, so only that ID
- * lifts it.
+ * configured nor banned. A ban with a custom ID may protect data, as DRBD's does, so only a request
+ * with that ID lifts it.
  */
 export function acceptClear(
   { name, id, node, promoted }: ClearRequest,
@@ -112,7 +113,8 @@ export function acceptClear(
     (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
   );
   if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);
-  // An unreachable node may have accepted an earlier ban, which this command must override.
+  // Also write removals for bans that this node does not know, because an unreachable node may have
+  // accepted one earlier.
   const unseen = id !== null || promoted
     ? []
     : config.nodes.filter((one) => node === null || one.name === node)

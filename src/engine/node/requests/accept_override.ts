@@ -9,7 +9,10 @@ import type { Snapshot } from "../snapshot/snapshot.ts";
 
 type Parts = NodeParts & { readonly config: ClusterConfig };
 
-/** Begins the override if this partition needs it. Returns null, or the reason for the refusal. */
+/**
+ * Grants quorum to a partition that lacks it, on an operator's confirmation that `nodes` are off.
+ * Returns null, or the reason for the refusal.
+ */
 export function overrideQuorum(
   nodes: readonly NodeName[],
   parts: Parts,
@@ -26,8 +29,8 @@ export function overrideQuorum(
 }
 
 /**
- * Returns a refusal if one of the nodes may be running. Unverified heartbeats count too, because a
- * node that receives nothing cannot be verified.
+ * Returns a refusal if one of the nodes may be running. Heartbeats that could be replays count too,
+ * because a node that receives nothing cannot prove that its heartbeats are fresh.
  */
 function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;

@@ -57,7 +57,10 @@ export function acceptOverrideRequest(
   return overrides.ok ? ok(write(overrides.value, view, seconds)) : overrides;
 }
 
-/** The settings of one command share a stamp, so that stamps do not run ahead of the clock. */
+/**
+ * Writes the overrides to the runtime settings. They all share one logical timestamp, so that
+ * timestamps do not run ahead of the clock.
+ */
 const write = (
   overrides: readonly Override[],
   { settings, self }: OverrideRequestView,
@@ -112,8 +115,8 @@ function overridesFor(
 }
 
 /**
- * The overrides for `hb start`. They undo the stops of the part and its members, and override a
- * stopped target role in cluster.toml.
+ * Returns the runtime settings that `hb start` writes. They undo `hb stop` for the resource, group
+ * or clone and its members, and override a stopped target role in cluster.toml.
  */
 function startOverrides(
   part: ConfigPart,
@@ -175,7 +178,10 @@ function restart(part: ConfigPart, view: OverrideRequestView): Result<readonly O
   return ok([{ kind: "restart", name, value: unit?.holder ?? "*" }]);
 }
 
-/** The nodes on which one of the part's resources is not known to be stopped. */
+/**
+ * Returns the nodes on which any resource of this resource, group or clone is not known to be
+ * stopped.
+ */
 const nodesRunning = (part: ConfigPart, { units }: Snapshot): readonly NodeName[] =>
   units.flatMap((unit) => unit.resources)
     .filter(({ id }) => isIn(part, id))
@@ -188,9 +194,9 @@ const metaIn = (part: ConfigPart, { config, settings }: OverrideRequestView): Re
   effectiveMeta(part, config.defaults, overridesIn(settings));
 
 /**
- * Lists the part and its members, each with the configured meta attributes that a command may
- * override. These are the part's own, including inherited ones, and those of the resource or group
- * in a clone. Other members keep what cluster.toml sets for them.
+ * Lists a resource, group or clone and its members, each with the meta attributes from cluster.toml
+ * that a command may override. For `part`, these include inherited ones. Of the members, only the
+ * resource or group inside a clone has any.
  */
 function partWithMembers(
   part: ConfigPart,

@@ -54,7 +54,10 @@ export class TransientAttributes {
     this.droppedAtStart = this.#oversize.note(self, this.#applyWithinLimits(writes), now);
   }
 
-  /** Switches to a new generation. The serial numbers continue, so peers accept its writes. */
+  /**
+   * Switches to this node's new generation. The serial numbers of attribute writes continue, so
+   * peers keep accepting them.
+   */
   begin(generation: number): void {
     this.generation = generation;
   }
@@ -64,12 +67,12 @@ export class TransientAttributes {
     return this.#own;
   }
 
-  /** The dampening of this node's attributes; the same object until it changes. */
+  /** The dampening delays of this node's attributes; the same object until one changes. */
   get delays(): AttributeDelays | undefined {
     return this.#delays;
   }
 
-  /** The last write that was applied from each peer. */
+  /** For each peer, the last attribute write from that peer that this node has applied. */
   get written(): NodeReport["written"] {
     return this.#written;
   }
@@ -123,7 +126,8 @@ export class TransientAttributes {
     const oldDelay = getOwn(this.#delaysOf(node), name) ?? 0;
     const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
     if ((getOwn(known, name) ?? null) === value && keepsDelay) return null;
-    // This write replaces a pending one, whose delay must not be lost.
+    // This write replaces any pending write of the same attribute, so it inherits that write's
+    // dampening delay.
     const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
     const write = { serial: this.#serial + 1, name, value, delay };
     const excess = exceededLimit(known, write);
@@ -209,7 +213,10 @@ export class TransientAttributes {
   }
 }
 
-/** The serial of the last write from this generation of the writer, or 0. */
+/**
+ * Returns the serial number of the last applied attribute write, or 0 if that write came from
+ * another generation of the sending node.
+ */
 const lastSerialOf = (last: LastAttributeWrite | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;
 
@@ -239,7 +246,8 @@ const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =
  */
 function exceededLimit(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
-  // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
+  // A lost carrier sets one attribute for every virtual IP on the interface, so carrier attributes
+  // have a separate, higher limit.
   if (isConnectivityMark([write.name, write.value])) {
     const isWithinLimit = Object.keys(all).length < MAX_INSTANCES + MAX_ATTRIBUTES;
     return isWithinLimit ? null : `a node is limited to ${MAX_INSTANCES} carrier attributes`;

@@ -50,7 +50,10 @@ type Command = Input & { readonly kind: "request" };
  */
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
-/** A command whose save is only `advised` waits this long for slow disks. */
+/**
+ * The time that a command waits for a quorum to save it to disk, if a late save causes only a
+ * warning.
+ */
 const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
 /** After this time, a command proceeds without a peer's outstanding report or readiness result. */
@@ -60,7 +63,7 @@ interface Waiting {
   readonly command: Command;
   readonly needs: ConfirmationRequirements;
   readonly arrived: Instant;
-  /** The readiness verification that the command waits for. */
+  /** The number of the readiness verification that the command waits for, or null. */
   readonly verification: number | null;
 }
 
@@ -74,8 +77,8 @@ const REQUIRED: ConfirmationRequirements = { quorum: true, save: "required" };
 const ADVISED: ConfirmationRequirements = { quorum: true, save: "advised" };
 
 /**
- * The confirmations that a request needs. Null if it must also work on an isolated node, or has its
- * own protocol.
+ * Returns the confirmations from other nodes that a request needs. Returns null if the request must
+ * also work on an isolated node, or has its own confirmation protocol.
  */
 function requirementsOf(
   request: Request,
@@ -91,18 +94,20 @@ function requirementsOf(
         ...request.replaces === undefined ? {} : { allMembers: true },
       };
     case "fence":
-      // Without a DC, validation refuses the request.
+      // Without a DC there is nothing to wait for, because `acceptFence` refuses the request.
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
     case "overrideQuorum":
-      // Only the peers may know the target's last generation.
+      // Wait for the peers' reports, because only they may know the last generation of the node
+      // that is confirmed off.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
       if (request.node !== self) return ADVISED;
       return leadership.quorum.held ? { save: "advised" } : null;
     case "cleanup":
       return request.node === self ? null : ADVISED;
-    // Agents record their state during a stop or demotion, which a refusal would delay or fail.
+    // Requests from resource agents need no quorum. Agents record their state during a stop or
+    // demotion, which a refusal would delay or fail.
     case "attribute":
       return request.fromAgent || request.scope === "reboot" ? null : REQUIRED;
     case "property":
@@ -238,7 +243,10 @@ export class CommandQueue {
     return membership.names.some((peer) => membership.isMutual(peer) && reports.of(peer) === null);
   }
 
-  /** A command waits for an election or for the daemon's start, but not for a partition to heal. */
+  /**
+   * True if too few nodes are reachable for quorum, so that a command fails immediately. A command
+   * waits for an election or for the daemon's start, but not for a partition to heal.
+   */
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     const reachable = membership.names.filter((peer) => !membership.off(peer));
@@ -253,7 +261,10 @@ export class CommandQueue {
       this.parts.reports.currentOf(name, peer) !== null;
   }
 
-  /** A heartbeat names its sender's report version, so the exchange also recovers lost reports. */
+  /**
+   * Periodically requests heartbeats from the peers while commands wait for confirmation. A
+   * heartbeat names its sender's report version, so lost reports are recovered too.
+   */
   #requestHeartbeats(now: Instant): readonly Effect[] {
     if (this.isEmpty || now < this.#retryAt) return [];
     const { lifecycle, membership: { links, names }, outbox } = this.parts;

@@ -17,16 +17,22 @@ export interface ConfirmationRequirements {
   readonly dc?: true;
   /** If no quorum saves the change, a `required` save fails the command and an `advised` one warns. */
   readonly save?: "required" | "advised";
-  /** Every node that could accept a competing command. */
+  /** Requires a confirmation from every node that could accept a competing command. */
   readonly allMembers?: true;
-  /** The reports of all reachable peers. The command proceeds without those that are late. */
+  /**
+   * Requires the reports of all reachable peers. After a timeout, the command proceeds without the
+   * missing ones.
+   */
   readonly reports?: true;
 }
 
 export const ignoresQuorum = ({ change }: NodeParts): boolean =>
   change.active.config.noQuorum === "ignore";
 
-/** Names the party that has not confirmed yet, or returns null. */
+/**
+ * Returns who has not confirmed a command yet ("a quorum of nodes", "the DC" or a node's name), or
+ * null if nobody is missing.
+ */
 export function missingConfirmation(
   parts: NodeParts,
   needs: ConfirmationRequirements,
@@ -52,9 +58,11 @@ export const hasReceivedSettings = (
 
 export interface SaveProgress {
   readonly savedBy: readonly NodeName[];
-  /** Null once a quorum has saved the changes. */
+  /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
-  /** True while the writes in progress can still complete a quorum. */
+  /**
+   * True while the disk writes in progress may still result in a quorum having saved the changes.
+   */
   readonly isPending: boolean;
 }
 
@@ -89,7 +97,10 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
   };
 }
 
-/** Warns if absent nodes could gain quorum without a change that protects a resource. */
+/**
+ * Returns a warning if offline nodes could later gain quorum without knowing of a ban, stop,
+ * unmanage or maintenance command. Otherwise returns null.
+ */
 export function warnOfAbsentNodes(
   request: Request,
   savedBy: readonly NodeName[],
@@ -115,7 +126,10 @@ export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): bool
     saveProgress(parts, { [key]: setting }, now).problem !== null;
 }
 
-/** With `no_quorum = "ignore"`, every partition acts on its own. */
+/**
+ * True if the nodes form a quorum. With `no_quorum = "ignore"`, it is enough that they include all
+ * online nodes.
+ */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isQuorum(nodes, parts, now) ||
   (ignoresQuorum(parts) &&

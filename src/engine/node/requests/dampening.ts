@@ -21,7 +21,10 @@ import {
 
 type Values = Readonly<Record<string, string>>;
 
-/** The delays of a node's attributes. An attribute without a value or a delay has no entry. */
+/**
+ * The dampening delays of a node's attributes, by name. An attribute without a value or without a
+ * delay is omitted.
+ */
 export type AttributeDelays = Readonly<Record<string, Millis>>;
 
 /** One attribute of one node. */
@@ -31,7 +34,9 @@ interface Entry {
   /** Undefined if the attribute was deleted. */
   latest: string | undefined;
   delay: Millis;
-  /** Null while the two values are equal. */
+  /**
+   * The times of the first and the last unpublished change. Null while `published` equals `latest`.
+   */
   change: { readonly first: Instant; readonly last: Instant } | null;
 }
 
@@ -81,7 +86,10 @@ export class Dampening {
   }
 }
 
-/** A deletion uses the delay of the deleted value. */
+/**
+ * Records an attribute's latest value and restarts its dampening timer. A deletion uses the delay
+ * of the deleted value.
+ */
 function update(
   entry: Entry,
   value: string | undefined,

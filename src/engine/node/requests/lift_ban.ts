@@ -1,14 +1,16 @@
 /**
- * Lifts the ban of a DRBD handler in two stages.
+ * Lifts a ban that DRBD's fence-peer handler created, in two stages.
  *
- * A primary resumes writing if its fence-peer handler finds the ban in the local CIB. A lift that
- * the primary has not received would then end that ban after the network partition heals.
+ * A DRBD primary resumes writing if its handler finds the ban in the local CIB. If the ban was
+ * lifted without the primary's knowledge, it would vanish when the network partition heals,
+ * although the primary relies on it.
  *
  * 1. "announce" marks the ban. It stays in effect, but the nodes that it exempts omit it from their
  *    CIB, so their handlers create it again.
  * 2. "commit" removes the ban if it is still marked and all those nodes have received the mark.
  *
- * Each stage has the lowest possible stamp, so a ban that is created again outranks both.
+ * Each stage is written with the lowest possible logical timestamp, so a ban that is created again
+ * outranks both.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { bansNode, type Settings } from "../../../model/mod.ts";

@@ -3,7 +3,10 @@ import type { OperationEnd } from "../../executor/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
 import type { TransientAttributes } from "./attributes.ts";
 
-/** Returns `end`, changed to a failure if the attribute cannot be stored. */
+/**
+ * Stores the node attribute that an operation's result carries, if any. Returns the result, changed
+ * to a failure if the attribute cannot be stored.
+ */
 export function storeAttribute(
   end: OperationEnd,
   attributes: TransientAttributes,

@@ -128,7 +128,8 @@ function acceptOne(
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
     case "ban": {
-      // DRBD also exempts its replicas on hosts outside the cluster.
+      // DRBD's ban lists the hosts that are exempt from it, which may include replicas outside the
+      // cluster. Those names are not checked against the configured nodes.
       const exemptsNode = request.except &&
         request.nodes.some((node) => unknownNode(node, view) === null);
       const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
@@ -186,7 +187,10 @@ function acceptOne(
   }
 }
 
-/** Agents repeat a value in every monitor. Only an administrator's repetition gets a new stamp. */
+/**
+ * True if a resource agent sets a value that is already stored, as agents do in every monitor. Such
+ * a write is skipped, whereas an administrator's is stored with a new timestamp.
+ */
 const isRepeatedByAgent = (
   { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
   value: string | null,
@@ -195,7 +199,10 @@ const isRepeatedByAgent = (
 
 type AttributeRequest = Request & { readonly kind: "attribute" };
 
-/** A permanent attribute becomes a runtime setting. A transient one is written directly. */
+/**
+ * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
+ * transient one goes to `TransientAttributes`.
+ */
 function acceptAttribute(
   request: AttributeRequest,
   view: RequestView,
@@ -392,7 +399,8 @@ function acceptFence(
   if (!devices.some(({ targets }) => Object.hasOwn(targets, node))) {
     return refuse(`no [[fence]] device is configured for ${node}`);
   }
-  // Otherwise a later DC would fence the node when the administrator no longer expects it.
+  // Refuse the request if there is no DC. Otherwise a later DC would fence the node when the
+  // administrator no longer expects it.
   if (view.snapshot().coordinator === null) {
     return refuse(
       `this partition has no DC to perform fencing. Power off ${node} manually, or run the ` +
@@ -418,7 +426,10 @@ function acceptConfirmation(
   return ok(confirmNodeOff(view.settings, { node, generation }, requesterOf(view), seconds));
 }
 
-/** Stores either all confirmations or none. */
+/**
+ * Confirms that all `nodes` are off and overrides quorum. If any node is refused, no confirmation
+ * is stored.
+ */
 function acceptQuorumOverride(
   nodes: readonly NodeName[],
   view: RequestView,

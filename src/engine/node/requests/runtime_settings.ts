@@ -16,7 +16,9 @@ import {
 import { describeSetting, dueCleanups, isInMaintenance, overridesIn } from "../../settings/mod.ts";
 import { OversizeLog } from "../messaging/limited_events.ts";
 
-/** Identifies one write of a setting by its key and its stamp's counter. */
+/**
+ * Identifies one write of a runtime setting by the setting's key and the write's logical timestamp.
+ */
 interface SettingWrite {
   readonly key: string;
   readonly counter: number;
@@ -24,8 +26,8 @@ interface SettingWrite {
 
 export class RuntimeSettings {
   /**
-   * For each one-shot setting, such as a cleanup, the counter of the last write that this node has
-   * executed.
+   * For each one-shot runtime setting, such as a cleanup, the logical timestamp of the last write
+   * that this node has executed.
    */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();
@@ -59,8 +61,8 @@ export class RuntimeSettings {
   }
 
   /**
-   * Replaces the settings with `settings`, which must include them. Returns an event for each
-   * change.
+   * Replaces the runtime settings with `settings`, which must already be merged with the current
+   * ones. Returns an event for each change.
    */
   adopt(settings: Settings): readonly Event[] {
     const known = this.settings;
@@ -109,7 +111,10 @@ class Unmanaged {
   #unmanaged: ReadonlySet<ResourceId> = new Set();
   #inMaintenance: ReadonlySet<ResourceId> = new Set();
 
-  /** Recomputes the sets. Returns true if they may have changed. */
+  /**
+   * Recomputes which resources are unmanaged or in maintenance. Returns true if they may have
+   * changed.
+   */
   update(config: ClusterConfig, settings: Settings, self: NodeName): boolean {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;

@@ -43,7 +43,10 @@ export class SettingExpiry {
     private readonly wall: Pick<WallClock, "at">,
   ) {}
 
-  /** Returns the settings after undoing the expired ones that this node is responsible for. */
+  /**
+   * Returns the runtime settings after undoing those whose time limit has passed. Each setting is
+   * undone by only one node.
+   */
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)
       .reduce(
@@ -53,8 +56,8 @@ export class SettingExpiry {
   }
 
   /**
-   * The next expiry. A setting that expired before this node became responsible for it ends in the
-   * next step, without a timer.
+   * The time at which this node next expires a setting. A setting that was already due when this
+   * node became responsible for it needs no timer, because the next call of `end` undoes it.
    */
   deadline(now: Instant): Instant {
     return earliest(
@@ -70,7 +73,7 @@ export class SettingExpiry {
     );
   }
 
-  /** Returns null if the setting has no time limit. */
+  /** Returns the time until the runtime setting expires, or null if it has no time limit. */
   timeLeft(key: string, now: Instant): Millis | null {
     const expiresAt = this.#read(now).find((one) => one.key === key)?.end;
     return expiresAt === undefined ? null : Math.max(0, since(now, expiresAt));

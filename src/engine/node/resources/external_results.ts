@@ -11,12 +11,15 @@ export class ExternalResults {
 
   constructor(private readonly node: NodeName) {}
 
-  /** Undefined if no check fails. */
+  /** This node's external health check results. Undefined if no check fails. */
   get report(): ExternalCheckReport | undefined {
     return this.#report;
   }
 
-  /** Returns an event for each warning that begins or ends. */
+  /**
+   * Stores new external check results. Returns an event for each service that has become
+   * unreachable or has recovered.
+   */
   update(report: ExternalCheckReport): readonly Event[] {
     const { node } = this;
     const [before, after] = [this.#report?.unreachable ?? [], report.unreachable];

@@ -19,7 +19,10 @@ export function resourcesToLeaveRunning(
   return active.filter((id) => kept.has(id) || needed.has(baseResourceId(id)));
 }
 
-/** The resources that must stop after these, by groups and mandatory order constraints. */
+/**
+ * Returns the resources that may stop only after `resources` have stopped, because of groups and
+ * mandatory order constraints.
+ */
 function dependenciesOf(
   resources: ReadonlySet<ResourceId>,
   config: ClusterConfig,

@@ -43,7 +43,8 @@ export class LocalStop {
     now: Instant,
   ) {
     this.#before = saved?.boot === boot ? saved.resources : {};
-    // Digests appear only in reports to other nodes.
+    // The function that computes resource digests is a stub, because digests are used only in
+    // reports to other nodes.
     this.#executor = new Executor(executorRules(config, null, self), this.#before, () => "");
     this.#order = stopOrder(config);
     this.#virtualIps = new Set(
@@ -53,7 +54,8 @@ export class LocalStop {
     unmanaged.update(config, settings, self);
     const exempt = exemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
-    // The peers take over a resource unless they know that it may still run here (`LeaseExemption`).
+    // Leave a resource running only if the peers know that it may still run here
+    // (`LeaseExemption`). Otherwise they take it over.
     this.#isSpared = (id) =>
       (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);
@@ -72,7 +74,7 @@ export class LocalStop {
     this.#executor.finished(end, now);
   }
 
-  /** Begins the operations that are ready. */
+  /** Begins the stop operations that can run now. `isDone` is true once all have finished. */
   step(now: Instant): { readonly effects: readonly ExecutorEffect[]; readonly isDone: boolean } {
     const mustWait = (id: ResourceId) =>
       !this.#hasMetadata && !this.#virtualIps.has(baseResourceId(id));
@@ -89,8 +91,8 @@ export class LocalStop {
   }
 
   /**
-   * The state to save for the next daemon. A precautionary stop adds no fail count, because that
-   * daemon probes the resource.
+   * Returns the resource states to save for the next daemon. Resources that were stopped only as a
+   * precaution are omitted, so that they get no fail count; the next daemon probes them.
    */
   saved(): SavedResources {
     const entries = Object.entries(this.#executor.saved());

@@ -33,7 +33,8 @@ import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
- * The tag of an unmanaged resource. No node starts it, so no probe is needed while it has this tag.
+ * The `manualControl` value in the report of an unmanaged resource. No node starts such a resource,
+ * so its stopped state needs no new probe.
  */
 const UNMANAGED = "*";
 
@@ -43,7 +44,10 @@ export class ManualControl {
   #inputs: readonly unknown[] = [];
   /** The nodes in maintenance, with their resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
-  /** Caches, which last until an input changes. */
+  /**
+   * Caches of hashes and of outdated resource states, cleared when the configuration, the settings
+   * or a relevant report changes.
+   */
   #digests = new Map<string, string>();
   #outdated = new WeakMap<NodeReport, readonly ResourceId[]>();
 
@@ -57,7 +61,10 @@ export class ManualControl {
     private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
-  /** Tags this node's resources, and probes those whose state is outdated. */
+  /**
+   * Marks this node's resources that an administrator may start manually, and probes those whose
+   * state may have changed unnoticed.
+   */
   update(config: ClusterConfig, now: Instant): void {
     this.#hasRival = (node, id) =>
       this.#hasExclusiveRole(node, id, config, now) &&
@@ -68,7 +75,10 @@ export class ManualControl {
     this.#updateTags(config, now);
   }
 
-  /** The resources that a peer has to probe again. */
+  /**
+   * Returns the resources whose state in a peer's report is outdated, because an administrator may
+   * have started or stopped them manually.
+   */
   outdatedIn(report: NodeReport): readonly ResourceId[] {
     const unmonitored = getOrInsertComputed(
       this.#unmonitored,
@@ -127,7 +137,11 @@ export class ManualControl {
     return tag !== undefined && ![tag, UNMANAGED].includes(this.#tagOf(node, id) ?? "");
   }
 
-  /** The resource's current tag on the node. Undefined if only hb may start it there. */
+  /**
+   * Returns a token for the conditions under which an administrator may start the resource on the
+   * node. A stopped resource is probed again when its token changes. Undefined if only hb may start
+   * it there.
+   */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
     if (this.runtimeSettings.unmanaged.onAllNodes(id)) return UNMANAGED;
     const active = [...this.#inMaintenance]
@@ -138,7 +152,10 @@ export class ManualControl {
   }
 }
 
-/** A pending probe must not change the result, or two nodes would probe in turns forever. */
+/**
+ * True if the resource runs, or ran before a probe that is still pending. A pending probe must not
+ * change the result, or two nodes would probe in turns forever.
+ */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&
   (isKnownToRun(resource) || (resource.state === "unknown" && resource.definition !== null));
@@ -148,13 +165,19 @@ const limitsIn = (config: ClusterConfig) =>
 
 const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
 
-/** Version 0.2.0 reports no tags, but its lease exemption lists the unmanaged resources. */
+/**
+ * Returns a predicate for the resources that a node may run without a lease. For hb 0.2.0, which
+ * does not report `manualControl`, this identifies the unmanaged resources.
+ */
 function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
   const exemption = currentExemptionOf(settings, report);
   const ids = new Set(exemption === "all" ? Object.keys(report.resources) : exemption);
   return (id) => ids.has(id);
 }
 
-/** A tag has a fixed length, because a report has one for each resource. */
+/**
+ * Hashes text to 12 hexadecimal digits. The hash is short because a report carries one for each
+ * resource.
+ */
 const digestOf = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 12);

@@ -7,7 +7,11 @@
 import type { Executor } from "../../executor/mod.ts";
 import { carrierAttribute, type ClusterConfig } from "../../../model/mod.ts";
 
-/** @param attribute a transient attribute of this node that has just been deleted. */
+/**
+ * If a virtual IP has regained its carrier, clears the failed starts of the group members after it.
+ *
+ * @param attribute a transient attribute of this node that has just been deleted.
+ */
 export function noteReconnection(
   attribute: string,
   { groups }: Pick<ClusterConfig, "groups">,

@@ -1,12 +1,16 @@
 /**
  * Keeps resources off a node that has returned, while other nodes' disks still record it as shut
- * down or fenced. After a power loss, that testimony could spare the running node from fencing.
+ * down or fenced. After a power loss, those obsolete records could spare the running node from
+ * fencing.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
 import { type EntriesParts, isTestimonySufficient } from "../node_entries.ts";
 
 export class Rejoining {
-  /** The generation of each node whose return has reached enough disks. */
+  /**
+   * For each node that may run resources again, the generation whose return enough nodes have saved
+   * to disk.
+   */
   readonly #rejoined = new Map<NodeName, number>();
   #waiting: readonly NodeName[] = [];
 
@@ -17,8 +21,11 @@ export class Rejoining {
   }
 
   /**
+   * Updates the list of returned nodes that must not run resources yet.
+   *
    * @param generation this node's generation.
-   * @param unsavedReturns the nodes that have returned since this node saved their endings.
+   * @param unsavedReturns the returned nodes that this node's disk still records as shut down or
+   * fenced.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
     if (!isFencingEnabled(config.fencing)) return void (this.#waiting = []);
@@ -43,7 +50,8 @@ export class Rejoining {
       if (outdated.length > 0 && isTestimonySufficient([...outdated, ...absent], config)) {
         return node;
       }
-      // Without quorum, the nodes that are still absent may have outdated disks.
+      // Treat the rejoin as final only with quorum. Without it, absent nodes may still have
+      // obsolete records on their disks.
       if (leadership.quorum.held) this.#rejoined.set(node, current);
       return [];
     });

@@ -1,10 +1,10 @@
 /**
- * Decides which findings of the host scan are strays, and keeps them for this node's report. The
- * planner never reads them.
+ * Detects strays: services and virtual IPs that run, or would start at boot, outside of hb's
+ * control. They are published in this node's report; the planner never reads them.
  *
- * The scan runs beside the executor, so it can see a unit that hb has stopped a moment later. A
- * finding is therefore reported only if two consecutive scans have it, and hb had no reason for it
- * at any time between them.
+ * The host scan runs concurrently with the executor, so it can see a systemd unit that hb stops a
+ * moment later. A finding is therefore reported only if two consecutive scans have it, and hb did
+ * not run the resource at any time between them.
  */
 import type { Executor } from "../../executor/mod.ts";
 import {
@@ -18,13 +18,13 @@ import {
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
- * The maximum number of strays in a report, because every report repeats them. Further ones appear
- * when these are fixed.
+ * The maximum number of stray services and addresses in a report, because every report repeats
+ * them. Further ones appear when these are fixed.
  */
 const MAX_REPORTED = 16;
 
 export class Strays {
-  /** The findings of the last scan that hb cannot account for. */
+  /** The services and addresses that the last host scan found, but that hb does not run here. */
   #suspects: readonly Stray[] = [];
   readonly #reported = new Map<NodeName, readonly Stray[]>();
 
@@ -34,14 +34,18 @@ export class Strays {
     private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
-  /** The same object until it changes. Undefined if there are no strays. */
+  /**
+   * The stray services and addresses on this node, or undefined if there are none. It is the same
+   * array until it changes.
+   */
   get report(): readonly Stray[] | undefined {
     return this.#reported.get(this.self);
   }
 
   noteScan(findings: readonly Stray[], now: Instant): readonly Event[] {
     const suspects = this.#unexplained(findings);
-    // A start may activate other managed units as its dependencies, before their own starts.
+    // Report no new stray service while a start is running, because systemd may activate other
+    // managed units as its dependencies before hb starts them.
     const isStarting = suspects.length > 0 &&
       Object.values(this.executor.changesSince(0, now).resources)
         .some(({ busy }) => busy === "start");
@@ -50,19 +54,28 @@ export class Strays {
     return this.#update(this.self, confirmed.slice(0, MAX_REPORTED));
   }
 
-  /** Withdraws a finding as soon as hb starts the resource here, or stops managing it. */
+  /**
+   * Stops reporting a service or address as stray as soon as hb starts the resource here, or stops
+   * managing it.
+   */
   settle(): readonly Event[] {
     if (this.#suspects.length === 0) return [];
     this.#suspects = this.#unexplained(this.#suspects);
     return this.#update(this.self, among(this.report ?? [], this.#suspects));
   }
 
-  /** Every node logs a stray, because an administrator reads the log of the active node first. */
+  /**
+   * Logs the stray services and addresses in a peer's report. Every node logs them, because an
+   * administrator reads the log of the active node first.
+   */
   notePeer(report: NodeReport | null): readonly Event[] {
     return report === null ? [] : this.#update(report.node, report.strays ?? []);
   }
 
-  /** Two resources may share a unit, so a name is explained by any resource that uses it. */
+  /**
+   * Returns the scan findings that hb does not account for. Two resources may share a systemd unit,
+   * so a running unit is expected if either resource runs here.
+   */
   #unexplained(findings: readonly Stray[]): readonly Stray[] {
     if (findings.length === 0) return findings;
     const running = new Set(this.executor.notStopped());

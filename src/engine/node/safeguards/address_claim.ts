@@ -3,7 +3,10 @@ import type { Instant, ResourceId } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { hasStalled } from "./own_pause.ts";
 
-/** A read-only query that is safe between steps. `expected` is the engine's deadline. */
+/**
+ * True if this node may restore the virtual IP or send gratuitous ARP for it. It changes no state,
+ * so it is safe between calls of `Node.step`. `expected` is the engine's deadline.
+ */
 export function mayClaimAddress(
   parts: NodeParts,
   id: ResourceId,

@@ -27,7 +27,9 @@ import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
 
 export const ADDRESS_PING_INTERVAL: Millis = 1000;
-/** The hold ends when this many consecutive requests have had no reply for an interval each. */
+/**
+ * The takeover proceeds once this many consecutive pings of the virtual IPs have gone unanswered.
+ */
 const MAX_UNANSWERED = 3;
 
 interface Hold {
@@ -37,15 +39,15 @@ interface Hold {
 
 export class AddressHold {
   #nextPing: Instant = NEVER;
-  /** The address that replied last, and the number of requests since then. */
+  /** The virtual IP that last answered a ping, and the number of pings since then. */
   #reply: { readonly address: string; requests: number } | null = null;
   #hold: Hold | null = null;
 
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
   /**
-   * The active hold. Null until initdead has passed, because a healthy peer also answers pings
-   * before its first heartbeat.
+   * The peer from which a takeover is held back, and the virtual IP that answers pings. Null until
+   * initdead has passed, because a healthy peer also answers pings before its first heartbeat.
    */
   get current(): Hold | null {
     return this.#hold;
@@ -72,8 +74,8 @@ export class AddressHold {
   }
 
   /**
-   * The unseen peer whose only stop evidence would be `assumed`. Undefined if there is none, or no
-   * virtual IP to ping.
+   * Returns the peer of a two-node cluster without fencing, if it was never seen and would merely
+   * be assumed to run nothing. Undefined if there is no such peer, or no virtual IP to ping.
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
     if (

@@ -22,14 +22,14 @@ import {
 } from "../../../model/mod.ts";
 
 /**
- * The vote is requested when this fraction of the lease remains, so that it arrives before it is
- * needed.
+ * The arbiter's vote is requested when this fraction of the peers' lease remains, so that the vote
+ * arrives before it is needed.
  */
 const MARGIN_FRACTION = 1 / 3;
 
 export interface ArbiterNeedView {
   readonly config: ClusterConfig;
-  /** True if this node has shut down and no longer needs the vote. */
+  /** True if this node has shut down and no longer needs the arbiter's vote. */
   readonly leaves: boolean;
   /** Returns true if this node runs any resource. */
   readonly runs: () => boolean;
@@ -39,7 +39,7 @@ export class ArbiterNeed {
   #wanted = false;
   /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
-  /** When the vote was last lent, or null if it never was. */
+  /** When this node last let its peers count the arbiter's vote too, or null if it never did. */
   #lentAt: Instant | null = null;
   #nextCheckAt: Instant = NEVER;
 
@@ -48,19 +48,23 @@ export class ArbiterNeed {
     private readonly leadership: Leadership,
     now: Instant,
   ) {
-    // Peers may depend on the previous daemon's loan, so this one renews it without delay.
+    // Peers may still count the arbiter's vote that the previous daemon process shared with them,
+    // so renew it without delay.
     this.#wanted = this.#mayLend && membership.hasArbiter(now);
     if (this.#wanted) this.#lentAt = now;
   }
 
-  /** Two nodes that reach each other need no loan. */
+  /**
+   * True if this node may share the arbiter's vote with its peers. Two nodes that reach each other
+   * have a majority without it.
+   */
   get #mayLend(): boolean {
     return this.membership.names.length > 1;
   }
 
   /**
-   * Until when a vote from before this daemon's start may still be counted, even without a lease
-   * file.
+   * Returns the time until which an arbiter vote that the previous daemon process obtained may
+   * still be counted, even if it saved no lease file.
    */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, inheritableLease: { arbiter } } = this.membership;
@@ -68,8 +72,8 @@ export class ArbiterNeed {
   }
 
   /**
-   * Returns true if this node wants the vote. It releases the vote after not needing it for
-   * deadtime.
+   * Returns true if this node should request or keep the arbiter's vote. The vote is released after
+   * it has not been needed for `deadtime`.
    */
   settle(view: ArbiterNeedView, now: Instant): boolean {
     const { config } = view;
@@ -85,7 +89,8 @@ export class ArbiterNeed {
   }
 
   /**
-   * Returns how long peers may count the vote too, or null if they may not or do not need it.
+   * Returns how long peers may count the arbiter's vote too, or null if they may not or do not need
+   * it.
    *
    * @param until when this node's own lease on the vote expires, or null if it has none.
    */
@@ -96,7 +101,7 @@ export class ArbiterNeed {
     return since(now, until) * ARBITER_LOAN_FRACTION;
   }
 
-  /** True if a peer may still be counting the lent vote. */
+  /** True if a peer may still be counting the arbiter's vote that this node shared with it. */
   #isLent({ deadtime }: ClusterConfig, now: Instant): boolean {
     return this.#lentAt !== null && since(this.#lentAt, now) < deadtime;
   }
@@ -116,8 +121,8 @@ export class ArbiterNeed {
   }
 
   /**
-   * True if the peers' leases give this node a majority without the arbiter, with the margin to
-   * spare.
+   * True if the peers' leases give this node a majority without the arbiter, and are not about to
+   * expire (`MARGIN_FRACTION`).
    */
   #hasMajorityWithoutArbiter(config: ClusterConfig, now: Instant): boolean {
     const voters = config.nodes.filter(({ name }) =>
@@ -126,23 +131,26 @@ export class ArbiterNeed {
     return voters.reduce((sum, { votes }) => sum + votes, 0) * 2 > totalVotesOf(config);
   }
 
-  /** True if the peer is not off and its lease to this node lasts beyond the margin. */
+  /**
+   * True if the peer is not off and its lease to this node is not about to expire
+   * (`MARGIN_FRACTION`).
+   */
   #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
       this.membership.hasLeaseFrom(name, later(now, this.#margin));
   }
 
   /**
-   * True if the vote would give this node quorum, or if it has quorum. Otherwise another partition
-   * may need the vote.
+   * True if the arbiter's vote would give this node quorum, or if it has quorum. Otherwise another
+   * partition may need the vote.
    */
   #isVoteUseful(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);
   }
 
   /**
-   * True if the DC requests the vote for this node. If members requested it too, they would only
-   * compete for it.
+   * True if this node follows a DC, which then requests the arbiter's vote for the whole partition.
+   * If other members requested it too, they would only compete for it.
    */
   #isRequestedByDc(now: Instant): boolean {
     const { coordinator, coordinating } = this.leadership;
@@ -150,9 +158,9 @@ export class ArbiterNeed {
   }
 
   /**
-   * A node that runs resources may request the vote immediately, to keep them running. Any other
-   * node must wait until a peer is off or has lost its lease, so that there is something to take
-   * over.
+   * True if this node may request the arbiter's vote. A node that runs resources may do so
+   * immediately, to keep them running. Any other node must wait until a peer is off or has lost its
+   * lease, so that there is something to take over.
    */
   #mayRequest({ runs }: ArbiterNeedView, now: Instant): boolean {
     if (runs()) return true;
@@ -161,7 +169,10 @@ export class ArbiterNeed {
       membership.names.some((name) => membership.off(name) || this.#hasStoppedReceiving(name, now));
   }
 
-  /** True if the peer sends heartbeats, but has echoed none for a lease and follows no DC. */
+  /**
+   * True if the peer sends heartbeats but follows no DC, and has acknowledged none of this node's
+   * for a whole lease period.
+   */
   #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);
     return peer.kind === "alive" && !peer.hearsUs && peer.keepalive?.coordinator === null &&

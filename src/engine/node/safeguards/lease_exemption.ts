@@ -32,23 +32,29 @@ import {
 import { resourcesToLeaveRunning } from "../resources/left_running.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
-/** The saved state of the previous generation that affects the exemption. */
+/**
+ * The state from the previous daemon process that determines which resources may keep running
+ * without a lease.
+ */
 export interface PreviousRun {
   /**
-   * The exempt resources that were not acknowledged. Null if no state was saved, or if a version
-   * without exemptions saved it.
+   * The resources that were published as exempt from the lease, but that peers had not
+   * acknowledged. Null if no state was saved, or if an hb version without exemptions saved it.
    */
   readonly unacknowledged: readonly ResourceId[] | null;
   readonly shutDownCleanly: boolean;
 }
 
 export class LeaseExemption {
-  /** Published but not in effect yet. The array is replaced only if its content changes. */
+  /**
+   * The resources that are published as exempt from the lease, but that peers have not acknowledged
+   * yet. The array is replaced only if its content changes.
+   */
   unacknowledged: readonly ResourceId[] = [];
   #published: readonly ResourceId[] = [];
   #revision: string | null = null;
   #granted: ReadonlySet<ResourceId> = new Set();
-  /** Null after the first update. */
+  /** The state from the previous daemon process. Null once `update` has restored it. */
   #previous: PreviousRun | null;
   #isPublishedAsAll = false;
 
@@ -66,12 +72,16 @@ export class LeaseExemption {
   /** Whether the resource may keep running here without a lease. */
   readonly covers = (id: ResourceId): boolean => this.#granted.has(id);
 
-  /** Updates the exemption from maintenance mode, unmanaged resources and failed stops. */
+  /**
+   * Recomputes the resources that may keep running without a lease, from maintenance mode,
+   * unmanaged resources and failed stops.
+   */
   update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, runtimeSettings: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
-    // Without a lease, a withdrawal would stop a resource that the other nodes cannot take over.
-    // The exemption also lasts until the probes at the end of maintenance have finished.
+    // Keep existing exemptions while this node has no lease; otherwise it would stop a resource
+    // that the other nodes cannot take over. Also keep them until the probes at the end of
+    // maintenance have finished.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
@@ -97,8 +107,9 @@ export class LeaseExemption {
   }
 
   /**
-   * A daemon that starts in maintenance mode has no lease yet and must not stop the resources that
-   * it finds. After a crash it keeps only the exemption that was already acknowledged.
+   * Restores the exemption at start-up, because a daemon that starts in maintenance mode has no
+   * lease yet and must not stop the resources that it finds. After a crash, only the resources that
+   * peers had acknowledged stay exempt.
    */
   #restore({ unacknowledged, shutDownCleanly }: PreviousRun): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;
@@ -147,7 +158,8 @@ export class LeaseExemption {
     const peers = membership.names.filter((peer) =>
       exemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
-    // The last of two nodes cannot inform its peer. The command that enables maintenance warns of that.
+    // If the peer in a two-node cluster is off, it cannot acknowledge, so the exemption takes
+    // effect anyway. The command that enables maintenance warns of that.
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return meetsEveryQuorum([self, ...peers], membership, config) || isLast ||

@@ -67,7 +67,8 @@ function unsafeHeartbeatGap(
 ): Millis | null {
   const { names, lease, isAlone } = membership;
   const gap = since(lastKeepaliveAt, now);
-  // A peer that boots declares this node dead after initdead.
+  // A node that runs alone can be replaced only by a peer that boots, and such a peer waits for
+  // initdead instead of deadtime.
   const limit = isAlone ? config.initdead * LEASE_FRACTION : lease;
   return names.length > 0 && gap > limit ? gap : null;
 }

@@ -70,7 +70,7 @@ export class Safeguards {
   readonly #watchdog: WatchdogFeeding;
   readonly #arbiterNeed: ArbiterNeed;
   #arbiter: ArbiterLease | null = null;
-  /** The fence executor's attempts as of the last step. */
+  /** This node's fence attempts that `#recordOwnFencings` has already processed. */
   #seen: readonly FenceAttempt[];
   #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
@@ -184,7 +184,10 @@ export class Safeguards {
     this.parts.membership.setArbiter(null);
   }
 
-  /** Processes the timeouts. Must run before any decision that depends on them. */
+  /**
+   * Processes the timeouts of fence agents, ping nodes and the arbiter. Must run before any
+   * decision that depends on them.
+   */
   tick(now: Instant): void {
     this.#fenceExecutor.tick(now);
     this.#emit(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
@@ -207,8 +210,8 @@ export class Safeguards {
   }
 
   /**
-   * Must run after the election, because the arbiter and the watchdog depend on quorum and on the
-   * DC.
+   * Updates the fencing records, ping scores, arbiter and watchdog. Must run after the DC election,
+   * because the arbiter and the watchdog depend on quorum and on the DC.
    */
   settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
     const { leadership } = this.parts;
@@ -252,7 +255,7 @@ export class Safeguards {
     this.#pingScores.tick(now);
   }
 
-  /** Records confirmed fencings in the node entries. */
+  /** Records that these nodes were fenced, so that they are not fenced again. */
   recordFenced(fenced: readonly EndedGeneration[], now: Instant): void {
     for (const { node, generation, mayBeRunning } of fenced) {
       this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
@@ -311,7 +314,7 @@ export class Safeguards {
   }
 }
 
-/** Truncates the problem, because receivers reject longer texts. */
+/** Truncates the watchdog's error message, because peers reject longer texts. */
 const clipped = (report: WatchdogReport): WatchdogReport =>
   report.problem === null
     ? report

@@ -21,14 +21,18 @@ export class StorageAccess {
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** Returns true if this generation was fenced and must end. */
+  /**
+   * Returns true if this node was fenced from storage in this generation, so that it must begin a
+   * new one.
+   */
   detectFencing(generation: number, now: Instant): boolean {
     const { self, safeguards: { unfencer } } = this.parts;
     if (!unfencer.isConfigured) return false;
     if (this.#peerReports().some(({ fenced }) => (fenced[self] ?? -1) >= generation)) {
       unfencer.revoke(now);
     }
-    // A failed or abandoned attempt leaves no confirmation, but may have removed the key.
+    // Check this node's storage access after any attempt to fence it. A failed or abandoned attempt
+    // leaves no confirmation, but may have removed its SCSI reservation key.
     const ended = this.#attemptsOnSelf().filter(({ state }) => state !== "underWay");
     const attempts = new Set(ended.map(({ id }) => JSON.stringify(id)));
     if (!attempts.isSubsetOf(this.#attempts)) unfencer.check(now);
@@ -36,7 +40,10 @@ export class StorageAccess {
     return unfencer.takeLoss();
   }
 
-  /** Null if the node may unfence itself, or does not need to. */
+  /**
+   * Returns the reason why this node may not unfence itself yet. Null if it may, or does not need
+   * to.
+   */
   obstacle(config: ClusterConfig, now: Instant): UnfencingObstacle | null {
     const { self, executor, leadership, lifecycle, membership, safeguards } = this.parts;
     if (!safeguards.unfencer.isMissing) return null;
@@ -63,7 +70,10 @@ export class StorageAccess {
     );
   }
 
-  /** Each of two nodes has quorum alone, so quorum does not show which one won the fence race. */
+  /**
+   * True if the peer in a two-node cluster may have fenced this node and be using the storage. Each
+   * node has quorum alone, so quorum does not show which one won the fence race.
+   */
   #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
     const { entries, leadership, membership } = this.parts;
     const isMember = leadership.members.includes(peer) && membership.hasLeaseFrom(peer, now);

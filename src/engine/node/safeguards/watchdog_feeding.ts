@@ -1,6 +1,6 @@
 /**
- * Feeds this host's watchdog while the engine runs. Feeding stops once a local stop is overdue, so
- * that the watchdog resets the host before its peers take over.
+ * Feeds this host's watchdog while the engine runs. Feeding stops if resources are still running
+ * after their stop deadline, so that the watchdog resets the host before its peers take over.
  */
 import {
   type ClusterConfig,
@@ -20,7 +20,7 @@ export interface WatchdogFeedingView {
   readonly hadQuorum: boolean;
 }
 
-/** Feedings per timeout, so that one or two late steps do no harm. */
+/** How many times the watchdog is fed per timeout, so that one or two late feedings do no harm. */
 const FEEDINGS = 4;
 
 export class WatchdogFeeding {

@@ -13,8 +13,9 @@ import type { ResourceView, Snapshot } from "./snapshot.ts";
 
 export interface NotifyObservation {
   /**
-   * "unchecked": the resource is stopped and a tracked check has no result.
-   * "unsettled": the resource is not probed yet, or is partly running.
+   * The keepalived state of the resource, or one of two intermediate states:
+   * - "unchecked": the resource is stopped, and a health check that it tracks has no result yet.
+   * - "unsettled": the resource is not probed yet, or is partly running.
    */
   readonly state: NotifyState | "unchecked" | "unsettled";
   /** The sum of the finite scores of the location rules that match this node. */
@@ -22,7 +23,12 @@ export interface NotifyObservation {
   readonly managed: boolean;
 }
 
-/** Indexes the snapshot once for any number of resources. @param now seconds since 1970. */
+/**
+ * Returns a function that derives the keepalived state (MASTER, BACKUP, …) of a resource, group or
+ * clone from the snapshot.
+ *
+ * @param now seconds since 1970.
+ */
 export function notifyObserver(
   snapshot: Snapshot,
   locations: readonly LocationConstraint[],
@@ -51,7 +57,8 @@ export function notifyObserver(
       .flatMap(({ where }) => {
         if (where.kind !== "rule" || !evaluateRule(where.rule, { now, attributes })) return [];
         const { rule, score } = where;
-        // A finite score for all nodes is an offset, and not a part of any node's priority.
+        // Ignore a rule that gives all nodes the same score, because it is not a part of this
+        // node's VRRP priority. A ban still counts.
         if (matchesAllNodes(rule) && score !== -INFINITY) return [];
         const value = typeof score === "number" ? score : Number(attributes.get(score.attribute));
         return [{ rule, score: value || 0 }];
@@ -82,15 +89,22 @@ function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean
   return rule.kind !== "attribute" || attributes.has(rule.attribute);
 }
 
-/** "INIT" means that the resource was found stopped, and no script has run yet. */
+/**
+ * The last state for which notify scripts ran, or "INIT" if the resource was found stopped and no
+ * script has run yet.
+ */
 export type NotifyProgress = NotifyState | "INIT";
 
-/** The states to enter, in order. As in VRRP, a node passes through BACKUP before MASTER. */
+/**
+ * Returns the states for which notify scripts must run next, in order. As in VRRP, a node passes
+ * through BACKUP before MASTER.
+ */
 export function notifyTransitions(
   previous: NotifyProgress | undefined,
   { state, managed }: NotifyObservation,
 ): readonly NotifyProgress[] {
-  // During a live migration, keepalived still runs the scripts.
+  // Run no script for a resource that has been unmanaged since hb started. During a migration from
+  // keepalived, keepalived still runs the scripts.
   if (previous === undefined && !managed) return [];
   if (state === previous || state === "unsettled") return [];
   if (state === "unchecked") {

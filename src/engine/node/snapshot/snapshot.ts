@@ -62,7 +62,10 @@ export interface Snapshot {
     readonly waitsFor: readonly NodeName[];
     /** In a quorum override, `proxy` casts the votes of `nodes`. `votes` does not include them. */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
-    /** A daemon that has just started accepts an override only after this time. */
+    /**
+     * The time until this daemon accepts a quorum override. Present only shortly after it has
+     * started.
+     */
     readonly overrideDelay?: Millis;
   };
   readonly fencing: FencingView;
@@ -74,7 +77,10 @@ export interface Snapshot {
   readonly config: ConfigChangeStatus;
   /** The cluster.toml that `hb apply` last distributed, or null. */
   readonly given: DistributedFileView | null;
-  /** Absent in Heartbeat 3 mode and from an older daemon. */
+  /**
+   * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
+   * of an older hb.
+   */
   readonly revisions?: RevisionsView;
   readonly nodes: readonly NodeView[];
   readonly units: readonly UnitView[];
@@ -117,7 +123,7 @@ export interface BanView extends ResourceBan {
 
 export interface ExpiringSettingView {
   readonly wish: "standby" | "maintenance";
-  /** Null if the setting applies to the whole cluster. */
+  /** The node in standby or maintenance. Null if the setting applies to the whole cluster. */
   readonly node: NodeName | null;
   readonly left: Millis;
 }
@@ -137,9 +143,9 @@ export type NodeStatus =
   | "standby"
   /** A member on which hb starts and stops nothing. */
   | "maintenance"
-  /** Alive, but it has not joined or its report has not arrived. */
+  /** The node is alive, but it has not joined or its report has not arrived. */
   | "pending"
-  /** Unreachable. It must be fenced before its resources may run elsewhere. */
+  /** The node is unreachable, and must be fenced before its resources may run elsewhere. */
   | "unclean"
   | "offline";
 
@@ -148,7 +154,9 @@ export interface NodeView {
   readonly standing: NodeStatus;
   /** The planner's node state, which is more detailed than `standing`. */
   readonly state: NodeState;
-  /** The evidence that an offline node has stopped its resources, except for `mayRun`. */
+  /**
+   * The evidence that an offline node has stopped its resources, except those listed in `mayRun`.
+   */
   readonly stopEvidence?: StopEvidence;
   /** Resources that may still run on the node although it is offline. Absent if there are none. */
   readonly mayRun?: readonly ResourceId[];
@@ -157,42 +165,56 @@ export interface NodeView {
   /** True if an administrator has set maintenance, even if the node is offline. */
   readonly maintenance: boolean;
   /**
-   * This node's contact with the node. heard: it sends heartbeats. left: it shut down cleanly.
-   * silent: no heartbeat for deadtime. unseen: no heartbeat since this node started.
+   * The local node's contact with this node:
+   * - heard: it sends heartbeats.
+   * - left: it shut down cleanly.
+   * - silent: it has sent no heartbeat for deadtime.
+   * - unseen: it has sent no heartbeat since the local daemon started.
    */
   readonly because: "heard" | "left" | "silent" | "unseen" | "self";
   readonly generation: number | null;
-  /** The time since its last heartbeat. Null if none has arrived, and for this node. */
+  /** The time since the peer's last heartbeat. Null if none has arrived, and for the local node. */
   readonly heardAgo: Millis | null;
-  /** The longest gap between two messages of one of its generations, in the last 24 to 48 hours. */
+  /**
+   * The longest gap between two messages from the peer in the last 24 to 48 hours, not counting
+   * restarts of its daemon.
+   */
   readonly worstSilence: Millis;
-  /** How long it has been continuously reachable. Null if it is unreachable, and for this node. */
+  /**
+   * How long the peer has been continuously reachable. Null if it is unreachable, and for the local
+   * node.
+   */
   readonly heardFor: Millis | null;
   readonly late: boolean;
-  /** True if it receives this node's heartbeats. Null if unknown. */
+  /** True if the peer receives the local node's heartbeats. Null if unknown. */
   readonly hearsUs: boolean | null;
-  /** True if its configuration has the same digest as this node's. Null if unknown. */
+  /** True if the node's configuration has the same digest as the local node's. Null if unknown. */
   readonly sameConfig: boolean | null;
-  /** Its version of hb, or null if unknown. */
+  /** The node's version of hb, or null if unknown. */
   readonly hb: ReleaseView | null;
   /**
-   * False if its quorum configuration differs, so that neither node counts the other's vote. Null
-   * if unknown.
+   * False if the node's quorum configuration differs from the local node's, so that neither counts
+   * the other's vote. Null if unknown.
    */
   readonly sameTerms: boolean | null;
   readonly votes: number;
   readonly witness: boolean;
-  /** Why it must be fenced, or null if it need not be. */
+  /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: string | null;
-  /** Null if no watchdog is configured or its state is unknown. */
+  /**
+   * The state of the node's watchdog device. Null if none is configured or its state is unknown.
+   */
   readonly watchdog: WatchdogReport | null;
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
-  /** Absent if no external health check fails. */
+  /** The results of the node's external health checks. Absent if none fails. */
   readonly externalChecks?: ExternalCheckReport;
   /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
   readonly strays?: readonly Stray[];
-  /** Absent for a witness, an offline node and an older hb. */
+  /**
+   * Whether the node could start each resource. Absent for a witness, an offline node and an older
+   * hb.
+   */
   readonly readiness?: ReadinessView;
   readonly pings: Readonly<Record<PingName, boolean>>;
   readonly attributes: NodeAttributes;
@@ -206,7 +228,10 @@ export interface NodeView {
 }
 
 export interface ReleaseView extends Release {
-  /** True if it shares a protocol level with this node. */
+  /**
+   * True if this hb release shares a protocol level with the local node's, so that they can
+   * communicate.
+   */
   readonly understood: boolean;
 }
 
@@ -264,8 +289,8 @@ export interface LinkView {
 interface DesiredState {
   readonly targetRole: Exclude<Role, "unknown"> | null;
   /**
-   * If false, hb neither starts nor stops it. Maintenance implies that, and also pauses the
-   * monitors.
+   * If false, hb neither starts nor stops the resource. Maintenance mode implies that, and also
+   * pauses the monitors.
    */
   readonly managed: boolean;
   readonly maintenance: boolean;
@@ -278,7 +303,7 @@ export interface UnitView extends DesiredState {
   readonly clone: CloneView | null;
   /** The nodes on which the unit, or an instance of it, is fully active (`isFullyActive`). */
   readonly holders: readonly NodeName[];
-  /** The first active node, for scripts, or null. */
+  /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
   readonly holder: NodeName | null;
   /**
    * A disabled resource or unit that this unit depends on, and that keeps it stopped. Null if there
@@ -308,7 +333,7 @@ export interface CloneView {
   readonly max: number;
   /** The maximum number of promoted instances, or 0 if the clone is not promotable. */
   readonly promotedMax: number;
-  /** Absent in the status of an older hb. */
+  /** True if the clone's instances receive notify actions. Absent in the status of an older hb. */
   readonly notify?: boolean;
 }
 
@@ -339,7 +364,7 @@ export interface ResourceOnNode {
   readonly failcount: Score;
   readonly lastFailure: HistoryEntry | null;
   readonly failures: readonly OperationFailures[];
-  /** Absent unless a health check is active. */
+  /** The status of the resource's health check. Absent unless one is active. */
   readonly check?: CheckStatus;
   /** Absent unless the resource has a failure that hb retries. */
   readonly retry?: RetryStatus;

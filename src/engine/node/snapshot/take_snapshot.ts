@@ -141,7 +141,10 @@ function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
     : [...reports.blockedBy(coordinator), ...unitsUnknownTo(coordinator, sources)];
 }
 
-/** A DC with an older configuration cannot report a resource that it does not know as blocked. */
+/**
+ * Returns the units that are blocked because the DC's older configuration lacks one of their
+ * resources. The DC cannot report those itself.
+ */
 function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
   if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
@@ -222,8 +225,8 @@ function viewSelf(seen: ObservedNode, sources: SnapshotSources): NodeView {
 }
 
 /**
- * A peer's contact status. After a restart, the saved ending gives an unseen peer the status that
- * it had before.
+ * Returns whether a peer sends heartbeats, has shut down, is unreachable or was never seen. After a
+ * daemon restart, a saved shutdown or fencing gives the peer the status that it had before.
  */
 function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";
@@ -348,7 +351,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
       .toSorted((one, other) => other.wall - one.wall),
     pending: [
       ...pending,
-      // Requests that have not reached the DC yet.
+      // Also list administrators' fence requests that have not reached the DC yet.
       ...fenceRequestsIn(settings, () => true)
         .filter(({ node }) => pending.every((each) => each.node !== node))
         .map(({ node, action }) => ({

@@ -108,7 +108,11 @@ function viewUnit(
   };
 }
 
-/** @param ids the instance IDs of each member. */
+/**
+ * Returns the nodes on which the unit, or one instance of it, is fully active.
+ *
+ * @param ids the instance IDs of each group member.
+ */
 function activeNodesOf(
   { clone }: Unit,
   ids: readonly (readonly ResourceId[])[],
