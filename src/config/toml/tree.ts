@@ -41,8 +41,9 @@ export interface TomlEntry {
 export type TomlPath = readonly (string | number)[];
 
 /**
- * Builds the tree from the parser's AST.
- * @param unreadable the lines on which a dummy value replaces one with a syntax error.
+ * Builds the `TomlTree` from the parser's AST.
+ * @param unreadable the numbers of the lines whose value had a syntax error and was replaced by a
+ * dummy value.
  */
 export function buildTomlTree(
   program: AST.TOMLProgram,

@@ -53,8 +53,8 @@ interface Monitoring {
 }
 
 /**
- * Generates a resource's monitors, each with a distinct interval: the plain one, deeper ones and,
- * if it is promotable, those for roles.
+ * Generates a resource's monitors, each with a distinct interval: one with depth 0, others with
+ * greater depths and, if the resource is promotable, role-specific ones.
  */
 const monitoring = (promotable: boolean): fc.Arbitrary<Monitoring> =>
   fc.record({
@@ -357,10 +357,12 @@ const whole = (
       arbiter: fc.option(arbitraryArbiter),
       pings: arbitraryPings,
       alerts: ALERTS,
-      // notify_test.ts covers the round trip of notify scripts.
+      // Notify scripts are not generated, because notify_test.ts tests that they are printed and
+      // parsed back unchanged.
       notifyScripts: fc.constant([]),
       runs: RUNS,
-      // Heartbeat 3 mode requires two nodes and no clones, so compat_test.ts covers it.
+      // Heartbeat 3 mode is not generated, because it requires two nodes and no clones.
+      // compat_test.ts tests it.
       heartbeat: fc.constant(null),
       options: fc.constant(options),
       nodes: fc.tuple(

@@ -35,8 +35,9 @@ const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderedAction> 
     : fc.constantFrom("start", "stop");
 
 /**
- * @param optIn true for `symmetric_cluster = false`. Each unit then gets a location that allows it
- * on the first node.
+ * Generates valid location, colocation and order constraints for the given units.
+ * @param optIn true for `symmetric_cluster = false`. Each unit then gets a location constraint that
+ * allows it on the first node.
  */
 export function arbitraryConstraints(
   subjects: readonly ConstraintSubject[],

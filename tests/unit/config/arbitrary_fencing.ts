@@ -38,7 +38,7 @@ const delays = (nodes: readonly NodeName[]) =>
       Object.fromEntries(pairs.flatMap(([node, each]) => each === null ? [] : [[node, each]]))
     );
 
-/** Generates a device that targets every node and that every node may use. */
+/** Generates a fence device that targets every node and that every node may use. */
 const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDeviceConfig> =>
   fc.record({
     name: fc.constant(fenceDeviceName(`device${index}`)),

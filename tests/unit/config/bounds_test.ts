@@ -12,7 +12,7 @@ const messagesOf = (more: string) =>
 const repeat = (count: number, line: (at: number) => string): string =>
   Array.from({ length: count }, (_, at) => line(at)).join("");
 
-Deno.test("parseConfig reports 100 problems of one kind and counts the rest", () => {
+Deno.test("parseConfig reports the first 100 similar problems and only counts the rest", () => {
   const problems = parseConfig(`${FILE}${repeat(300_000, () => "priority = 1\n")}`, "f").problems;
   assertEquals(problems.length, 101);
   assertMatch(
@@ -23,7 +23,7 @@ Deno.test("parseConfig reports 100 problems of one kind and counts the rest", ()
   assertEquals(problems.reduce((sum, { count = 1 }) => sum + count, 0), 299_999);
 });
 
-Deno.test("a rare problem is still reported among many of another kind", () => {
+Deno.test("a problem that occurs once is still reported among hundreds of problems of another kind", () => {
   const all = messagesOf(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
   assertEquals(all.filter((one) => one.startsWith("Cannot define [cluster] again")).length, 1);
   assertEquals(all.filter((one) => one === "and 400 more of this kind").length, 1);
@@ -70,7 +70,7 @@ Deno.test("each clone instance counts towards the resource limit", () => {
   );
 });
 
-Deno.test("a cluster above the tested size is accepted with a warning", () => {
+Deno.test("a cluster with more resources than hb is tested with is accepted with a warning", () => {
   for (const [max, warnings] of [[1900, 0], [2001, 1], [9000, 1]]) {
     const { config, problems } = parseConfig(
       `${FILE}[[resource]]\nname = "c"\nagent = "ocf:pacemaker:Dummy"\n` +
@@ -96,13 +96,14 @@ Deno.test("a deadtime that is too short to remove all virtual IPs gets a warning
   assertEquals(warnings("300ms"), "");
 });
 
-Deno.test("the pre-scan finds duplicate keys within a table, and ignores strings, comments and other tables", () => {
+Deno.test("scanTomlOutline finds duplicate keys within a table, and ignores strings, comments and other tables", () => {
   const again = (text: string) =>
     scanTomlOutline(text).again.map(({ line, first }) => [line, first]);
   assertEquals(again("a = 1\nb = 2\n  a = 3\n"), [[3, 1]]);
   assertEquals(again('a = """\na = 1\n"""\nb = [\n  1, # a = 2\n]\na = 4'), [[7, 1]]);
   assertEquals(again("a = 1\n[t]\na = 1\n[[u]]\na = 1\n[[u]]\na = 1\n"), []);
-  // A duplicate with a multi-line value is left to the parser.
+  // The scan does not report a duplicate key whose value spans several lines; the TOML parser
+  // reports it later.
   assertEquals(again("a = 1\na = [\n]\n"), []);
   assertEquals(again("a.b = 1\na.c = 2\n'a' = 3\n"), []);
 });

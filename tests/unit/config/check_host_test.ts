@@ -69,7 +69,7 @@ Deno.test("checkHost reports nothing if the file itself has errors", () => {
   assertEquals(check({}, "[cluster]\n"), []);
 });
 
-Deno.test("the local node must be listed in the file (Heartbeat: Current node not in configuration)", () => {
+Deno.test("checkHost reports an error if the local node is not listed in cluster.toml", () => {
   assertEquals(check({ hostname: "nod1" }, TEXT, "nod1"), [
     "4:1: error: Cannot find this node in the file: this host is called nod1 (uname -n), " +
     "but the nodes are node1, node2; add it, or select a node with --node; did you mean " +
@@ -77,7 +77,7 @@ Deno.test("the local node must be listed in the file (Heartbeat: Current node no
   ]);
 });
 
-Deno.test("the keys file must exist and be accessible only to root (Heartbeat: Bad permissions)", () => {
+Deno.test("checkHost reports an error unless the keys file exists and is accessible only to root", () => {
   assertEquals(check(keysFile({ exists: false, mode: null, owner: null })), [
     '3:8: error: Cannot use keys = "/etc/hb/keys": there is no such file; create it once ' +
     "with (umask 077; hb keygen > /etc/hb/keys), and copy it to every node",
@@ -201,7 +201,10 @@ password_file = "/etc/hb/etcd-password"
 ca_file = "/etc/hb/ca.pem"
 `;
 
-/** Checks the `SAFE` file, and omits the problems of resources and link addresses. */
+/**
+ * Runs the host checks on the configuration `SAFE`, and omits the problems with resources and link
+ * addresses.
+ */
 const checkSafe = (facts: Partial<HostFacts>, node = "node1") =>
   check(facts, SAFE, node).filter((line) =>
     !/ (cannot run on this host|Cannot use address)/.test(line)

@@ -48,7 +48,7 @@ Deno.test("checkHost reports a missing sendmail, [[run]] program, TLS file or to
   ]);
 });
 
-Deno.test("checkHost reports secrets that other users can read and root's programs that they can modify", () => {
+Deno.test("checkHost reports secrets that other users can read, and programs run as root that other users can modify", () => {
   const open = check({ wayTo: (path) => [{ path, mode: 0o646, uid: 0, gid: 0 }] });
   assertEquals(open.slice(2), [
     "7 warning: Non-root users can read the webhook of chat: chmod 600 f",

@@ -1,4 +1,7 @@
-/** The keys of [compat], the features that it excludes, and its weaker guarantees. */
+/**
+ * Tests of the [compat] table (Heartbeat 3 mode): its keys, the features that it excludes, and its
+ * weaker guarantees.
+ */
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
@@ -24,7 +27,7 @@ const errors = (text: string): string =>
   parseConfig(text, "f").problems.filter(({ severity }) => severity === "error")
     .map(({ message }) => message).join("\n");
 
-Deno.test("[compat] parses authkeys, legacy_failback and lines, with defaults, and survives printing", () => {
+Deno.test("the [compat] keys authkeys, legacy_failback and lines have defaults, and are unchanged after printing and parsing", () => {
   assertEquals(read(`${BASE}\n${COMPAT}`).heartbeat, {
     authkeys: "/etc/ha.d/authkeys",
     legacyFailback: false,

@@ -1,4 +1,7 @@
-/** How the constraints in the file are converted to those of the model. */
+/**
+ * Tests the conversion of the constraint tables in cluster.toml to the constraints of
+ * `ClusterConfig`.
+ */
 import { assertEquals } from "@std/assert";
 import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -117,7 +120,7 @@ Deno.test("a colocation's score defaults to INFINITY", () => {
   ]);
 });
 
-Deno.test("an order's actions default to start, also for a non-promotable resource after a promotion", () => {
+Deno.test("an order constraint's then_action defaults to start, even after a promote if the then resource is not promotable", () => {
   const { orders } = read(`
 [[order]]
 first = "a"
@@ -201,7 +204,7 @@ Deno.test("an order that names a tag becomes an order between resource sets", ()
   );
 });
 
-Deno.test("generated constraint names are unique and avoid explicit names", () => {
+Deno.test("generated constraint names differ from each other and from the names set in the file", () => {
   const order = '[[order]]\nfirst = "a"\nthen = "b"\n';
   const { orders } = read(`${order}kind = "optional"\n${order}name = "order-a-then-b"\n${order}`);
   assertEquals(orders.map(({ id }) => id), [
@@ -211,7 +214,7 @@ Deno.test("generated constraint names are unique and avoid explicit names", () =
   ]);
 });
 
-Deno.test("opposite constraints are accepted if they differ in role, meet only in a clone, or are optional", () => {
+Deno.test("opposing constraints are accepted if they apply to different roles, conflict only through a clone, or are optional", () => {
   const { colocations } = read(`
 [[colocation]]
 resource = "web"

@@ -16,7 +16,7 @@ const change = (more: Partial<ClusterShape>, base: ClusterShape = BASE): ConfigD
 const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
 
-Deno.test("changes to votes, witnesses, links, quorum policy and the arbiter apply to all nodes together", () => {
+Deno.test("changes to votes, witnesses, links, quorum policy and the arbiter must be applied by all nodes together", () => {
   const both = change({
     node: { n1: ["votes = 3"], n3: ["witness = true"] },
     interfaces: ["eth0", "eth1"],
@@ -34,7 +34,7 @@ Deno.test("changes to votes, witnesses, links, quorum policy and the arbiter app
   assertEquals([both.problem, both.atOnce, [...both.redefined]], [null, [], []]);
 });
 
-Deno.test("a difference lists added and removed nodes, and reports a changed node order", () => {
+Deno.test("diffConfigs lists added and removed nodes, and reports a changed node order", () => {
   assertEquals(change({ nodes: 4 }).added, nodes(4).slice(3));
   assertEquals(change({ nodes: 2 }).removed, nodes(3).slice(2));
   const config = clusterConfig(BASE);
@@ -43,7 +43,7 @@ Deno.test("a difference lists added and removed nodes, and reports a changed nod
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
-Deno.test("changes to options, groups, attributes, monitors and the arbiter's timeout apply immediately", () => {
+Deno.test("each node can apply changes to options, groups, attributes, monitors and the arbiter's timeout without waiting for its peers", () => {
   const { together, atOnce } = change({
     groups: ["web: vip", "db: nginx"],
     cluster: ["batch_limit = 3"],
@@ -62,7 +62,7 @@ Deno.test("changes to options, groups, attributes, monitors and the arbiter's ti
   ]);
 });
 
-Deno.test("a resource is redefined if its agent or parameters change, but not if parameters are reordered", () => {
+Deno.test("diffConfigs reports a resource as redefined if its agent or parameters change, but not if its parameters are only reordered", () => {
   const params = (text: string): Partial<ClusterShape> => ({
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', `params = { ${text} }`] },
   });
@@ -73,7 +73,7 @@ Deno.test("a resource is redefined if its agent or parameters change, but not if
   assertEquals(change(agent, base).redefined.size, 1);
 });
 
-Deno.test("removing fencing weakens guarantees, and adding it can only add a condition", () => {
+Deno.test("removing fencing weakens guarantees, and adding fencing at most adds a precondition to a guarantee", () => {
   const fenced = { ...BASE, more: ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'] };
   const lost = change({ more: [] }, fenced).weaker.map(({ after }) => after.fault);
   assertEquals(lost, ["hang", "vmPause", "stopFails", "slowStop"]);
@@ -82,17 +82,17 @@ Deno.test("removing fencing weakens guarantees, and adding it can only add a con
   assertEquals(change({ cluster: ["auto_failback = true"] }).weaker, []);
 });
 
-Deno.test("a guarantee that now excludes split brain is not weaker", () => {
+Deno.test("diffConfigs does not report a guarantee as weaker if the change makes it prevent split brain", () => {
   const more = ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'];
   const { weaker } = change({ more }, { ...BASE, nodes: 2 });
   assertEquals(weaker.map(({ after }) => after.fault), ["crash"]);
 });
 
-Deno.test("a third node weakens no guarantee", () => {
+Deno.test("adding a third node to a two-node cluster weakens no guarantee", () => {
   assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
 });
 
-Deno.test("a difference reports a joint change if and only if the quorum configuration changes", () => {
+Deno.test("diffConfigs reports a change that all nodes must apply together if and only if the quorum settings change", () => {
   const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
   fc.assert(
@@ -113,13 +113,13 @@ Deno.test("a difference reports a joint change if and only if the quorum configu
   );
 });
 
-Deno.test("a preview prints a key without a value as unset", () => {
+Deno.test("diffConfigs shows the old value of a newly set key as unset", () => {
   const base = { ...BASE, cluster: ["auto_failback = true"] };
   const { atOnce } = change({ cluster: [...base.cluster, 'failback_delay = "30s"'] }, base);
   assertEquals(atOnce, ["failback_delay unset -> 30s"]);
 });
 
-Deno.test("a preview names a changed constraint", () => {
+Deno.test("diffConfigs names a constraint that is added or changed", () => {
   const location = (score: number): Partial<ClusterShape> => ({
     more: [`[[location]]\nname = "near"\nresource = "web"\nnode = "n1"\nscore = ${score}`],
   });
@@ -135,7 +135,8 @@ function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
     yield value.toReversed();
   }
   for (const [key, item] of Object.entries(value)) {
-    // These keys select the type of their object, so they cannot change alone.
+    // Skip `kind` and `class`: they discriminate a union type, so changing only them would give an
+    // invalid object.
     if (key === "kind" || key === "class") continue;
     for (const variant of variantsOf(item, Object(other)[key])) {
       yield Array.isArray(value) ? value.with(Number(key), variant) : { ...value, [key]: variant };
@@ -143,7 +144,7 @@ function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
   }
 }
 
-Deno.test("any two different configurations have a non-empty preview", () => {
+Deno.test("diffConfigs reports at least one change for any two different configurations", () => {
   fc.assert(
     fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
       for (const variant of variantsOf(one, other)) {

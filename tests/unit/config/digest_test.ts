@@ -65,7 +65,7 @@ Deno.test("a resource's digest depends only on its agent and parameters", () => 
   );
 });
 
-Deno.test("keys added in later versions do not change the digest of a file that omits them", () => {
+Deno.test("settings added in later hb versions do not change the digest of a file that omits them", () => {
   assertEquals(configDigest(read(BASE)), "e42e645dbecdd6f5");
   assertEquals(resourceDigest(vip(BASE)), "2d41d0224b2639ec");
   const other = BASE.replace('"stop"', '"stop"\nbatch_limit = 4');
@@ -92,7 +92,7 @@ Deno.test("digests of the same configuration match if two nodes share any key", 
   }
 });
 
-Deno.test("the digests for 40 keys still fit into a message", () => {
+Deno.test("a configuration digest is at most 255 characters long, even with 40 cluster keys", () => {
   const [first, ...more] = Array.from({ length: 40 }, (_, index) => key(`k${index}`));
   assert(new ConfigDigests([first!, ...more]).ofConfig(read(BASE)).length <= 255);
 });

@@ -80,7 +80,7 @@ Deno.test("editToml rejects an invalid path with an explanation", () => {
   assertEquals(edited("cluster.keepalive", null), { why: "it is not in the file" });
 });
 
-Deno.test("unsetting an operation or its last key undoes hb set", () => {
+Deno.test("unsetting a resource operation, or its last setting, removes the operation that hb set created", () => {
   const set = (path: string, text: string) => String(edited(`resource.web.${path}`, "2m", text));
   const withStart = set("operation.start.timeout", FILE);
   const withBoth = set("operation.stop.timeout", withStart);
@@ -91,7 +91,7 @@ Deno.test("unsetting an operation or its last key undoes hb set", () => {
   assertEquals(edited("resource.web.operation.start.on_fail", null, withOnFail), withStart);
 });
 
-Deno.test("a link is addressed by its name in the status, or by its number", () => {
+Deno.test("editToml selects a link by its name as shown in hb status, or by its position in the file", () => {
   const text = '[cluster]\nname = "shop"\n[[node]]\nname = "n1"\n[[node]]\nname = "n2"\n' +
     '[[link]]\nkind = "bcast"\ninterface = "eth0.7"\n';
   assertEquals(edited("link.bcast:eth0.7.port", "700", text), `${text}port = 700\n`);

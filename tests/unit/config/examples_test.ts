@@ -70,7 +70,7 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "witness.toml": WEB,
 };
 
-/** The warning that is unavoidable for two nodes without fencing. */
+/** Matches the split-brain warning, which every example with two nodes and no fencing produces. */
 const TWO_NODE_WARNING = /Two nodes without fencing/;
 /** Examples that have only one link, because redundancy is not their topic. */
 const SINGLE_LINK_EXAMPLES = ["minimal.toml", "heartbeat.toml"];
@@ -169,7 +169,7 @@ const SHOWN = [
 ] as const;
 
 for (const [name, keys] of SHOWN) {
-  Deno.test(`the commented-out defaults in ${name} match the real defaults`, () => {
+  Deno.test(`the commented-out default values in config/${name} match hb's actual defaults`, () => {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const shown = text.replaceAll(new RegExp(`^# (${keys}) =`, "gm"), "$1 =");
     assert(shown !== text);

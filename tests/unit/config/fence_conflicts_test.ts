@@ -22,7 +22,7 @@ const refused = (...devices: readonly string[]): string =>
   fenceConflicts(configOf(...devices).fencing).map(({ device, target }) => `${device}:${target}`)
     .join(" ");
 
-Deno.test("a shared plug is refused, except for the node that it is named after", () => {
+Deno.test("a fence plug that two nodes share is refused, except for the node that the plug is named after", () => {
   assertEquals(refused('fence_apc nodes = { n1 = "1,3", n2 = "2, 3" }'), "d1:n1 d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n1", n2 = "n1" }'), "d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n2", n2 = "n1" }'), "d1:n1 d1:n2");
@@ -50,7 +50,7 @@ Deno.test("a management controller may fence only one node, even if the nodes ha
   assertEquals(refused('external/ipmi params = { hostname = "n1", ipaddr = "a" }'), "d1:n2");
 });
 
-Deno.test("nodeNamedBy matches a plug to a node regardless of case and domain, unless that is ambiguous", () => {
+Deno.test("nodeNamedBy matches a fence plug's name to a node regardless of case and domain, unless that is ambiguous", () => {
   const nodes = ["n1.example.org", "n10", "db.north", "db.south", "7"];
   assertEquals(
     ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) => nodeNamedBy(plug, nodes)),
@@ -58,7 +58,7 @@ Deno.test("nodeNamedBy matches a plug to a node regardless of case and domain, u
   );
 });
 
-Deno.test("allow_shared_plug changes the digest only if it is set", () => {
+Deno.test("allow_shared_plug changes the configuration digest only if it is set", () => {
   const digests = new ConfigDigests([{ id: "1", secret: new Uint8Array(32) }]);
   const config = configOf("fence_gce");
   const older = JSON.parse(

@@ -31,8 +31,8 @@ const HOST = {
 };
 
 /**
- * Asserts that all problems have valid positions, and that an accepted configuration survives
- * printing and parsing.
+ * Parses the text, and asserts that all problems have valid positions and that an accepted
+ * configuration is unchanged after it is printed and parsed again.
  */
 function assertRead(drawn: string): ParsedConfig {
   // A file cannot contain a lone surrogate.
@@ -50,7 +50,7 @@ function assertRead(drawn: string): ParsedConfig {
   return parsed;
 }
 
-Deno.test("any mutation of an example parses or is rejected with source positions", () => {
+Deno.test("any mutation of an example configuration parses or is rejected with source positions", () => {
   fc.assert(
     fc.property(fc.oneof(...EXAMPLES.map(mutatedText)), (text) => void assertRead(text)),
     fuzzRuns(400),
@@ -103,8 +103,11 @@ Deno.test("arbitrary tables, keys and values parse or are rejected with source p
   fc.assert(fc.property(fc.oneof(files, added), (text) => void assertRead(text)), fuzzRuns(400));
 });
 
-/** Replacing a single value keeps the rest of the file valid. */
-Deno.test("an example with one value replaced parses or is rejected with source positions", () => {
+/**
+ * Replacing only one value keeps the rest of the file valid, so the input reaches the checks that
+ * relate several keys.
+ */
+Deno.test("an example configuration with one value replaced parses or is rejected with source positions", () => {
   const texts = fc.tuple(fc.constantFrom(...EXAMPLES), fc.nat(), values).map(
     ([text, at, value]) => {
       const places = [...text.matchAll(/(?<== ).+$/gm)];

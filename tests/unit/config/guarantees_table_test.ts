@@ -57,6 +57,6 @@ if (Deno.args.includes("--rewrite")) {
   const text = Deno.readTextFileSync(file);
   Deno.writeTextFileSync(file, text.replace(shown()?.[0] ?? "\0", written));
 }
-Deno.test("the guarantee table matches the code", () => {
+Deno.test("the guarantee table in docs/operate/split-brain.md matches guaranteesOf", () => {
   assertEquals(plain((shown()?.[0] ?? "").trimEnd().split("\n")), plain(table));
 });

@@ -34,7 +34,7 @@ Deno.test("two nodes without fencing fail over after a crash, but a partition ca
   assertEquals(summaryOf(pair, "powerUp"), "split brain possible");
 });
 
-Deno.test("the guarantees state what two nodes cannot decide, with and without ping nodes", () => {
+Deno.test("the guarantees of a two-node cluster explain its limits during one-way link faults, with and without ping nodes", () => {
   const plain = guaranteeFor(cluster({ nodes: 2 }), "oneWayCut");
   assertMatch(plain.because, /cannot decide.*even if clients cannot reach it/);
   assertMatch(plain.provided ?? "", /ARP keeps working.*does not boot.*split brain/);
@@ -72,7 +72,7 @@ Deno.test("fencing prevents a split brain after a hang or a VM pause, and a watc
   assertEquals(summaryOf(watched, "vmPause"), "split brain possible");
 });
 
-Deno.test("a watchdog does not prevent a split brain if it resets the node after the takeover", () => {
+Deno.test("a watchdog does not prevent a split brain if it resets the hung node only after its peers have taken over", () => {
   const config = cluster({ nodes: 3, more: ["[watchdog]"] });
   const late: ClusterConfig = {
     ...config,
@@ -81,7 +81,7 @@ Deno.test("a watchdog does not prevent a split brain if it resets the node after
   assertEquals(summaryOf(late, "hang"), "split brain possible");
 });
 
-Deno.test("an even split can cause an outage, unless an extra vote breaks the tie", () => {
+Deno.test("a partition into two equal halves can cause an outage, unless an extra vote breaks the tie", () => {
   const four = cluster({ nodes: 4 });
   assertEquals(summaryOf(four, "cut"), "at most one");
   const heavy = four.nodes.map((node, index) => ({ ...node, votes: index === 0 ? 2 : 1 }));
@@ -112,7 +112,7 @@ Deno.test("a failed stop blocks the resource without fencing, and leads to a fai
   assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });
 
-Deno.test("fencing does not prevent a split brain for a resource that does not wait for it", () => {
+Deno.test("fencing does not prevent a split brain for a resource with requires = quorum, which does not wait for fencing", () => {
   const hasty = cluster({
     nodes: 2,
     more: [IPMI],

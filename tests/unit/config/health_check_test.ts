@@ -1,4 +1,4 @@
-/** The `check` key of a resource. */
+/** Tests of a resource's `check` key, which defines its health check. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
 
@@ -26,7 +26,7 @@ const errors = (service: string, vip = ""): string =>
   parse(service, vip).problems.filter(({ severity }) => severity === "error").map(formatProblem)
     .join("\n");
 
-Deno.test("a check has the monitor's interval by default, and survives printing", () => {
+Deno.test("a health check defaults to the monitor's interval, and is unchanged after it is printed and parsed again", () => {
   const { config } = parse('check = { http = "http://192.0.2.9/", status = 204 }');
   assertEquals(config?.resources[0]?.check, {
     http: "http://192.0.2.9/",
@@ -39,7 +39,7 @@ Deno.test("a check has the monitor's interval by default, and survives printing"
   assertEquals(parseConfig(printConfig(config!), "f").config, config);
 });
 
-Deno.test("an invalid check is rejected with its position and without its secrets", () => {
+Deno.test("an invalid health check is rejected with its source position, and the message contains no secret", () => {
   const cases: readonly [string, RegExp][] = [
     ['"http://a/"', /must be a table/],
     ["{}", /needs http, tcp or command/],
@@ -58,6 +58,6 @@ Deno.test("an invalid check is rejected with its position and without its secret
   }
 });
 
-Deno.test("a virtual IP's check is rejected if it tests a service that starts after the virtual IP", () => {
+Deno.test("a virtual IP's health check is rejected if it tests a service that starts after the virtual IP", () => {
   assertMatch(errors("", 'check = { tcp = "192.0.2.9:80" }'), /^f:11:.*nginx starts only after/);
 });

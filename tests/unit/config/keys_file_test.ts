@@ -19,7 +19,7 @@ Deno.test("a generated keys file parses and contains usage instructions", () => 
   assertStringIncludes(text, "mode 0600");
 });
 
-Deno.test("parseKeys keeps the order of the keys, because the first one signs", () => {
+Deno.test("parseKeysFile keeps the order of the keys, because the first key signs outgoing messages", () => {
   const { keys } = parseKeys(
     `# new\nnew ${SECRET}  # signs\r\n\nold ${OTHER.toUpperCase()}\n`,
     "keys",
@@ -69,7 +69,7 @@ Deno.test("a keys file without any key is rejected", () => {
   ]);
 });
 
-Deno.test("printKeys and parseKeys round-trip", () => {
+Deno.test("printKeysFile and parseKeysFile round-trip", () => {
   const key: fc.Arbitrary<ClusterKey> = fc.record({
     id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
     secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),

@@ -34,7 +34,7 @@ Deno.test("parseNetwork returns null for malformed text", () => {
   }
 });
 
-Deno.test("parseNetwork accepts a zone only between an IPv6 address and its prefix length", () => {
+Deno.test("parseNetwork accepts a zone such as %eth0 only between an IPv6 address and its prefix length", () => {
   assertEquals(isIn("fe80::2", "fe80::1%eth0/64"), true);
   assertEquals([parseNetwork("fe80::1/64%eth0"), parseNetwork("10.0.0.1%eth0")], [null, null]);
 });

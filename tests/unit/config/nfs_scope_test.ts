@@ -1,4 +1,4 @@
-/** An NFS server that can fail over needs a server scope. */
+/** Tests the warning for an NFS server that can fail over but has no `nfs_server_scope`. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 
@@ -16,14 +16,14 @@ Deno.test("a missing or empty NFS server scope causes a warning at the resource"
   }
 });
 
-Deno.test("an NFS server can inherit its scope from a template", () => {
+Deno.test("an NFS server can inherit nfs_server_scope from a template", () => {
   const text = UNSCOPED.replace(AGENT, 'template = "base"') +
     `[[template]]\nname = "base"\n${AGENT}\n`;
   assertEquals(parseConfig(text, "").problems.length, 1);
   assertEquals(parseConfig(`${text}params = { ${SCOPE} }\n`, "").problems, []);
 });
 
-Deno.test("a cloned NFS server needs no scope", () => {
+Deno.test("a cloned NFS server gets no warning if it lacks nfs_server_scope", () => {
   const text = UNSCOPED.replace('"server", ', "") + '[[clone]]\nname = "servers"\nof = "server"\n';
   assertEquals(parseConfig(text, "").problems, []);
 });

@@ -75,7 +75,7 @@ Deno.test("a new node joins the network links but not a serial link", () => {
   ]);
 });
 
-Deno.test("removing a node removes its references and keeps the link's name", () => {
+Deno.test("removing a node removes all references to it, and does not change the name of the remaining link", () => {
   const text = edited(removeNode("old.example"), trio());
   assert(!text.includes("old.example"), text);
   const { links, fencing } = parseConfig(text, "").config!;
@@ -90,7 +90,7 @@ Deno.test("removeNode refuses to remove the only node that may use a fence devic
   assertStringIncludes(result.problem, "fence device pdu");
 });
 
-Deno.test("addNode adds the node to a fence device's from list if that excludes only the device's target", () => {
+Deno.test("addNode lets the new node use a fence device that every node except the device's target may use", () => {
   const text = `${PAIR}
 [[fence]]
 name = "own"

@@ -13,7 +13,7 @@ ${keys.replaceAll("; ", "\n")}`,
     "cluster.toml",
   );
 
-Deno.test("[[notify]] survives printing and parsing", () => {
+Deno.test("a [[notify]] table is unchanged after it is printed and parsed again", () => {
   const { config } = parse(
     'resource = "web"; command = ["/x", "a b"]; on = ["FAULT"]; append_state = true; ' +
       'priority = { n1 = 9 }; nodes = ["n1"]; user = "u"; group = "g"; timeout = "3s"',

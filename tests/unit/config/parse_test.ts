@@ -15,7 +15,7 @@ Deno.test("warntime defaults to half of deadtime, and initdead to twice deadtime
   assertEquals(timesOf("1s"), [500, 12_000]);
 });
 
-Deno.test("deadtime must be at least three keepalives, and the default warntime lies between the two", () => {
+Deno.test("deadtime must be at least three times keepalive, and the default warntime lies between keepalive and deadtime", () => {
   const times = fc.record({
     keepalive: fc.integer({ min: 10, max: 2000 }),
     deadtime: fc.integer({ min: 50, max: 8000 }),
@@ -43,7 +43,7 @@ Deno.test("wait_for_all defaults to true only for two nodes with fencing and no 
   assertEquals(waits(`${PAIR}${IPMI}[fencing]\nenabled = false\n`), false);
 });
 
-Deno.test("by default, every node may use a fence device, and it targets every node by name", () => {
+Deno.test("by default, a fence device can be used by every node, and can fence every node with the node's name as the plug", () => {
   const device = parseConfig(BASE + IPMI, "").config?.fencing.devices[0];
   assertEquals(device?.targets as unknown, { n1: "n1", n2: "n2", n3: "n3" });
   assertEquals(device?.from as readonly string[], ["n1", "n2", "n3"]);
@@ -51,7 +51,7 @@ Deno.test("by default, every node may use a fence device, and it targets every n
   assertEquals(named?.fencing.devices[0]?.targets as unknown, { n1: "1", n2: "b", n3: "c" });
 });
 
-Deno.test("the defaults of a fence device's verify and monitor depend on its agent", () => {
+Deno.test("the defaults of a fence device's verify and monitor keys depend on its agent", () => {
   const asked = (agent: string) => {
     const text = IPMI.replace("fence_ipmilan", agent);
     const device = parseConfig(`${BASE}[watchdog]\n${text}`, "").config?.fencing.devices[0];
@@ -83,7 +83,7 @@ Deno.test("the default times of the watchdog, the arbiter and ping nodes derive 
   assertEquals(timesOf(quick.replace('"10s"', '"1s"')), [1000, 5000, 1250, 1000, 3000]);
 });
 
-Deno.test("the arbiter's default key contains the cluster name, and endpoints lose a trailing slash", () => {
+Deno.test("the arbiter's default etcd key contains the cluster name, and a trailing slash is removed from its endpoints", () => {
   const arbiter = parseConfig(BASE + ETCD, "").config?.arbiter;
   assertEquals([arbiter?.key, arbiter?.endpoints], ["/hb/shop", ["http://10.0.0.1:2379"]]);
 });
@@ -105,7 +105,7 @@ Deno.test("a resource's unset keys come from [defaults], and then from the built
   assertEquals(nginx?.timeouts, { start: 60_000, stop: 30_000 });
 });
 
-Deno.test("operations set the timeout of the plain monitor and probes, and add deeper monitors", () => {
+Deno.test("a monitor operation without a depth sets the timeout of the default monitor and probes, and one with a depth adds a monitor", () => {
   const text = `${BASE}
 [[resource]]
 name = "db"
@@ -169,7 +169,7 @@ Deno.test("a byte order mark and CRLF line endings do not affect parsing", () =>
 const GOOD = ["faults/base", "../../../config/constraints", "../../../config/postgresql", "fenced"];
 
 for (const name of GOOD) {
-  Deno.test(`any mutation of ${name} is rejected with an error or survives printing and parsing`, () => {
+  Deno.test(`any mutation of ${name}.toml is either rejected with an error, or unchanged after it is printed and parsed again`, () => {
     const good = Deno.readTextFileSync(new URL(`${name}.toml`, import.meta.url));
     const lines = good.split("\n");
     const shuffled = fc.shuffledSubarray(lines).map((some) => some.join("\n"));

@@ -8,7 +8,10 @@ import {
 
 const ROOT = { uid: 0, gid: 0 };
 
-/** Builds path components below a safe root directory, from strings such as `/etc 755 0:0`. */
+/**
+ * Builds the `PathFacts` of a path from strings such as `/etc 755 0:0`, and prepends a root
+ * directory that only root can write to.
+ */
 const way = (...lines: readonly string[]): readonly PathFacts[] =>
   ["/ 755 0:0", ...lines].map((line) => {
     const [, path = "", mode = "", uid, gid] = /^(\S+) (\d+) (\d+):(\d+)$/.exec(line) ?? [];
@@ -49,7 +52,7 @@ Deno.test("a sticky directory is trusted if root owns both the directory and the
   );
 });
 
-Deno.test("files of hb's own user and group, or of an unknown owner, are trusted", () => {
+Deno.test("a file is trusted if it belongs to the user and group that hb runs as, or if its owner is unknown", () => {
   const self = { uid: 1000, gid: 1000 };
   assertEquals(explainUntrustedPath(way("/home/a 775 1000:1000"), self), null);
   assertEquals(

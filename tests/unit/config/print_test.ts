@@ -14,7 +14,7 @@ Deno.test("printConfig and parseConfig round-trip", () => {
   }));
 });
 
-Deno.test("the digest does not depend on the order of keys, and is the same after printing", () => {
+Deno.test("the configuration digest does not depend on the order of keys, and is unchanged after printing and parsing", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const turned = Object.fromEntries(Object.entries(config).reverse()) as unknown as typeof config;
     assertEquals(DIGESTS.ofConfig(turned), DIGESTS.ofConfig(config));

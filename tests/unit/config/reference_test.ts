@@ -25,7 +25,7 @@ for (const table of tables) {
   });
 }
 
-Deno.test("every table in this test's fixtures exists in the reference", () => {
+Deno.test("every table header that this test has extra keys for exists in the configuration reference", () => {
   const headers = tables.map(({ header }) => header);
   assertEquals(Object.keys(BESIDE).filter((header) => !headers.includes(header)), []);
 });
@@ -33,8 +33,8 @@ Deno.test("every table in this test's fixtures exists in the reference", () => {
 type Table = Record<string, unknown>;
 
 /**
- * For each table, alternative sets of keys that an example may need in addition to the required
- * keys.
+ * Other keys that a table needs so that the example value of the key under test is valid. Each
+ * table has a list of alternatives, of which one must work.
  */
 const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[link]]": [

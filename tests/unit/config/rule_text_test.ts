@@ -34,7 +34,7 @@ Deno.test("parseRule parses the common pingd connectivity rule", () => {
   });
 });
 
-Deno.test("the operator and binds tighter than or, and parentheses override both", () => {
+Deno.test('in a rule, "and" binds tighter than "or", and parentheses override that precedence', () => {
   const [a, b, c] = [
     attribute("a", "eq", "1"),
     attribute("b", "eq", "2"),
@@ -51,7 +51,7 @@ Deno.test("the operator and binds tighter than or, and parentheses override both
   assertEquals(read("((a eq 1))"), a);
 });
 
-Deno.test("a comparison can specify a type, and can take its value from a resource parameter", () => {
+Deno.test("a comparison in a rule can specify a type, and can take its value from a resource parameter", () => {
   assertEquals(read("kernel version:lt 5.10"), {
     ...attribute("kernel", "lt", "5.10"),
     type: "version",
@@ -64,7 +64,7 @@ Deno.test("a comparison can specify a type, and can take its value from a resour
   assertEquals(read("site eq 'param:x'"), attribute("site", "eq", "param:x"));
 });
 
-Deno.test("a date can have a time and a zone, and defaults to UTC", () => {
+Deno.test("a date in a rule can have a time and a time zone, and defaults to UTC", () => {
   const day = Date.UTC(2026, 0, 31) / 1000;
   const end = (text: string) => {
     const rule = read(`date lt ${text}`);

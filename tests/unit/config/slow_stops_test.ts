@@ -22,18 +22,18 @@ function check(...tables: readonly string[]): { warnings: string[]; condition: s
 
 const count = (...tables: readonly string[]): number => check(...tables).warnings.length;
 
-Deno.test("a database without fencing gets a warning and a conditional guarantee", () => {
+Deno.test("a database without fencing gets a slow stop warning, and the partition guarantee requires it to stop in time", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"));
   assertMatch(warnings.join(), /orders has 5s to stop.*\[\[fence\]\]/);
   assertMatch(condition, /stops orders within 5s/);
 });
 
-Deno.test("fencing removes the warning and the condition", () => {
+Deno.test("with fencing, a database gets no slow stop warning and adds no precondition to the partition guarantee", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"), FENCING);
   assertEquals([warnings, condition.includes("orders")], [[], false]);
 });
 
-Deno.test("storage and databases are recognized by agent, name or promotability", () => {
+Deno.test("the slow stop warning recognizes storage and databases by their agent, their name, or a promotable clone", () => {
   for (const agent of ["ocf:heartbeat:LVM-activate", "systemd:srv.mount", "lsb:postgresql-15"]) {
     assertEquals(count(resource("a", agent)), 1, agent);
   }
@@ -45,7 +45,7 @@ Deno.test("storage and databases are recognized by agent, name or promotability"
   assertEquals(count(resource("a", "ocf:heartbeat:Filesystem"), clone), 0);
 });
 
-Deno.test("the stops ordered before a database count towards its stop time", () => {
+Deno.test("the stop timeouts of resources that must stop before a database count towards the database's stop time", () => {
   const both = [resource("a", "systemd:mariadb", "3s"), resource("b", "systemd:nginx", "3s")];
   assertEquals(count(...both), 0);
   assertEquals(count(...both, '[[order]]\nfirst = "a"\nthen = "b"'), 1);

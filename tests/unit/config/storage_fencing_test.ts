@@ -1,4 +1,4 @@
-/** Storage fencing guarantees less than power fencing, because the victim keeps running. */
+/** Storage fencing guarantees less than power fencing, because the fenced node keeps running. */
 import { assertEquals } from "@std/assert";
 import { guaranteesOf, summarizeGuarantee } from "../../../src/config/guarantees/guarantees.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -19,7 +19,7 @@ Deno.test("storage fencing neither stops a hung node's resources nor recovers fr
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });
 
-Deno.test("a power fence device restores the full guarantee only if it shares the storage device's level", () => {
+Deno.test("adding a power fence device to storage fencing restores all guarantees only if both devices are on the same fencing level", () => {
   assertEquals(guarantees(2, DISK, POWER), [ONE, ONE, ONE, ONE]);
   assertEquals(guarantees(2, DISK, `${POWER}\nlevel = 2`), [ONE, SPLIT, SPLIT, ONE]);
 });

@@ -1,4 +1,7 @@
-/** Random edits of random TOML spellings, compared with the same edits of plain values. */
+/**
+ * Property tests that apply random edits to TOML text written in random syntax, and compare the
+ * result with the same edit applied to plain JavaScript values.
+ */
 import "../../support/pure.ts";
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
@@ -50,7 +53,7 @@ const dotted = (path: TomlPath): string =>
 
 /** Serializes TOML with randomly chosen syntax and numbered comments. */
 class Speller {
-  /** The path of the value that owns each comment, indexed by the comment's number. */
+  /** The path of the value that each comment belongs to, indexed by the comment's number. */
   readonly owners: TomlPath[] = [];
 
   constructor(private readonly choices: Iterator<number>) {}
@@ -133,7 +136,10 @@ const placesIn = (
   ...entriesOf(value).flatMap(([key, item]) => placesIn(item, [...path, key])),
 ];
 
-/** The reference implementation. Null removes the value. */
+/**
+ * The reference implementation of an edit: returns `root` with the value at the path replaced, or
+ * removed if the new value is null.
+ */
 function replaced(
   root: TomlValue,
   [step, ...rest]: TomlPath,

@@ -1,4 +1,4 @@
-/** Clones, templates and what resources inherit. */
+/** Tests of clones, templates, and the settings that resources inherit. */
 import { assertEquals } from "@std/assert";
 import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -59,7 +59,7 @@ Deno.test("stickiness defaults to 0, or to 1 for a cloned resource", () => {
   assertEquals([resource(text, "db")?.stickiness, resource(text, "vip")?.stickiness], [1, 0]);
 });
 
-Deno.test("a promotable clone also monitors its promoted instance, at a distinct interval", () => {
+Deno.test("a promotable clone gets an extra monitor for its promoted instance, with an interval that no other monitor uses", () => {
   const usual = resource(BASE + CLONE, "db")?.monitors;
   assertEquals(usual, [
     { interval: 10_000, depth: 0, role: null },

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { parseRoutes } from "../../../src/config/mod.ts";
 
-Deno.test("a route's destination may follow its options, and default takes the gateway's family", () => {
+Deno.test("a route's destination may follow its options, and the destination default uses the gateway's IP version", () => {
   const routes = parseRoutes(
     "src 10.0.0.9 to 10.1.0.0/16 dev eth1,\n default via fd00::1 table 7,",
   );
