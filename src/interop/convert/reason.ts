@@ -1,4 +1,4 @@
-/** The reason why a statement has no key in the new file. */
+/** The reason why a setting of the input has no key in the generated cluster.toml. */
 export interface OmissionReason {
   readonly fate: "needless" | "left";
   /** The explanation for the administrator, in the format of `ConversionRemark.text`. */

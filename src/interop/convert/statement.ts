@@ -1,4 +1,4 @@
-/** Tracks the outcome of every statement in the input files. */
+/** Tracks what `hb convert` did with each setting in its input files. */
 
 /** The smallest meaningful part of an input file: a directive, a word or an XML attribute. */
 export interface SourceStatement {
@@ -13,7 +13,7 @@ export interface SourceStatement {
 }
 
 export type StatementOutcome =
-  /** The statement was converted to keys in the new file. */
+  /** The statement was converted to keys in cluster.toml. */
   | "carried"
   /** The statement was converted, but with a different value or effect. */
   | "changed"
@@ -46,14 +46,17 @@ export class OutcomeLedger {
     }
   }
 
-  /** Marks a statement as converted. `DraftTable.set` does this automatically. */
+  /**
+   * Marks an input statement as converted to cluster.toml. `DraftTable.set` does this
+   * automatically.
+   */
   carried(statement: SourceStatement): void {
     this.#add(statement, "carried");
   }
 
   /**
-   * Marks a statement as converted with a difference. `text` also appears in a comment beside its
-   * keys.
+   * Marks an input statement as converted with a different value or effect. `text` explains the
+   * difference, and also appears in a comment beside the generated keys.
    */
   changed(statement: SourceStatement, text: string): void {
     this.#changes.set(statement, [...this.changesOf(statement), text]);
@@ -72,7 +75,10 @@ export class OutcomeLedger {
     this.#remark(statement, "refused", text);
   }
 
-  /** Gives several statements the same outcome, with a single remark on the first. */
+  /**
+   * Records the same outcome for several input statements, but reports `text` only once, at the
+   * first of them.
+   */
   gathered(
     fate: ConversionRemark["fate"],
     statements: readonly SourceStatement[],
@@ -101,7 +107,7 @@ export class OutcomeLedger {
     return this.#changes.get(statement) ?? [];
   }
 
-  /** The statements that have no outcome because no rule handled them. */
+  /** The input statements that no conversion rule has converted or reported. */
   get unhandled(): readonly SourceStatement[] {
     return [...this.#fates].flatMap(([statement, fates]) => fates.size === 0 ? [statement] : []);
   }

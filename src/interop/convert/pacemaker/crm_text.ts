@@ -11,7 +11,10 @@ import {
   splitCrmCommands,
 } from "./crm_tokens.ts";
 
-/** Matches commands that cannot start a line in any other supported format. */
+/**
+ * Matches the start of a crm command, such as `primitive`. No line in the other input formats
+ * starts this way, so a match identifies a crm script.
+ */
 const CRM_COMMAND =
   /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
 
@@ -38,7 +41,7 @@ export function readCrmText({ account }: ConversionTask, { name: file, text }: I
   return cibOf(elements);
 }
 
-/** The maximum length of a quoted source line. */
+/** The maximum length of a line of crm input that is quoted in a comment or message. */
 const MAX_QUOTE_LENGTH = 120;
 
 /**
@@ -96,7 +99,8 @@ function cibOf(elements: readonly Element[]): Element {
   const children = [...elements.filter(isSection), ...sections];
   return {
     name: "cib",
-    // crm accepts the names of every schema version, so declare an old one to have them upgraded.
+    // crm accepts setting names from every schema version. Declaring an old version makes
+    // `upgradeCib` translate the legacy names.
     attributes: { "validate-with": "pacemaker-1.2" },
     children: [{ name: "configuration", attributes: {}, children }],
   };

@@ -132,7 +132,8 @@ export const positionedElement = (
   children: readonly Element[] = [],
 ): Element => ({
   name,
-  // Copy the position, because the converter identifies elements by this object.
+  // Copy the position, because the converter tells elements apart by the identity of their `at`
+  // objects.
   at: { ...at },
   attributes: Object.fromEntries(
     Object.entries(attributes).flatMap(([key, value]) => value === undefined ? [] : [[key, value]]),

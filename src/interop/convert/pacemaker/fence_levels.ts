@@ -18,7 +18,10 @@ export interface FenceDeviceTargets {
 export interface FencingLevelMap {
   /** Returns the target nodes of a device, by level. */
   readonly of: (device: FenceDeviceTargets) => ReadonlyMap<number, readonly string[]>;
-  /** Returns the statements that assign a device to a level. Empty if no topology does. */
+  /**
+   * Returns the `fencing-level` attributes of the CIB that put the device on this level. Empty if
+   * the level does not come from a fencing topology.
+   */
   readonly statementsFor: (device: FenceDeviceTargets, level: number) => readonly SourceStatement[];
   /** The highest level in use, or 0 if there are no devices. */
   readonly last: number;

@@ -38,8 +38,9 @@ interface Users {
 }
 
 /**
- * Writes the fence devices. Returns their ids and those of their groups and clones, because devices
- * are not resources in hb.
+ * Writes the [[fence]] tables. Returns the ids of the fence devices and of the groups and clones
+ * that contain them, so that constraints on those ids can be skipped: fence devices are not
+ * resources in hb.
  *
  * @param action the cluster's fencing action.
  */
@@ -69,7 +70,8 @@ export function convertFences(
     reportRemainingSettings(configuration, device);
   }
   for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
-    // Level 1 is the default, so its statements are converted without a key.
+    // Mark every `fencing-level` element as converted, including those for level 1, which is the
+    // default and needs no key.
     configuration.carried(element);
   }
   const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
@@ -132,7 +134,10 @@ function devicesIn(configuration: TrackedCib, nodes: readonly PacemakerNode[]): 
   });
 }
 
-/** Reports the remaining resource settings of a device, most of which have no effect in hb. */
+/**
+ * Reports the remaining resource settings of a fence device, such as meta attributes, most of which
+ * have no effect in hb.
+ */
 function reportRemainingSettings(configuration: TrackedCib, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
     if (name === "target-role" && value.toLowerCase() === "stopped") {
@@ -161,13 +166,17 @@ function parentIdsOf({ root }: TrackedCib, { attributes: { id } }: Element): rea
 }
 
 /**
- * Returns the parameters that set a fixed plug. For a cluster-glue plugin, `port` is an ordinary
+ * Returns the names of the fence agent parameters that select one fixed plug (the outlet or virtual
+ * machine to switch). cluster-glue plugins have none, because their `port` is an ordinary
  * parameter.
  */
 export const plugParams = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
-/** The parameters that list the targets. All but the first belong to cluster-glue's plugins. */
+/**
+ * Returns the names of the parameters that list the nodes that a device fences. All but
+ * `pcmk_host_list` belong to cluster-glue's plugins.
+ */
 export const hostListParams = (agent: string): readonly string[] => [
   "pcmk_host_list",
   "hostlist",
@@ -181,8 +190,8 @@ export const listedNodes = (param: string, list: string): readonly string[] =>
     .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
 
 /**
- * Returns the plug that a parameter fixes, if any. Pacemaker passes it for every target, even if
- * pcmk_host_map has another.
+ * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
+ * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
  */
 export const fixedPlug = (
   agent: string,
@@ -306,14 +315,16 @@ function writeDevice(
   setParams(configuration, table, params);
 }
 
-/** Restricts a per-node value to the given targets. Null if no entry remains. */
+/**
+ * Restricts a per-node value, such as a fencing delay, to the given nodes. Null if no node remains.
+ */
 function restrictToTargets(value: TomlValue | null, targets: readonly string[]): TomlValue | null {
   if (value === null || typeof value !== "object") return value;
   const its = Object.entries(value).filter(([node]) => targets.includes(node));
   return its.length === 0 ? null : Object.fromEntries(its);
 }
 
-/** The parameters that `nodes` replaces. */
+/** Returns the fence device parameters that become the `nodes` key of [[fence]]. */
 const targetParams = (
   agent: string,
 ): readonly string[] => [...plugParams(agent), "pcmk_host_list", "pcmk_host_map"];

@@ -11,7 +11,10 @@ const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
 const UNNAMED = "corosync.conf does not specify the network interface; set interface in [[link]]";
 const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
 
-/** @param named a statement that names a node. The remark about missing links is attached to it. */
+/**
+ * @param named the place in the input where a node is defined. If the input describes no network,
+ * the warning about it cites that place.
+ */
 export function convertCorosyncLinks(
   task: ConversionTask,
   corosync: CorosyncConf | null,

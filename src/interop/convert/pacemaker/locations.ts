@@ -13,7 +13,8 @@ import {
 } from "./constraint_context.ts";
 
 /**
- * A resource of the constraint, and the element (constraint or set) that has its role and score.
+ * A resource that a location constraint applies to. `by` is the element that supplies its role and
+ * score: the constraint itself or a resource set.
  */
 interface Target {
   readonly named: ConvertedObject;
@@ -44,8 +45,8 @@ export function convertLocation(
     for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
-  // If all rules fail for the same reason, report the whole constraint. Otherwise report each
-  // failed rule.
+  // If all rules are unconvertible for the same reason, report the constraint once. Otherwise
+  // report each unconvertible rule.
   const [first] = reasons;
   if (first && reasons.every((reason) => reason?.text === first.text)) return first;
   rules.forEach((rule, index) => {
@@ -127,8 +128,8 @@ function write(
     configuration.set(table, "score_attribute", attribute, scored, "score-attribute");
   } else configuration.set(table, "score", toTomlScore(score), scored, "score");
   const ruled = rule ?? (by.attributes["role"] === undefined ? element : by);
-  // Write only the promoted role. An Unpromoted location applies to all instances, because each
-  // runs unpromoted first.
+  // Set `role` only for Promoted. A location for Unpromoted applies to all instances, because each
+  // instance runs unpromoted first.
   if (named.promotable && readRole(ruled.attributes["role"]) === "promoted") {
     configuration.set(table, "role", "promoted", ruled, "role");
   }

@@ -83,8 +83,8 @@ function readOne(name: string, value: string): ResourceMeta {
 }
 
 /**
- * Finds the field that an attribute name sets by parsing sample values. Every meta attribute
- * accepts one of them.
+ * Finds the `ResourceMeta` field for a meta attribute's name by parsing the attribute with sample
+ * values. Every known meta attribute accepts at least one of the samples.
  */
 const readSample = (name: string): ResourceMeta =>
   Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));
@@ -98,7 +98,9 @@ export const metaKeyOf = (name: string): string | undefined =>
 
 const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 
-/** Returns the reason why a meta attribute gets no key, or null if it gets one. */
+/**
+ * Returns the reason why a meta attribute is omitted from cluster.toml, or null if it is converted.
+ */
 function explain(
   name: string,
   meta: ResourceMeta,

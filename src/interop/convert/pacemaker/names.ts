@@ -18,7 +18,7 @@ export class ConvertedNames {
   readonly #named = new Map<string, ConvertedObject>();
   readonly #taken = new Set<string>();
 
-  /** Returns a valid, unused name for an id, and reserves it. */
+  /** Returns a valid, unused cluster.toml name for a CIB id, and reserves that name. */
   make(id: string, maxLength = 64): string {
     const plain = sanitizeName(id, maxLength);
     const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
@@ -31,12 +31,15 @@ export class ConvertedNames {
     }
   }
 
-  /** Maps an id to its converted object. The resources inside a clone map to the clone. */
+  /**
+   * Records which object of cluster.toml a CIB id became. The ids of resources inside a clone map
+   * to the clone.
+   */
   add(id: string, named: ConvertedObject): void {
     this.#named.set(id, named);
   }
 
-  /** Returns the converted object for an id, or null if it is not in the new file. */
+  /** Returns the cluster.toml object that a CIB id became, or null if it was not converted. */
   find(id: string | undefined): ConvertedObject | null {
     return id === undefined ? null : this.#named.get(id) ?? null;
   }

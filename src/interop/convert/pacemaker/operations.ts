@@ -21,7 +21,10 @@ import type { TrackedCib } from "./configuration.ts";
 import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
-/** A setting of an operation, from an XML attribute or a nested set, with its source statements. */
+/**
+ * A setting of an operation, from an XML attribute or a nested `nvpair`, with its position in the
+ * input.
+ */
 interface Setting {
   readonly value: string;
   readonly statements: readonly SourceStatement[];
@@ -117,7 +120,10 @@ export class OperationConverter {
     this.#reportRemainingSettings(operation);
   }
 
-  /** Reports the settings of an operation that have no key and differ from hb's defaults. */
+  /**
+   * Reports the settings of an operation that were not converted, unless they have their default
+   * values.
+   */
   #reportRemainingSettings({ name, settings }: Operation): void {
     const { configuration } = this;
     for (const [key, { statements, value }] of settings) {
@@ -171,8 +177,8 @@ export class OperationConverter {
   }
 
   /**
-   * Lengthens an interval until it is unique. Pacemaker would run only one of two monitors with the
-   * same interval.
+   * Lengthens a monitor's interval by whole seconds until no other monitor of the resource has it.
+   * Pacemaker would run only one of two monitors with the same interval.
    */
   #freeInterval(interval: Millis): Millis {
     let free = interval;

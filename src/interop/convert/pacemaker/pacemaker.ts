@@ -89,7 +89,10 @@ function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): 
   );
 }
 
-/** Reports the sections that hb cannot convert, and then the needless statements. */
+/**
+ * Reports the CIB sections that hb cannot convert (alerts and ACLs), and then all settings that hb
+ * does not need.
+ */
 function reportRemainingSections(configuration: TrackedCib): void {
   for (const [section, text] of Object.entries(LEFT)) {
     for (const element of configuration.section(section)?.children ?? []) {
@@ -115,8 +118,8 @@ function isCib({ text }: InputFile): boolean {
 }
 
 /**
- * The number of characters searched for the first element. A licence or other comments may precede
- * it.
+ * The number of characters at the start of a file that are searched for its root XML element. A
+ * licence or other comments may precede that element.
  */
 const MAX_HEAD = 10_000;
 

@@ -67,7 +67,10 @@ function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: 
   return [table === "fencing" ? "[fencing]" : "[cluster]", key];
 }
 
-/** The path of a property's key in cluster.toml, or null if it has no optional key. */
+/**
+ * Returns the path of the cluster.toml key for a Pacemaker property. Null if the property has no
+ * key that can be unset.
+ */
 export function propertyPath(name: string): readonly string[] | null {
   if (!Object.hasOwn(CARRIED, name)) return null;
   const [header, key] = keyOf(name);
@@ -97,8 +100,8 @@ const NEEDLESS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Properties whose behaviour is fixed in hb: the equivalent value, and the advice for any other
- * value.
+ * Pacemaker properties that cannot be configured in hb. Each has the value that matches hb's
+ * behaviour, and the advice to print for any other value.
  */
 const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
   "stop-orphan-resources": [

@@ -104,7 +104,10 @@ export class ResourceConverter {
     return table;
   }
 
-  /** Converts a primitive. Returns its new name, or null if it is not in the new file. */
+  /**
+   * Converts a primitive. Returns its name in cluster.toml, or null if it does not become a
+   * resource.
+   */
   #primitive(original: Element, around: readonly Element[]): string | null {
     const element = expandTemplate(this.configuration.reading, original, this.#all);
     if (element === null) {
@@ -195,8 +198,8 @@ export class ResourceConverter {
   }
 
   /**
-   * Reports a group or clone without converted members. If it contained fence devices, it is not
-   * needed.
+   * Reports a group or clone of which no member became a resource. If it contained fence devices,
+   * it is reported as unnecessary rather than as unconvertible.
    */
   #leaveEmpty(element: Element): null {
     const isOfFences = [...descendantsOf(element)].some(isFenceDevice);

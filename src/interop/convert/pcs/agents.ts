@@ -36,7 +36,10 @@ export function findAgent(typed: string, agents: PcsAgents, force: boolean): Pcs
   return agent;
 }
 
-/** Parameters that Pacemaker adds to those of the agent. */
+/**
+ * Matches the parameters that Pacemaker accepts on any resource or fence device, although the
+ * agent's meta-data does not list them.
+ */
 const IMPLICIT = /^(?:pcmk_\w+|priority|provides|trace_ra|trace_file)$/;
 
 export function checkParameterNames({ name, metadata }: PcsAgent, given: readonly string[]): void {
@@ -64,7 +67,10 @@ export function checkRequiredParameters(
 /** The attributes of an operation, including its name. */
 export type PcsOperation = Readonly<Record<string, string>>;
 
-/** Pacemaker's built-in meta-data for the classes that have none. */
+/**
+ * The monitor interval and operation timeout that Pacemaker advises for agent classes that provide
+ * no meta-data.
+ */
 const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> = {
   systemd: { timeout: "100s", interval: "60s" },
   service: { timeout: "100s", interval: "60s" },

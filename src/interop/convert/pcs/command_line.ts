@@ -59,7 +59,10 @@ export interface PcsSubcommand<Entry> extends PcsCommandLine {
   readonly entry: Entry;
 }
 
-/** Finds the longest subcommand. A key lists alternative spellings: "resource delete|remove". */
+/**
+ * Finds the pcs subcommand in `table` that matches the most words of the command line. A key of
+ * `table` may list alternative spellings: "resource delete|remove".
+ */
 export function findSubcommand<Entry>(
   table: Readonly<Record<string, Entry>>,
   { words, options }: PcsCommandLine,
@@ -93,7 +96,11 @@ export function checkUsage(command: PcsSubcommand<PcsSyntax>): readonly string[]
 export const usageOf = ({ name, entry }: PcsSubcommand<PcsSyntax>): string =>
   `usage: pcs ${name} ${entry.usage}`.trimEnd();
 
-/** @param allowed the valid names; by default, any name is valid. */
+/**
+ * Parses NAME=VALUE words, and throws a `PcsError` if one is malformed.
+ *
+ * @param allowed the valid names; by default, any name is valid.
+ */
 export function requirePairs(
   words: readonly string[],
   allowed?: readonly string[],

@@ -72,7 +72,10 @@ const normalized = (word: string): string =>
     (_, name, value) => `${name}=${getOwn(VALUES, name)?.(value) ?? value}`,
   );
 
-/** Older pcs versions take the score without `score=`. */
+/**
+ * Prefixes a bare first word with `score=`, because older pcs versions take the score without its
+ * name.
+ */
 const namingScore = (words: readonly string[]): readonly string[] =>
   words.map((word, at) => at === 0 && !word.includes("=") ? `score=${word}` : word);
 
@@ -283,8 +286,8 @@ export const removeOrders: PcsCommandReader = ({ words }, { config }) => {
 };
 
 /**
- * Reads a ban or move without a running cluster. It becomes the location constraint that
- * crm_resource would create.
+ * Parses `pcs resource ban` or `pcs resource move-with-constraint` for use without a running
+ * cluster. The result is the location constraint that crm_resource would create.
  */
 export const banOrMove: PcsCommandReader = ({ name, words: [rsc = "", node = ""], options }) => {
   const [id, score] = name === "resource ban"

@@ -1,6 +1,7 @@
 /**
- * Reads the configuration between two pcs commands. It may still lack a fence device for some
- * nodes, or the location constraint that a resource needs in an opt-in cluster.
+ * Reads the unfinished configuration that exists partway through a series of pcs commands. It may
+ * still lack a fence device for some nodes, or the location constraint that a resource needs in an
+ * opt-in cluster.
  */
 import {
   addObject,
@@ -17,7 +18,10 @@ export interface IntermediateConfig {
    * The parsed configuration, for looking up and listing objects only. It must never become active.
    */
   readonly config: ClusterConfig;
-  /** The errors that later commands must resolve, or null if the configuration is valid. */
+  /**
+   * The validation errors that later pcs commands must resolve, or null if the configuration is
+   * valid.
+   */
   readonly incomplete: string | null;
 }
 
@@ -28,7 +32,10 @@ const complete = inSequence([
   addObject("fence", { name: PLACEHOLDER, agent: "manual", level: 9 }),
 ]);
 
-/** @param file if given, errors include their position in it. */
+/**
+ * @param file the name of the configuration file. If it is given, error messages include the file
+ * name and position.
+ */
 export function readIntermediateConfig(text: string, file?: string): IntermediateConfig {
   const parsed = parseConfig(text, file ?? "");
   if (parsed.config !== null) return { config: parsed.config, incomplete: null };

@@ -88,8 +88,8 @@ export function agentOfPcsCommand(
 }
 
 /**
- * True if the clone uses notifications. Only then is the default notify operation added, because hb
- * warns about one that never runs.
+ * True if the clone's options include `notify=true`. The agent's default `notify` operation is
+ * added only then, because hb warns about an operation that never runs.
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
@@ -210,7 +210,8 @@ export const cloneResource: PcsCommandReader = (command, context) => {
   const agent = currentAgent(command, context);
   const { timeouts = {}, onFail = {} } = config.resources.find((resource) => resource.id === id) ??
     {};
-  // `create` omitted these operations, because the resource was not promotable yet.
+  // Add the agent's default promote, demote and notify operations. `pcs resource create` omitted
+  // them, because the resource was not cloned yet.
   const missing = (agent === undefined ? [] : defaultOperations(agent, true)).filter((
     { name = "" },
   ) =>

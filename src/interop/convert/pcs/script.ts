@@ -82,7 +82,10 @@ export const agentsInScripts = (files: readonly InputFile[]): readonly string[] 
     return (command && agentOfPcsCommand(command, null)) ?? [];
   });
 
-/** Returns the lines of the draft after the scripts have edited it. */
+/**
+ * Applies the pcs scripts to the cluster.toml generated from the other input files, and returns the
+ * resulting lines.
+ */
 export function convertPcsScripts(
   task: ConversionTask,
   scripts: readonly InputFile[],
@@ -141,7 +144,10 @@ interface PendingEdit {
 }
 
 class ScriptRun {
-  /** The edits of each `-f` file. They take effect when the script pushes the file. */
+  /**
+   * The pending edits of each CIB file that the script changes with `pcs -f`. They take effect when
+   * the script runs `pcs cluster cib-push` on that file.
+   */
   readonly #files = new Map<string, readonly PendingEdit[]>();
   readonly #pending = new Set<PendingEdit>();
   #usesCluster = false;
@@ -171,7 +177,7 @@ class ScriptRun {
       );
     }
     checkUsage(command).forEach((warning) => this.account.needless(statement, warning));
-    // The converting host may lack the agent. Apply --force so that the resource is still
+    // The host that runs hb convert may lack the agent. Add --force so that the resource is still
     // converted.
     const [agent] = this.agents.get(agentOfPcsCommand(command, null) ?? "") ?? [];
     const isMissing = agent?.metadata?.ok === false;
@@ -190,7 +196,8 @@ class ScriptRun {
   }
 
   finish(): string {
-    // If a script only edits one `-f` file and never pushes it, convert that file.
+    // If a script only edits one CIB file with `pcs -f` and never pushes it to the cluster, apply
+    // those edits anyway.
     if (!this.#usesCluster && this.#files.size === 1) this.#apply([...this.#pending]);
     for (const { statement } of this.#pending) {
       this.account.left(

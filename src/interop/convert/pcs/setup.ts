@@ -38,8 +38,8 @@ export function readPcsNodes(words: readonly string[]): readonly PcsNode[] {
 interface Setup {
   readonly name: string;
   /**
-   * The nodes sorted by name, because Pacemaker breaks ties by name and hb by the order in the
-   * file.
+   * The nodes, sorted by name. Pacemaker breaks placement ties by node name and hb by the order in
+   * cluster.toml, so sorting keeps the same placement.
    */
   readonly nodes: readonly PcsNode[];
   /** The transport, totem and quorum options. */

@@ -42,7 +42,11 @@ function promptOf(text: string): RegExp | null {
 
 const KEYWORDS = /^(?:if|for|while|until|case|select|function|eval|source|alias|read|unset|\.|!)$/;
 
-/** @throws ShellError after it has yielded the commands before the error. */
+/**
+ * Yields the commands of a shell script or terminal transcript in order.
+ *
+ * @throws ShellError at unsupported syntax, after yielding the commands before it.
+ */
 export function* shellCommands(text: string): Generator<ShellCommand> {
   const scanner = new Scanner(text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n"));
   while (!scanner.isEnd) {
@@ -139,7 +143,11 @@ class Scanner {
     return value;
   }
 
-  /** @param plain matches a dollar sign that has no special meaning. */
+  /**
+   * Reads a shell variable reference and returns its value.
+   *
+   * @param plain matches a dollar sign that is a literal character.
+   */
   #variable(plain: RegExp): string {
     const at = this.#place;
     if (this.#take(plain) !== null) return "$";

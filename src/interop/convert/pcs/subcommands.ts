@@ -166,7 +166,9 @@ export function findListing(line: PcsCommandLine): PcsSubcommand<PcsListing> | n
 
 interface Applied extends Pick<IntermediateConfig, "incomplete"> {
   readonly text: string;
-  /** Settings that behave differently in hb. */
+  /**
+   * Messages for the administrator about settings that behave differently in hb than in Pacemaker.
+   */
   readonly notes: readonly string[];
 }
 

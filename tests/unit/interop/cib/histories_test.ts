@@ -1,4 +1,7 @@
-/** Tests how resource facts change when simulated actions are appended to the history. */
+/**
+ * Tests how the resource states derived from a CIB change when simulated actions are appended to
+ * its operation history.
+ */
 import { assertEquals } from "@std/assert";
 import { dummyPrimitiveXml, historyXml, onlineNodeXml, readSmallCib } from "./small_cib.ts";
 
@@ -24,7 +27,7 @@ Deno.test("a simulated successful start or stop clears an earlier start failure"
   assertEquals(done("start"), [["started", null]]);
 });
 
-Deno.test("simulated fencing removes a node's facts without changing the original history", () => {
+Deno.test("simulated fencing removes a node's resource states without changing the original history", () => {
   const { histories } = readSmallCib({
     resources: dummyPrimitiveXml("a"),
     status: onlineNodeXml(1, historyXml("a", { task: "start" })),

@@ -112,7 +112,7 @@ Deno.test("bundles, remote and guest nodes, duplicate nodes and promotable LSB a
   assertEquals(messages({ resources: `<clone id="c">${init}</clone>` }), []);
 });
 
-Deno.test("schema violations are rejected, but only duplicate ids if validate-with is none", () => {
+Deno.test("a CIB that violates the schema is rejected; with validate-with=none, only duplicate ids are errors", () => {
   const parts = {
     resources: dummyPrimitiveXml("a") + dummyPrimitiveXml("a") +
       '<gizmo id="g"/><primitive id="b" colour="red"/>',

@@ -120,7 +120,10 @@ export const nodeState = (
     <lrm id="${node}"><lrm_resources>${histories}</lrm_resources></lrm>
   </node_state>`;
 
-/** Returns the fact that the reader derives from a history of resource "a" on node1. */
+/**
+ * Returns the state (`ResourceFact`) that `readCib` derives from the given operations of resource
+ * "a" on node1.
+ */
 export function factFromHistory(
   resources: string,
   operations: readonly HistoryOperation[],

@@ -1,4 +1,4 @@
-/** Tests that every line of a Heartbeat configuration is converted or gets a remark. */
+/** Tests that `hb convert` either converts or reports every line of a Heartbeat configuration. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
@@ -26,8 +26,8 @@ const converted = (files: readonly InputFile[]): Conversion =>
   convertConfigFiles(files, (count) => new Uint8Array(count).fill(7), null);
 
 /**
- * Returns the non-comment lines that neither the new file nor a remark cites, in the form
- * `ha.cf:12`.
+ * Returns the non-comment input lines that neither the generated cluster.toml nor a remark cites,
+ * in the form `ha.cf:12`.
  */
 function lost(files: readonly InputFile[], { config, remarks }: Conversion): readonly string[] {
   const cited = new Set([
@@ -45,7 +45,7 @@ function lost(files: readonly InputFile[], { config, remarks }: Conversion): rea
 const unknown = ({ remarks }: Conversion) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
-Deno.test("every line of the golden Heartbeat configurations is cited in the output or in a remark", () => {
+Deno.test("hb convert cites every line of the golden Heartbeat configurations in cluster.toml or in a remark", () => {
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
 });
 

@@ -65,7 +65,7 @@ const PDUS = `primitive a stonith:fence_apc ip=a pcmk_host_map="n1:1;n2:2" op mo
   primitive b stonith:fence_apc ip=b pcmk_host_list="n1 n2"
   primitive c stonith:fence_apc ip=c`;
 
-Deno.test("a change edits only the values that differ", () => {
+Deno.test("a crm or pcs change edits only the values that differ and leaves the rest of cluster.toml intact", () => {
   assertEquals(after("rsc_defaults migration-threshold=1"), BASE.replace("= 3", "= 1"));
   const replaced = attempt(["primitive web Dummy op monitor interval=7"], true);
   assertEquals(valid(replaced), BASE.replace("5s", "7s"));
@@ -76,7 +76,7 @@ Deno.test("a change edits only the values that differ", () => {
   );
 });
 
-Deno.test("properties and defaults convert to their keys, including under legacy names", () => {
+Deno.test("Pacemaker properties and defaults convert to cluster.toml keys, even under their legacy names", () => {
   const text = after(
     "property stonith-enabled=false no-quorum-policy=ignore default-resource-stickiness=100",
     "op_defaults timeout=240",
@@ -112,7 +112,7 @@ Deno.test("values containing quotes, newlines or TOML syntax are stored as plain
   }
 });
 
-Deno.test("IPaddr2's parameters update the hb:vip that replaced it", () => {
+Deno.test("IPaddr2 parameter names can still update a resource that was converted to hb:vip", () => {
   const moved = after(VIP, set("params", "ip", { ip: "10.0.0.6", nic: "eth1" }));
   assertEquals(at(moved, "resource/ip/params"), { address: "10.0.0.6/24", interface: "eth1" });
   for (const step of [set("params", "ip", { arp_count: "9" }), "clone ips ip"]) {
@@ -122,7 +122,7 @@ Deno.test("IPaddr2's parameters update the hb:vip that replaced it", () => {
   }
 });
 
-Deno.test("load update resolves forward references and keeps role monitors", () => {
+Deno.test("crm configure load update resolves forward references and keeps role-specific monitors", () => {
   const text = valid(attempt(
     [`colocation co inf: g ms:Master
     order o Mandatory: ms:promote g:start
@@ -147,7 +147,7 @@ Deno.test("load update resolves forward references and keeps role monitors", () 
   assertEquals(at(text, "colocation/co/with_role"), "promoted");
 });
 
-Deno.test("constraints move to a new clone, and back when it is deleted, as in crmsh", () => {
+Deno.test("a resource's constraints move to its new clone, and back when the clone is deleted, as in crmsh", () => {
   const steps = [
     VIP,
     "primitive x Dummy",
@@ -170,7 +170,7 @@ Deno.test("deleting a location deletes all of its rules", () => {
   assertEquals(after(location, "delete l"), BASE);
 });
 
-Deno.test("op-set and op-remove update both the monitor key and the operation tables", () => {
+Deno.test("setting or removing a monitor operation updates both the resource's monitor key and its operation tables", () => {
   const op = xmlElement("op", { name: "monitor", interval: "60", timeout: "30" });
   const update: Step = { kind: "op-set", id: "web", op };
   assertEquals(at(after(update), "resource/web/operation"), [{
@@ -189,7 +189,7 @@ const levelsOf = (text: string, node: string): string | undefined =>
     )
   ).sort().join(" ");
 
-Deno.test("each fence device gets its own level unless a topology combines devices", () => {
+Deno.test("each fence device gets its own fencing level unless fencing_topology puts devices on one level", () => {
   assertEquals(levelsOf(after(PDUS), "n1"), "1:a:1 2:b:n1 3:c:n1");
   const steps = [PDUS, "fencing_topology n1: c a,b"];
   const text = after(...steps, set("params", "a", { ip: "A" }));
@@ -254,7 +254,7 @@ Deno.test("an unsupported or invalid setting is rejected with an error that name
   assertEquals(missed, []);
 });
 
-Deno.test("a setting with no effect or another effect in hb produces a note", () => {
+Deno.test("a Pacemaker setting that hb ignores or treats differently produces a note for the administrator", () => {
   const notes = (step: Step): string => {
     const applied = attempt([step]);
     assert(applied.ok, JSON.stringify(applied));
@@ -293,7 +293,7 @@ Deno.test("storage fence devices keep their unfencing and their multipath keys",
   assertEquals(resources[0]?.meta.requires, "fencing");
 });
 
-Deno.test("port is an ordinary parameter of a cluster-glue plugin", () => {
+Deno.test("the port parameter of a cluster-glue plugin is passed to the plugin and does not select a plug", () => {
   const text = after("primitive pdu stonith:apcmastersnmp ipaddr=a port=161");
   assertEquals([at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")], [
     "161",

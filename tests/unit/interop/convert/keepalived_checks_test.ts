@@ -13,7 +13,10 @@ import {
   DEFAULT_NODE,
 } from "../../engine/scheduler/default_cluster_state.ts";
 
-/** Converts hosts a (priority 110) and b (100), which track the check c. A comma ends a line. */
+/**
+ * Converts the keepalived.conf of two hosts, "a" (priority 110) and "b" (priority 100), which both
+ * track a check named "c". Commas in `definition` stand for line breaks.
+ */
 function converted(kind: string, definition: string, onB = definition) {
   const files = [["a", 110, definition], ["b", 100, onB]].map(([host, priority, text]) => ({
     name: `${host}/keepalived.conf`,
@@ -64,7 +67,7 @@ Deno.test("a node without a check result loses the virtual IP to a node whose ch
   }
 });
 
-Deno.test("with reverse, the virtual IP moves off a node whose check succeeds", () => {
+Deno.test("with weight … reverse, the virtual IP moves off a node whose check succeeds", () => {
   for (const weight of [0, 20, -20]) {
     const { activeAfter, params } = converted("script", script(`weight ${weight} reverse`));
     assertEquals([activeAfter("a", { a: 1, b: 0 }), params[0]?.["warn"]], ["b", "false"]);
@@ -86,7 +89,7 @@ Deno.test("each host keeps its own check weight and command", () => {
   }]);
 });
 
-Deno.test("a tracked file adds to the priority, and only a fault bans the node", () => {
+Deno.test("the value in a track_file adds to a node's priority, and bans the node only if it is below -253 or missing", () => {
   const { activeAfter, params } = converted("file", "track_file c { file /f, init_file 2 }");
   assertEquals(params, [{ file: "/f", init_file: "2", weight: "1" }]);
   assertEquals(activeAfter("a", { a: 0, b: 100 }), "a");
@@ -114,7 +117,7 @@ Deno.test("a check that stops keepalived, uses shell syntax or has an ineffectiv
   assertEquals(remarks(group("sync_group_tracking_weight")), "");
 });
 
-Deno.test("a sync group ignores a tracked file unless its weight is 0 or 1", () => {
+Deno.test("a track_file in a sync group is converted only if its weight is 0 or 1, as keepalived ignores it otherwise", () => {
   for (const weight of [0, 1, 2, -1]) {
     const text =
       `track_file c { file /run/c, weight ${weight} }, vrrp_sync_group G { group { V } }`;
@@ -124,7 +127,7 @@ Deno.test("a sync group ignores a tracked file unless its weight is 0 or 1", () 
   }
 });
 
-Deno.test("a failed process check without a weight bans the node, and terminate_delay becomes fall", () => {
+Deno.test("a failed vrrp_track_process without a weight bans the node, and terminate_delay becomes the check's fall count", () => {
   const { activeAfter, params } = converted(
     "process",
     "vrrp_track_process c { process x, terminate_delay 2 }",

@@ -72,7 +72,7 @@ const NO_EFFECT: readonly RegExp[] = [
 ];
 
 for (const section of Object.keys(KEEPALIVED_KEYWORDS) as Section[]) {
-  Deno.test(`no keyword in ${section} is dropped silently`, () => {
+  Deno.test(`hb convert drops no keepalived keyword of the ${section} section silently`, () => {
     const baseline = JSON.stringify(converted({}));
     assertEquals(converted({}).problems, []);
     const dropped = [...KEEPALIVED_KEYWORDS[section].trim().split(/\s+/), "unknown_keyword"]
@@ -83,7 +83,7 @@ for (const section of Object.keys(KEEPALIVED_KEYWORDS) as Section[]) {
   });
 }
 
-Deno.test("no keyword of a tracked check is dropped silently", () => {
+Deno.test("hb convert drops no keyword of vrrp_script, vrrp_track_process or track_file silently", () => {
   const kinds = [
     ["vrrp_script", "track_script", "script /x", "interval timeout weight rise fall user"],
     [

@@ -1,6 +1,6 @@
 /**
- * Tests the conversion of keepalived.conf: the resulting configuration, and that every line has an
- * outcome.
+ * Tests the conversion of keepalived.conf: the resulting configuration, and that every line is
+ * either converted or reported.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
@@ -90,7 +90,7 @@ Deno.test("host names are derived from the part in which the file paths differ",
   assertEquals(names("keepalived.conf"), ["<this host>", "<other host>"]);
 });
 
-Deno.test("a file gets the local host name only if its source address is local", () => {
+Deno.test("a keepalived.conf is assigned to the local host only if its source address is a local address", () => {
   const here = (address: string): LocalHostFacts => ({
     hostname: "lb7",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],
@@ -278,7 +278,7 @@ Deno.test("auth_pass never appears in the output or the remarks", () => {
   assertEquals(`${toml}${messages}`.includes("s3cret"), false);
 });
 
-Deno.test("mutated keepalived files convert without an exception, and every line has an outcome", () => {
+Deno.test("mutated keepalived files convert without an exception, and every line is converted or reported", () => {
   const sources = SOURCES.map(mutatedText);
   fc.assert(
     fc.property(fc.oneof(...sources), fc.option(fc.oneof(...sources)), (first, second) => {

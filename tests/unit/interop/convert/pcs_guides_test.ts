@@ -49,7 +49,7 @@ const RESOURCES = [
   "resource create front ocf:test:App",
 ];
 
-Deno.test("a colocation may name its role both as a word and as an option", () => {
+Deno.test("pcs constraint colocation add accepts a role given both before the resource and as with-rsc-role, if they agree", () => {
   const add = "constraint colocation add front with";
   for (const [word, option] of [["promoted", "Promoted"], ["master", "Master"]]) {
     const { config } = run(
@@ -64,7 +64,7 @@ Deno.test("a colocation may name its role both as a word and as an option", () =
   );
 });
 
-Deno.test("stonith-timeout applies to later devices that have no timeout of their own", () => {
+Deno.test("stonith-timeout applies to fence devices that are created later and have no timeout of their own", () => {
   const { config, text } = run(
     "property set stonith-timeout=900",
     "stonith create a fence_x pcmk_host_list=n1",
@@ -81,7 +81,7 @@ Deno.test("stonith-timeout applies to later devices that have no timeout of thei
   assertEquals(timeouts(unset.config), [60_000]);
 });
 
-Deno.test("a fence device gets the timeout of the action in use", () => {
+Deno.test("a fence device uses pcmk_off_timeout or pcmk_reboot_timeout, whichever matches stonith-action", () => {
   const timeouts = ["pcmk_off_timeout=300", "pcmk_reboot_timeout=90"];
   for (const params of [timeouts, timeouts.toReversed()]) {
     for (const [action, timeout] of [["off", 300_000], ["reboot", 90_000]] as const) {
@@ -95,7 +95,7 @@ Deno.test("a fence device gets the timeout of the action in use", () => {
   }
 });
 
-Deno.test("a hostlist of NODE:DOMAIN selects the targets and reaches the plugin", () => {
+Deno.test("hostlist=NODE:DOMAIN makes external/libvirt fence only that node, and is passed to the plugin unchanged", () => {
   const { config } = run("stonith create a external/libvirt hostlist=n1:guest-a");
   const device = config.fencing.devices.find(({ name }) => name === "a");
   assertEquals([device?.targets, device?.params], [{ n1: "n1" }, { hostlist: "n1:guest-a" }]);
@@ -107,7 +107,7 @@ Deno.test("cloning a resource twice fails with the message that Ansible expects"
   assertMatch(refusal("resource clone store", text), /store is already a clone resource/);
 });
 
-Deno.test("a location pattern covers the matching resources under one id", () => {
+Deno.test("a location with a regexp applies to all matching resources and is removed by its single id", () => {
   const lines = [
     ...RESOURCES,
     "resource create health-az ocf:test:App",

@@ -30,7 +30,7 @@ const remarksOf = (script: string): string =>
     `${line}:${column} ${fate}: ${text}`
   ).join("\n");
 
-Deno.test("scripts and transcripts of the same commands give the same cluster", () => {
+Deno.test("a pcs script and a terminal transcript of the same commands convert to the same configuration", () => {
   const expected = configOf(`${SETUP}\n${CREATE} x='1 2' y=3`);
   assertEquals([expected.name, ...expected.nodes.map(({ name }) => name)], ["shop", "n1", "n2"]);
   assertEquals(expected.resources[0]?.params, { x: "1 2", y: "3" });
@@ -85,7 +85,7 @@ pcs alert create path=/x\npcs resource update a password=Top Secret\nmkfs /dev/x
   assert(!JSON.stringify(converted(script)).includes("Secret"));
 });
 
-Deno.test("the output of pcs config is refused with the command that exports a CIB", () => {
+Deno.test("hb convert rejects the output of pcs config and suggests pcs cluster cib instead", () => {
   const { config, open } = converted("Cluster Name: shop\nCorosync Nodes:\n n1 n2\n\nResources:\n");
   assertEquals(config, "");
   assertMatch(open.join(), /pcs cluster cib cib\.xml/);

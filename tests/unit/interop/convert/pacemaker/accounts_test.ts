@@ -1,4 +1,4 @@
-/** Tests that every attribute and `nvpair` of a CIB gets an outcome. */
+/** Tests that `hb convert` either converts or reports every attribute and `nvpair` of a CIB. */
 import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -21,7 +21,7 @@ function accountOf(name: string, text: string): OutcomeLedger {
   return account;
 }
 
-Deno.test("every attribute and nvpair of a random CIB is a statement with an outcome", () => {
+Deno.test("hb convert either converts or reports every attribute and nvpair of a random CIB", () => {
   for (let seed = 1; seed <= 60; seed++) {
     const cib = randomCib(seed);
     const configuration = cib.children.filter(({ name }) => name === "configuration");

@@ -24,7 +24,10 @@ function configOf(text: string, nodes = TWO): ClusterConfig {
   return config;
 }
 
-/** Returns the remarks that need review, except the one about the interface name. */
+/**
+ * Returns the conversion's errors and warnings, except the warning that corosync.conf names no
+ * network interface.
+ */
 const reported = ({ remarks }: Conversion): string =>
   remarks.filter(({ fate, text }) => /left|refused/.test(fate) && !text.includes("not specify"))
     .map(({ statement: at, fate, text }) => `${at.line}:${at.column} ${fate} ${at.text}: ${text}`)
@@ -93,7 +96,7 @@ Deno.test("unsupported, unknown and invalid settings are reported at their line"
   assertMatch(reported(converted(" }")), /^1:2 refused/);
 });
 
-Deno.test("the default settings that pcs and crmsh write produce no remark to review", () => {
+Deno.test("the default corosync.conf settings that pcs and crmsh write convert without a warning", () => {
   const text = [
     section("totem", "transport: knet", "crypto_hash: sha256", "cluster_uuid: 1f"),
     section("quorum", "provider: corosync_votequorum", "two_node: 1", "expected_votes: 2"),

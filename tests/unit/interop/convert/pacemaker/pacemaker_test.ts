@@ -10,7 +10,9 @@ const NODES = "node 1: n1\nnode 2: n2\n";
 const made = (...files: readonly InputFile[]) =>
   convertConfigFiles(files, (count) => new Uint8Array(count), null);
 
-/** Returns the lines of the new file, without comments, nodes and links. */
+/**
+ * Converts a crm script and returns the lines of cluster.toml, without comments, nodes and links.
+ */
 function linesOf(crm: string): readonly string[] {
   const { config } = made({ name: "a.crm", text: NODES + crm });
   const lines = config.split("\n").map((line) => line.replace(/ +#.*|^#.*/, ""))
@@ -25,7 +27,10 @@ function configOf(...files: readonly InputFile[]): ClusterConfig {
   return config;
 }
 
-/** Returns the remarks as `OUTCOME: TEXT`, except the one about the link that every CIB lacks. */
+/**
+ * Returns the conversion's remarks as `OUTCOME: TEXT`, except the ever-present one that a CIB does
+ * not describe the cluster network.
+ */
 const remarksOf = (...files: readonly InputFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
     .map(({ fate, text }) => `${fate}: ${text}`);

@@ -31,7 +31,8 @@ export function planOfCib(xml: string): readonly string[] {
     (input, { name }) => withNodeUp(input, name),
     read.value,
   );
-  // Drop the empty histories, so that simulated actions are recorded as facts, as in hb.
+  // Drop the CIB's empty operation histories, so that simulated actions update the resource states
+  // directly, as they do for a cluster.toml.
   const { histories: _, ...known } = up;
   return planOf({
     ...known,
@@ -99,7 +100,8 @@ function planOf(input: SchedulerInput): readonly string[] {
 function linesOf(simulation: Simulation): readonly string[] {
   const { summary, executed } = parseSections(simulationLines(simulation).join("\n"));
   return [...summary, ...executed]
-    // Resource sets have no ids in cluster.toml.
+    // Strip the id from `one-or-more` pseudo-actions, because resource sets have no ids in
+    // cluster.toml.
     .map((line) => line.replace(/one-or-more:[\w.-]+/, "one-or-more"))
     .sort();
 }
