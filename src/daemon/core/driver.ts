@@ -83,7 +83,10 @@ export interface DriverHost {
   panic(why: string): void;
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
-  /** True if the next daemon would trust the per-node runtime settings that are now on disk. */
+  /**
+   * True if the next daemon would trust the records now on disk that certain nodes are safely down
+   * and need no fencing.
+   */
   keepsEntries(): boolean;
   /**
    * Applies and saves the active configuration. Resolves to null once it is on disk, or to the

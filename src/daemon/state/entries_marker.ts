@@ -1,8 +1,9 @@
 /**
- * An empty file whose presence states that the node entries in state.json are up to date.
+ * An empty marker file that is present while the node entries in state.json are up to date. A node
+ * entry records that a node is safely down, for example because it shut down cleanly or was fenced.
  *
- * An outdated entry could spare a running node from fencing (docs/internals/safety.md, "Node entries"). A full
- * disk prevents its correction, but not the removal of this file.
+ * An outdated entry could spare a running node from fencing (docs/internals/safety.md, "Node
+ * entries"). A full disk prevents rewriting state.json, but not removing this file.
  */
 import type { SavedState } from "../../engine/node/mod.ts";
 import { syncDirectory, writeDurably } from "../../host/file/durable_file.ts";
@@ -11,7 +12,10 @@ import { statOf } from "../../host/file/stat.ts";
 const NAME = "entries-valid";
 
 export class EntriesMarker {
-  /** Null until this process has created or removed the file. */
+  /**
+   * True or false once this process has created or removed the marker file. Null while its
+   * existence is unknown.
+   */
   #exists: boolean | null = null;
 
   constructor(private readonly directory: string) {}
@@ -20,13 +24,16 @@ export class EntriesMarker {
     return this.#exists !== false;
   }
 
-  /** Removes the node entries from a state that was read without the marker. */
+  /**
+   * If the marker file is missing, removes the state's records of which nodes are safely down,
+   * because they may be outdated.
+   */
   screen(state: SavedState | null): SavedState | null {
     const isValid = state?.nodes === undefined || statOf(`${this.directory}/${NAME}`) !== null;
     return isValid ? state : { ...state, nodes: {} };
   }
 
-  /** Call this after the state was saved. Returns the problem, or null. */
+  /** Creates the marker file, after the state was saved. Returns the problem, or null. */
   async create({ nodes = {} }: SavedState): Promise<string | null> {
     if (this.#exists || Object.keys(nodes).length === 0) return null;
     this.#exists = null;

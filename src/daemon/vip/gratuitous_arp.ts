@@ -24,18 +24,24 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
     : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
 
 /**
- * A repeat that is later than this needs the engine's approval, because this process may have
- * stalled and another node may have the address by now.
+ * If a repeated gratuitous ARP is overdue by more than this, it is sent only with the engine's
+ * approval. This process may have stalled, and another node may have the address by now.
  */
 const MAX_REPEAT_LATENESS: Millis = 250;
 
-/** The periodic announcements of an address. */
+/** Settings for repeating the gratuitous ARP of a virtual IP after its start. */
 export interface AnnouncementRefresh {
   /** The time between periodic announcements. Infinity disables them. */
   readonly interval: Millis;
-  /** After this time, the first announcements are repeated once. Infinity disables that. */
+  /**
+   * This long after the start, the initial burst of gratuitous ARP is sent once more. Infinity
+   * disables that.
+   */
   readonly delay: Millis;
-  /** Queried immediately before each announcement. */
+  /**
+   * Returns true if this node may still send gratuitous ARP for the address. Called immediately
+   * before sending.
+   */
   isAllowed(): boolean;
 }
 
@@ -54,7 +60,7 @@ export class GratuitousArpSender {
   readonly #held = new Map<string, Known>();
   /** The MAC of another host that also replies for one of these addresses. */
   readonly #rivals = new Map<string, string>();
-  /** Changes of those conflicts that have not been reported yet. */
+  /** Address conflicts that have begun or ended since the last monitor, which reports them. */
   readonly #notes = new Map<string, AddressConflictNote>();
 
   /**
@@ -76,8 +82,8 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Tracks an address that was found on this host, so that it is refreshed and reviewed from now
-   * on.
+   * Tracks a virtual IP that a monitor found on this host, so that gratuitous ARP is sent for it
+   * periodically and after its interface changes.
    */
   found(address: VipAddress, refresh: AnnouncementRefresh): void {
     const key = keyOf(address);
@@ -119,7 +125,7 @@ export class GratuitousArpSender {
     return this.#rivals.has(keyOf(address));
   }
 
-  /** Clears a known conflict, so that it is reported again if it persists. */
+  /** Clears a known address conflict, so that it is reported again if it persists. */
   forgetRival(address: VipAddress): void {
     this.#rivals.delete(keyOf(address));
   }
@@ -130,7 +136,7 @@ export class GratuitousArpSender {
     return note === undefined ? [] : [note];
   }
 
-  /** Stops the repeats. */
+  /** Stops sending gratuitous ARP for the address, and forgets its conflicts. */
   stop(address: VipAddress): void {
     this.#cancelTimer(address);
     this.#held.delete(keyOf(address));
@@ -144,7 +150,7 @@ export class GratuitousArpSender {
     this.#timers.delete(key);
   }
 
-  /** Schedules the repeat with index `round`. `start` is the time of the first announcement. */
+  /** Schedules gratuitous ARP number `round` of the initial burst, which began at `start`. */
   #repeat(address: VipAddress, refresh: AnnouncementRefresh, round: number, start: Instant): void {
     const after = repeatsWith(refresh.delay)[round];
     if (after === undefined) return this.#refresh(address, refresh);
@@ -164,11 +170,15 @@ export class GratuitousArpSender {
       this.#refresh(address, refresh);
       if (refresh.isAllowed() && address.advertise() === "nothing") this.#cancelTimer(address);
     });
-    // A command that has tested an address must not wait for this timer.
+    // The timer must not keep the process alive, because CLI commands also start addresses to test
+    // them.
     Deno.unrefTimer(timer);
   }
 
-  /** Replaces the address's next announcement, even if that is already in the work queue. */
+  /**
+   * Schedules the address's next gratuitous ARP. It cancels the previous one, even if that is
+   * already in the work queue.
+   */
   #schedule(address: VipAddress, delay: Millis, task: () => void): ReturnType<typeof setTimeout> {
     const key = keyOf(address);
     const run = (): void => {

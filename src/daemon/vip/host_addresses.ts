@@ -82,7 +82,10 @@ export class HostAddresses {
     this.#hasOtherLinks = own.length > this.#links.length;
   }
 
-  /** Records that the address belongs to the cluster. */
+  /**
+   * Records that the address is a virtual IP, so that it never counts as one of the host's own
+   * addresses.
+   */
   noteVirtual(address: IpAddress): void {
     if (this.#virtual.has(keyOf(address))) return;
     this.#virtual.add(keyOf(address));
@@ -92,7 +95,10 @@ export class HostAddresses {
     }
   }
 
-  /** Must be called whenever the interfaces may have changed. */
+  /**
+   * Records each interface's carrier and the host's own addresses on it. Call it whenever the
+   * interfaces may have changed.
+   */
   observe(interfaces: NetworkInterfaces): void {
     for (const name of this.#carrierSince.keys()) {
       if (!interfaces.has(name)) this.#carrierSince.delete(name);
@@ -101,7 +107,7 @@ export class HostAddresses {
       const { name, carrier } = place;
       if (!carrier) this.#carrierSince.set(name, null);
       else if (this.#carrierSince.get(name) === null) this.#carrierSince.set(name, bootNow());
-      // The addresses of lo, dummy and tunnel interfaces come and go with services.
+      // Skip lo, dummy and tunnel interfaces, because their addresses come and go with services.
       if (place.mac === null && !place.isInfiniBand) continue;
       for (const own of this.on(place)) this.#remember(name, own);
     }
@@ -130,7 +136,10 @@ export class HostAddresses {
     );
   }
 
-  /** Null if the virtual IP may be added to the interface now. */
+  /**
+   * Returns why the interface is not ready for the virtual IP, or null if the address may be added
+   * now.
+   */
   obstacle(vip: VipParams, place: NetworkInterface): InterfaceObstacle | null {
     if (!place.carrier) return "noCarrier";
     const present = relevance(vip, this.on(place));
@@ -141,7 +150,10 @@ export class HostAddresses {
     return present === 0 && isRecent ? "settling" : null;
   }
 
-  /** True if all links of this node are unicast links that have lost their address on `place`. */
+  /**
+   * True if all cluster links of this node are unicast links on this interface, and the interface
+   * has lost their local addresses.
+   */
   hasLostAllLinks(place: NetworkInterface): boolean {
     return !this.#hasOtherLinks &&
       this.#links.every((link) =>
@@ -150,7 +162,8 @@ export class HostAddresses {
   }
 
   #expectedOn(name: string): readonly HostAddress[] {
-    // A link may use a link-local address, which `on` omits.
+    // Ignore link-local addresses of cluster links, because they never count as the host's own
+    // addresses.
     const links = this.#links.filter((link) => link.interface === name && !isLinkLocal(link));
     return [...this.#seen.get(name) ?? [], ...links];
   }

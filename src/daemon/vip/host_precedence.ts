@@ -25,9 +25,9 @@ export function precedesHost(
 }
 
 /**
- * True if the virtual IP has outlived the address of the node's only link. The node then sends
- * heartbeats and pings from the virtual IP but receives no heartbeats, so it would neither stop its
- * resources nor let a peer take them over.
+ * True if the interface still has the virtual IP, but has lost the address of the node's only
+ * cluster link. The node then sends heartbeats and pings from the virtual IP but receives no
+ * heartbeats, so it would neither stop its resources nor let a peer take them over.
  */
 export const masksIsolation = (
   vip: VipParams,
@@ -39,6 +39,9 @@ export const masksIsolation = (
 export const withdrawVip = (vip: VipParams, place: NetworkInterface): boolean =>
   addressEntriesOn(place, vip.address).every((held) => removeAddress(place, held).ok);
 
-/** Adds the address again, after the other addresses of its subnet. Its connections survive. */
+/**
+ * Removes the virtual IP and adds it again, so that it becomes a secondary address of its subnet.
+ * Its connections survive.
+ */
 export const makeSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
   withdrawVip(vip, place) && addAddress(place.index, newVipEntry(vip, place)).ok;

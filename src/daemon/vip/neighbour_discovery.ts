@@ -93,7 +93,10 @@ function message(type: number, flags: number, target: Bytes, option = new Uint8A
   return bytes;
 }
 
-/** An Ethernet frame to a multicast group. Its MAC ends with the last four bytes of the group. */
+/**
+ * Builds an Ethernet frame that carries an ICMPv6 message to a multicast group. The destination MAC
+ * ends with the group's last four bytes.
+ */
 function frame(mac: Bytes, from: Bytes, group: Bytes, icmp: Bytes): Bytes {
   const bytes = new Uint8Array(ICMP + icmp.length);
   const view = new DataView(bytes.buffer);

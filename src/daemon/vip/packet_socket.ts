@@ -30,7 +30,10 @@ const SO_SNDBUFFORCE = 32;
  * the default size remains.
  */
 const BUFFER_BYTES = 2 << 20;
-/** An unused receiving socket stays open this long, for the next start of a failover. */
+/**
+ * An unused receiving socket stays open this long, so that the next virtual IP of a failover can
+ * reuse it for its duplicate address probe.
+ */
 const LINGER: Millis = 1000;
 
 export interface AddressProbe {
@@ -115,8 +118,8 @@ class Receiver {
   /** Returns the function that ends the subscription. */
   subscribe(address: Bytes, listener: Listener): () => void {
     clearTimeout(this.#closing);
-    // Queued frames may be from a host that has since released the address. A pending ENETDOWN
-    // would end their removal early, so it is cleared first.
+    // Discard queued frames, because their sender may have released the address since. Clear the
+    // socket's error first, because a pending ENETDOWN would end that read early.
     socketOption(this.socket, SO_ERROR, 4);
     this.deliver();
     const key = String(address);

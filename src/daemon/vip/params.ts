@@ -43,7 +43,10 @@ interface VipBase {
   readonly resetsConnections: boolean;
   /** The time after a start at which gratuitous ARP is repeated. Infinity disables it. */
   readonly garpDelay: Millis;
-  /** Only a resource's last address has routes, because they may need the others. */
+  /**
+   * The routes that move with the address. If a resource has several addresses, only the last has
+   * them, because a route may need all of the addresses.
+   */
   readonly routes: readonly VipRoute[];
 }
 
@@ -204,7 +207,8 @@ export function addressEntriesOn(
   if (typeof address !== "number") {
     return place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
   }
-  // This runs for every pair of virtual IPs, so it avoids a callback.
+  // An indexed loop is faster than `filter`, which matters because the total cost is quadratic in
+  // the number of virtual IPs.
   const held: InterfaceAddress[] = [];
   for (let at = 0, { addresses } = place; at < addresses.length; at++) {
     const each = addresses[at];

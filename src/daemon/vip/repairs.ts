@@ -1,14 +1,14 @@
 /**
  * Restores virtual IPs that another program, such as NetworkManager, has removed.
  *
- * An address waits without a time limit while its interface is not ready (`host_addresses.ts`), and
- * so does the address of a start. That is no failure, because a switch reboot would then ban the
- * resource from all nodes. The scheduler moves it if another node has better connectivity.
+ * While an interface is not ready (`host_addresses.ts`), restoring or starting an address on it
+ * waits without a time limit. The resource does not fail, because a switch reboot would then ban it
+ * from all nodes. The scheduler moves it if another node has better connectivity.
  *
- * Only an address that this process has started or seen on its interface, and has not stopped since,
- * is added. The engine must agree immediately before the system call. Its refusal is final, because
- * the address may be on another node by the time that it would agree again. A monitor then reports
- * the missing address.
+ * An address is restored only if this process has started it or seen it on its interface, and has
+ * not stopped it since. The engine must approve immediately before the system call. If it refuses,
+ * the repair is abandoned, because the address may move to another node. A monitor then reports the
+ * missing address.
  */
 import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -23,9 +23,15 @@ import { type HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./ho
 import { makeSecondary, masksIsolation, precedesHost, withdrawVip } from "./host_precedence.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
-/** The daemon's callbacks for repairs. A process without them repairs nothing. */
+/**
+ * The daemon's callbacks for restoring removed virtual IPs. A process without them, such as a CLI
+ * command, restores nothing.
+ */
 export interface RepairSupervisor {
-  /** The engine's decision, which is valid only until the caller yields. */
+  /**
+   * True if the engine allows this node to add the resource's virtual IPs now. The answer is valid
+   * only until the caller yields to the event loop.
+   */
   mayClaim(resource: ResourceId): boolean;
   hasOnlinePeer(): boolean;
   /** Called if an address is missing and will not be restored. */
@@ -33,7 +39,10 @@ export interface RepairSupervisor {
   log(text: string, subject: LogSubject): void;
 }
 
-/** The steps that a repair shares with a start. Each returns a problem, or an empty string. */
+/**
+ * The steps that restoring a virtual IP has in common with starting it. Each returns a problem, or
+ * an empty string.
+ */
 interface StartSteps {
   checkConflict(address: VipAddress): Promise<string>;
   announce(resource: ResourceId, vip: VipParams, address: VipAddress): string;
@@ -42,8 +51,8 @@ interface StartSteps {
 interface Tracked {
   readonly resource: ResourceId;
   /**
-   * The parameters with the actual interface and prefix, because the subnet that selected them may
-   * be gone.
+   * The virtual IP's parameters, with the interface and prefix that were actually used. They are
+   * kept because the subnet that selected them may disappear.
    */
   readonly vip: VipParams & { readonly interface: string };
   /** The reason to report if the address is missing. */
@@ -52,26 +61,36 @@ interface Tracked {
 }
 
 interface Repair {
-  /** Resolves when the attempt ends, with the obstacle if the address has to wait. */
+  /**
+   * Resolves when the current attempt to restore the address ends: to the reason if the interface
+   * is not ready, or else to null.
+   */
   attempt: PromiseWithResolvers<InterfaceObstacle | null>;
   conflictCheck: "due" | "running" | "passed";
-  /** The last obstacle that was logged. */
+  /** The last logged reason why the interface is not ready. */
   logged: InterfaceObstacle | null;
 }
 
 const MAX_REPAIRS = 10;
 const WINDOW: Millis = 60_000;
 
-/** Repairs run in slices of this length, with equally long pauses for the engine. */
+/**
+ * Addresses are restored for this long at a time, followed by an equally long pause in which the
+ * engine can run.
+ */
 const SLICE: Millis = 10;
 
 export class VipRepairs {
   supervisor: RepairSupervisor | null = null;
-  /** The number of restored addresses of each resource that has run in this process. */
+  /**
+   * For each resource that has run in this process, how often one of its addresses was restored.
+   */
   readonly counts = new Map<ResourceId, number>();
   readonly #tracked = new Map<string, Tracked>();
   readonly #pending = new Map<Tracked, Repair>();
-  /** The pending repairs that are due. The others wait for a change of the interfaces. */
+  /**
+   * The missing addresses that can be restored now. The others wait for a change of the interfaces.
+   */
   readonly #due = new Set<Tracked>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -83,7 +102,7 @@ export class VipRepairs {
     this.#track(resource, { ...wanted, prefix, interface: place.name }, "removed");
   }
 
-  /** Adds the address of a start as soon as its interface is ready. */
+  /** Adds a starting resource's address later, as soon as its interface is ready. */
   defer(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
     void this.#begin(this.#track(resource, { ...wanted, interface: place.name }, "deferred"));
   }
@@ -222,9 +241,11 @@ export class VipRepairs {
     const { resource, vip } = tracked;
     repair.attempt.resolve(obstacle);
     repair.attempt = Promise.withResolvers();
-    // Another host may take the address during the wait.
+    // Repeat the duplicate address check after the wait, because another host may take the address
+    // meanwhile.
     repair.conflictCheck = firstCheck(tracked);
-    // No notification marks the end of this obstacle.
+    // Keep polling, because no kernel notification marks the end of the settling time after a
+    // carrier returns.
     if (obstacle === "settling") this.#due.add(tracked);
     if (repair.logged === obstacle) return;
     repair.logged = obstacle;

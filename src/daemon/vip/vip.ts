@@ -115,7 +115,10 @@ export function reviewAddresses(interfaces: NetworkInterfaces): void {
 
 const batch = new AddressBatch(repairs, hostAddresses);
 
-/** Queues the kernel's part of a start or stop. `runVip` must follow, through the work queue. */
+/**
+ * Queues the addition or removal of a starting or stopping resource's addresses, so that many share
+ * one system call. The caller must then run `runVip` through the work queue.
+ */
 export function batchVip(
   { action, resource, isLocal }: Operation,
   signal: AbortSignal,
@@ -137,7 +140,8 @@ export async function runVip(
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
-  // Each address reads the interfaces after the changes of the previous ones.
+  // Each further address is a separate task in the work queue, so that it sees the interfaces after
+  // the changes for the previous addresses.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
@@ -155,7 +159,7 @@ export async function runVip(
   const stopped = await runAll("stop", changedVips(old, vips.value));
   const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
   if (!isStopped) return stopped;
-  // As at a stop, a leftover route is only reported.
+  // A route that cannot be removed is reported, but does not fail the reload.
   return combineOutcomes([
     exited(OCF_SUCCESS, problems.join("; ")),
     stopped,
@@ -171,7 +175,7 @@ function changedVips(
   old: readonly VipParams[],
   wanted: readonly VipParams[],
 ): readonly VipParams[] {
-  // The other parameters apply without removing the address.
+  // Compare only the parameters whose change requires removing the address.
   const asText = (
     { address, prefix, interface: name, label, isSource, preferredLifetime }: VipParams,
   ) => JSON.stringify([address, prefix, name, label, isSource, preferredLifetime]);
@@ -214,7 +218,8 @@ async function runOne(
   signal: AbortSignal,
   resource: ResourceId,
 ): Promise<Outcome> {
-  // A resource that is no longer configured still gets a probe or a stop.
+  // Record the address as a virtual IP here too, because a resource that is no longer configured
+  // still gets a probe or a stop.
   hostAddresses.noteVirtual(vip.address);
   if (action === "stop") repairs.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
@@ -222,7 +227,8 @@ async function runOne(
     const { text } = interfaces.problem;
     return refusedBy(interfaces.problem, `Cannot read this host's network interfaces: ${text}`);
   }
-  // A monitor that runs between a removal and its repair must not report a failure.
+  // If another program has removed the address, wait for hb to restore it instead of reporting a
+  // failure.
   const awaitsRepair = action === "monitor" || action === "announce";
   const repair = awaitsRepair ? repairs.repair(resource, vip, interfaces.value) : null;
   if (repair !== null) {
@@ -332,7 +338,10 @@ async function start(context: ActionContext): Promise<Outcome> {
   return announceAndProbe(context);
 }
 
-/** The start succeeds, and the daemon adds the address later. Without a daemon it fails. */
+/**
+ * Reports a successful start although the interface is not ready; the daemon adds the address
+ * later. Without a daemon, the start fails.
+ */
 function deferStart(
   { resource, vip, address: { name, place } }: ActionContext,
   obstacle: InterfaceObstacle,
@@ -391,7 +400,8 @@ const describeProbeError = ({ text }: SystemError): string =>
 async function stop(context: ActionContext): Promise<Outcome> {
   const { address } = context;
   announcer.stop(address);
-  // If the daemon dies here, the next probe finds the address. It would not find a leftover route.
+  // Remove the routes before the address. If the daemon dies in between, the next probe finds the
+  // address, but it would not find a leftover route.
   const problems = removeRoutes(context.vip.routes, address.place);
   for (const held of address.held) {
     const removed = held.make();
@@ -401,13 +411,14 @@ async function stop(context: ActionContext): Promise<Outcome> {
     const cannot = `Cannot stop ${address.name} on ${address.place.name}`;
     return refusedBy(removed.problem, `${cannot}: ${why}`);
   }
-  // A failed stop would block the takeover, and a leftover route does not endanger it.
+  // A route that could not be removed does not fail the stop, because that would block the
+  // takeover.
   return exited(OCF_SUCCESS, problems.join("; "));
 }
 
 /**
- * Announces the address and sets its routes. An unannounced address still works, so an error is
- * only reported.
+ * Sends gratuitous ARP for the address and sets its routes. The address works without either, so
+ * errors are reported but do not fail the action.
  */
 function announceHeld(context: ActionContext): Exited {
   const { address, vip } = context;

@@ -23,8 +23,8 @@ export const addRoutes = (
   });
 
 /**
- * Removes the routes. A route whose interface is gone counts as removed. Without `place`, a route
- * may be on any interface.
+ * Removes a virtual IP's routes, and returns any error messages. A route whose interface is gone
+ * counts as removed. Without `place`, the virtual IP's interface, a route may be on any interface.
  */
 export const removeRoutes = (
   routes: readonly VipRoute[],

@@ -18,7 +18,10 @@ export interface FirewallHost {
 
 const OUTPUT_BYTES = 512 * 1024;
 
-/** The time limit keeps a hung firewalld from failing the `hb check` that precedes an upgrade. */
+/**
+ * Runs firewall-cmd. The time limit keeps a hung firewalld from failing the `hb check` that
+ * precedes an upgrade.
+ */
 export async function firewallCmd(
   host: FirewallHost,
   scope: FirewallScope,
@@ -30,7 +33,7 @@ export async function firewallCmd(
   return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);
 }
 
-/** Returns null if firewalld is not running. */
+/** Reads firewalld's runtime and permanent zones. Returns null if firewalld is not running. */
 export async function readFirewall(
   host: FirewallHost,
   protocol: FirewallProtocol,
@@ -56,7 +59,10 @@ export async function readFirewall(
 const captures = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
-/** A rich rule counts regardless of its source, so that hb never widens a deliberate restriction. */
+/**
+ * Parses one zone of `firewall-cmd --list-all-zones`. A port that a rich rule accepts counts as
+ * open even if the rule restricts the source, so that hb never widens a deliberate restriction.
+ */
 async function readZone(
   text: string,
   protocol: FirewallProtocol,
@@ -80,7 +86,10 @@ async function readZone(
   };
 }
 
-/** Reads the definition from its file, because each firewall-cmd call is slow. */
+/**
+ * Returns the ports of a firewalld service. They are read from its XML file, because each
+ * firewall-cmd call is slow.
+ */
 async function servicePorts(
   name: string,
   protocol: FirewallProtocol,

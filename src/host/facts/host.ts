@@ -87,7 +87,10 @@ export function describeUser(uid: number): string {
   return name === undefined ? `uid ${uid}` : `${name} (uid ${uid})`;
 }
 
-/** Reads only local files, because a directory service may block indefinitely. */
+/**
+ * Parses /etc/passwd or /etc/group into fields. NSS is not used, because a directory service may
+ * block indefinitely.
+ */
 function entries(file: string): readonly (readonly string[])[] {
   try {
     return Deno.readTextFileSync(file).split("\n").map((line) => line.split(":"));

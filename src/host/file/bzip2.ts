@@ -15,7 +15,7 @@ const BZ_OUTBUFF_FULL = -8;
 export const isBzip2 = (bytes: Bytes): boolean =>
   bytes[0] === 0x42 && bytes[1] === 0x5a && bytes[2] === 0x68;
 
-/** Decompresses at most `maxBytes`. An error completes the message "Cannot read FILE: …". */
+/** Decompresses bzip2 data of at most `maxBytes`. On failure, returns the reason. */
 export function unpackBzip2(packed: Bytes, maxBytes: number): Result<Bytes, string> {
   const library = open();
   if (library === null) {

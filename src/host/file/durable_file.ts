@@ -74,7 +74,8 @@ export async function writeTogether(
       const isThere = replace && await Deno.lstat(path).then(() => true, () => false);
       if (isThere) await Deno.rename(path, old);
       undo.push(() => isThere ? Deno.rename(old, path) : Promise.resolve());
-      // Unlike a rename, a link never replaces a file.
+      // Use a hard link instead of a rename, because a link fails if the file exists instead of
+      // replacing it.
       await Deno.link(fresh, path);
       undo.push(() => Deno.remove(path));
     }

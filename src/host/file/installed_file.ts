@@ -10,7 +10,10 @@ export interface InstalledFile {
   readonly text: string | null;
 }
 
-/** The state of an installed file's path. `same` means that the content and mode already match. */
+/**
+ * Whether a file to install is missing, already has the right content and mode (`same`), or differs
+ * (`other`).
+ */
 export type InstallState = "absent" | "same" | "other";
 
 export async function installStateOf(file: InstalledFile): Promise<InstallState> {

@@ -7,7 +7,10 @@ const STAGED = ".staged";
 export class StagedFile {
   constructor(private readonly path: string) {}
 
-  /** Writes the text durably beside the file, unless it is already there. */
+  /**
+   * Writes the text durably to FILE.staged, with the file's owner and mode, so that `commit` only
+   * has to rename it.
+   */
   async stage(text: string): Promise<void> {
     const real = await Deno.realPath(this.path);
     if (await Deno.readTextFile(real + STAGED).catch(() => null) !== text) {
@@ -15,7 +18,8 @@ export class StagedFile {
     }
     const { mode, uid, gid } = await Deno.stat(real);
     await Deno.chown(real + STAGED, uid, gid);
-    // Setting the same mode fails if the file is immutable or is a read-only mount.
+    // The original file's mode is set too, unchanged, as a test: that fails if the file is
+    // immutable or on a read-only mount.
     for (const file of [real, real + STAGED]) await Deno.chmod(file, permissionsOf(mode));
   }
 
@@ -24,7 +28,7 @@ export class StagedFile {
     await writeBeside(await Deno.realPath(this.path), suffix, text);
   }
 
-  /** Moves the staged text into place. */
+  /** Renames FILE.staged over the file. */
   async commit(): Promise<void> {
     const real = await Deno.realPath(this.path);
     await Deno.rename(real + STAGED, real);

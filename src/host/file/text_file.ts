@@ -11,8 +11,8 @@ const STDIN = "/dev/stdin";
 const CHUNK = 64 * 1024;
 
 /**
- * Reads at most `maxMib` MiB of UTF-8. An error completes the message "Cannot read FILE: …".
- * `/dev/stdin` may be any kind of file.
+ * Reads a UTF-8 file of at most `maxMib` MiB. On failure, returns the reason. The path must be a
+ * regular file or `/dev/stdin`.
  */
 export async function readText(path: string, maxMib = 4): Promise<Result<string, string>> {
   const bytes = await readBytes(path, maxMib);
@@ -122,7 +122,7 @@ export function describeReadError(error: unknown): string {
   return (error as Error).message;
 }
 
-/** Lists a directory. An error completes the message "Cannot read DIRECTORY: …". */
+/** Lists the names in a directory. On failure, returns the reason. */
 export async function listDirectoryNames(
   directory: string,
 ): Promise<Result<readonly string[], string>> {

@@ -25,6 +25,9 @@ function replace(all: Entry[], old: Entry | null, next: Entry | null): void {
   if (next !== null) all.splice(all.findLastIndex((each) => rank(each) <= rank(next)) + 1, 0, next);
 }
 
-/** The kernel lists primary IPv4 addresses first, beginning with the narrowest scope. */
+/**
+ * The sort key that reproduces the kernel's order: primary IPv4 addresses first, beginning with the
+ * narrowest scope.
+ */
 const rank = ({ address, isSecondary, scope }: Entry): number =>
   typeof address !== "number" || isSecondary ? 1 : -scope;

@@ -30,12 +30,20 @@ const SIZE_OF_SOCKET_ID = 48;
  */
 const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
 
-/** The batch size. It is small, so that few clients can reconnect before the address is removed. */
+/**
+ * How many connections are listed and reset at a time. It is small, so that few clients can
+ * reconnect before the address is removed.
+ */
 const CONNECTIONS_PER_PASS = 500;
-/** The time is limited because this work delays heartbeats. */
+/**
+ * The time limit for resetting connections, which blocks the main thread and so delays heartbeats.
+ */
 const TIME_LIMIT: Millis = 100;
 
-/** Returns null, or a clause that says why connections remain. */
+/**
+ * Resets the TCP connections of these local addresses. Returns null on success, or the reason why
+ * some remain.
+ */
 export function resetConnections(addresses: readonly IpAddress[]): string | null {
   const began = bootNow();
   const filter = sourceFilter(addresses);
@@ -62,7 +70,10 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
   return null;
 }
 
-/** Only the first request is confirmed. ENOENT means that its connection has just ended. */
+/**
+ * Resets these sockets, and returns the problem or null. Only the first request's result is
+ * checked; ENOENT means that its connection has just ended.
+ */
 function destroy(family: number, sockets: readonly NetlinkMessage[]): string | null {
   const [first, ...others] = sockets.map(({ body }) =>
     request(family, new Uint8Array(body.buffer, body.byteOffset + 4, SIZE_OF_SOCKET_ID))
@@ -98,8 +109,9 @@ const instruction = (code: number, yes: number, no: number): readonly number[] =
 ];
 
 /**
- * A program that accepts a socket by reaching exactly its end, and rejects it by jumping beyond. Each
- * test is followed by a jump to the end, which a mismatch skips. Source: net/ipv4/inet_diag.c.
+ * Builds inet_diag bytecode that matches sockets with one of these local addresses. The kernel
+ * accepts a socket if the program reaches exactly its end, and rejects it after a jump beyond the
+ * end. Source: net/ipv4/inet_diag.c.
  */
 function sourceFilter(addresses: readonly IpAddress[]): Bytes {
   const jump = (distance: number) => instruction(INET_DIAG_BC_JMP, 4, distance);

@@ -32,7 +32,7 @@ export class ResponseReader {
     return ok(head);
   }
 
-  /** Each part is valid only until the next one is requested. */
+  /** Yields the response body in parts. Each part is valid only until the next one is requested. */
   async *body({ chunked, length }: Head): AsyncIterable<Uint8Array> {
     if (!chunked) {
       const missing = yield* this.#take(length);
@@ -59,7 +59,9 @@ export class ResponseReader {
     return null;
   }
 
-  /** Returns the number of bytes that were missing when the input ended. */
+  /**
+   * Yields the next `length` bytes in parts. Returns how many were missing when the input ended.
+   */
   async *#take(length: number): AsyncGenerator<Uint8Array, number> {
     while (length > 0 && await this.#fill()) {
       const part = this.#consume(length);

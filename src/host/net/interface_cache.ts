@@ -36,11 +36,17 @@ const RTMGRP_LINK = 1;
 const RTMGRP_IPV4_IFADDR = 0x10;
 const RTMGRP_IPV6_IFADDR = 0x100;
 
-/** An older copy is replaced by a dump, in case the kernel did not report a change. */
+/**
+ * After this time, the cache is rebuilt from a full netlink dump, in case the kernel did not report
+ * a change.
+ */
 const MAX_AGE: Millis = 9000;
 
 export class InterfaceCache {
-  /** Called during a read that consumed notifications. A listener must not read synchronously. */
+  /**
+   * Called after the cache has applied kernel notifications. A listener must not read the cache
+   * synchronously.
+   */
   readonly listeners = new Set<() => void>();
   #socket: number | null = null;
   #expiresAt = 0;
@@ -65,7 +71,8 @@ export class InterfaceCache {
       this.#addresses.clear();
       this.#links = this.#snapshot = null;
       for (const message of addresses.value) this.#apply(message);
-      // A dump can skip entries during a change, so such a dump serves only this read.
+      // A netlink dump can skip entries during a concurrent change. If a change was notified
+      // meanwhile, the next read dumps again.
       if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
     }
     if (this.#links === null) {

@@ -90,12 +90,12 @@ export function readLink({ body }: NetlinkMessage): NetworkInterface {
 interface AddressEntry {
   /** The index of the interface. */
   readonly index: number;
-  /** Identifies the entry on its interface, as the kernel does. */
+  /** Identifies the address on its interface, by the same fields as the kernel uses. */
   readonly key: string;
   readonly address: InterfaceAddress<IpAddress>;
 }
 
-/** Returns null for other families than IPv4 and IPv6. */
+/** Decodes a netlink address message. Returns null for families other than IPv4 and IPv6. */
 export function readAddressEntry({ body }: NetlinkMessage): AddressEntry | null {
   const [family, prefix, flags] = [body.getUint8(0), body.getUint8(1), body.getUint8(2)];
   const attributes = readAttributes(body, IFADDRMSG);

@@ -110,7 +110,7 @@ export function netlinkDumpFirst(
 export function netlinkSubscribe(groups: number): number | null {
   const opened = openNetlink();
   if (!opened.ok) return null;
-  // struct sockaddr_nl (netlink(7))
+  // Build a `struct sockaddr_nl` (netlink(7)).
   const address = new Uint8Array(12);
   const view = new DataView(address.buffer);
   view.setUint16(0, AF_NETLINK, true);
@@ -158,7 +158,8 @@ export function withAttributes(fixed: Bytes, attributes: readonly [number, Bytes
   let offset = fixed.length;
   for (const [type, value] of attributes) {
     const length = 4 + value.length;
-    // A DataView would move this small array out of V8's heap, which takes longer than the rest.
+    // Write the header bytes directly. Creating a DataView would move this small array out of V8's
+    // heap, which is slower than building the whole message.
     body.set([length, length >> 8, type, type >> 8], offset);
     body.set(value, offset + 4);
     offset += align(length);

@@ -12,7 +12,10 @@ const spellings = (name: string): readonly string[] => [name.toUpperCase(), name
 const VARIABLES: readonly string[] = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"]
   .flatMap(spellings);
 
-/** A client that uses no proxy, unless `options` names one. The runtime has no option for that. */
+/**
+ * Creates an HTTP client that uses no proxy unless `options` names one. Deno has no option for
+ * that, so the proxy variables are hidden meanwhile.
+ */
 export function createHttpClient(options: ClientOptions): Deno.HttpClient {
   const hidden = Object.entries(Deno.env.toObject()).filter(([name]) => VARIABLES.includes(name));
   for (const [name] of hidden) Deno.env.delete(name);
@@ -47,7 +50,10 @@ export function proxyFor(url: URL, env: Environment = Deno.env): SelectedProxy |
   };
 }
 
-/** An entry of no_proxy is `*`, an address, a network, or a domain that includes its subdomains. */
+/**
+ * True if a no_proxy entry matches the URL. An entry is `*`, an address, a network, or a domain
+ * with its subdomains.
+ */
 function covers(entry: string, { hostname }: URL): boolean {
   const network = parseNetwork(entry);
   if (network !== null) return isInNetwork(hostname.replaceAll(/[[\]]/g, ""), network);

@@ -33,7 +33,10 @@ const RTA_ENCAP_TYPE = 21;
 const RTA_ENCAP = 22;
 const RTNH_F_ONLINK = 4;
 
-/** The attributes that the new route inherits. The metrics include the MTU. */
+/**
+ * The attributes that a copy of the default route keeps from the original. The metrics include the
+ * MTU.
+ */
 const INHERITED = [
   RTA_OIF,
   RTA_GATEWAY,
@@ -70,10 +73,12 @@ export function preferSource(index: number, source: number): Result<boolean, Sys
   });
   const fixed = first.fixed.slice();
   fixed[5] = RTPROT_STATIC;
-  // The other flags report the state of the link, and the kernel rejects them in a request.
+  // Keep only the ONLINK flag. The other route flags report the link's state, and the kernel
+  // rejects them in a request.
   fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
   const body = withAttributes(fixed, [...kept, [RTA_PREFSRC, wanted]]);
-  // Earlier copies may have an outdated gateway, and an identical one would cause EEXIST.
+  // Delete hb's earlier copies of the default route. They may have an outdated gateway, and an
+  // identical one would cause EEXIST.
   for (const { fixed, attributes } of routes.value) {
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
@@ -139,7 +144,10 @@ const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
   6: Uint8Array.of(0x20, 0x01, 0x0d, 0xb8, ...new Uint8Array(12).fill(0xfb)),
 };
 
-/** The results for a missing, unreachable, prohibit or blackhole route. */
+/**
+ * The errors of a route lookup if the route is missing, or is of type unreachable, prohibit or
+ * blackhole.
+ */
 const NO_ROUTE: readonly string[] = ["ENETUNREACH", "EHOSTUNREACH", "EACCES", "EINVAL"];
 
 /** The index of the interface that leads to remote hosts, or null. The lookup sends no packet. */

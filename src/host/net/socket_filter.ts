@@ -47,7 +47,7 @@ export function attachFilter(
     code.setUint8(8 * at + 3, ifFalse);
     code.setUint32(8 * at + 4, operand, true);
   }
-  // struct sock_fprog
+  // Build a `struct sock_fprog`.
   const program = new DataView(new ArrayBuffer(16));
   program.setUint16(0, instructions.length, true);
   const pointer = Deno.UnsafePointer.of(new Uint8Array(code.buffer));

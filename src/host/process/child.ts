@@ -55,7 +55,10 @@ export interface Child {
 
 export const SHELL = "/bin/sh";
 
-/** The shell reads this descriptor until the daemon closes the pipe. */
+/**
+ * The descriptor of a pipe on which the child's shell waits until the daemon has reset the child's
+ * priority.
+ */
 const GATE_FD = 3;
 /**
  * The shell code that waits for the pipe to close. It has no line break, so the script after it
@@ -116,7 +119,8 @@ function spawn(start: SpawnSpec, gate: number): Result<Child, SystemError> {
     return refuse(systemErrorOf(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
-  // This read blocks until the child completes exec, so the child must still have its priority.
+  // Read the start time before lowering the child's priority, because the read blocks until the
+  // child has completed its exec.
   const startedAt = startTimeOf(id);
   resetChildPriority(id);
   return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });
@@ -235,6 +239,6 @@ export function reapInheritedChildren(): void {
   }
 }
 
-/** Source: wait(2): WIFEXITED, WEXITSTATUS, WTERMSIG. */
+/** Converts a waitpid(2) status to the exit code, or to 128 + N after signal N. */
 const exitStatusOf = (status: number): number =>
   (status & 0x7f) === 0 ? (status >> 8) & 0xff : 128 + (status & 0x7f);

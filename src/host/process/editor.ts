@@ -8,11 +8,17 @@ export interface EditorDraft {
    * @param editor a shell command, as in git and crontab, so it may include arguments.
    */
   readonly edit: (editor: string) => Promise<number>;
-  /** Also removes the editor's backup files. Returns the reason for a failure, or null. */
+  /**
+   * Deletes the temporary file and the editor's backup files. Returns the reason for a failure, or
+   * null.
+   */
   readonly remove: () => Promise<string | null>;
 }
 
-/** The file gets its own directory of mode 0700, which also protects swap and backup files. */
+/**
+ * Creates a temporary file for the user to edit. It gets its own directory of mode 0700, which also
+ * protects the editor's swap and backup files.
+ */
 export async function createDraft(
   name: string,
   text: string,
@@ -32,7 +38,10 @@ export async function createDraft(
   }
 }
 
-/** Ctrl-C is a command in some editors, so it must end neither hb nor the shell in between. */
+/**
+ * Runs the editor with SIGINT ignored by hb and by the wrapping shell, because Ctrl-C is a command
+ * in some editors.
+ */
 async function runEditor(editor: string, path: string): Promise<number> {
   const ignore = (): void => {};
   Deno.addSignalListener("SIGINT", ignore);

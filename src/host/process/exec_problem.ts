@@ -11,8 +11,8 @@ export type ExecProblem = Pick<Outcome & { readonly kind: "notSpawned" }, "why" 
 const FIRST_BYTES = 256;
 
 /**
- * Returns the problem, which names the file, or null if none was found.
- * @param path the PATH in which `env` searches.
+ * Returns why the file cannot be executed, or null if no cause was found.
+ * @param path the PATH in which a `#!/usr/bin/env` line finds its interpreter.
  */
 export async function execProblem(file: string, path: string): Promise<ExecProblem | null> {
   const found = await Deno.stat(file).catch(() => null);

@@ -6,15 +6,18 @@
  * escapes. Source: proc(5), /proc/PID/environ.
  */
 
-/** The environment variable that holds the mark. */
+/** The environment variable whose value identifies one run of a program and all its descendants. */
 export const RUN_MARK_VARIABLE = "HB_RUN";
 
 export const newRunMark = (): string => crypto.randomUUID();
 
-/** The search is repeated, because a process may have forked just before it was killed. */
+/**
+ * The maximum number of searches for processes to kill. One is not enough, because a process may
+ * fork just before it is killed.
+ */
 const ROUNDS = 5;
 
-/** Kills all processes with the mark. */
+/** Kills all processes whose HB_RUN environment variable equals `mark`. */
 export async function killMarkedProcesses(mark: string): Promise<void> {
   for (let round = 0; round < ROUNDS; round += 1) {
     const found = await findEscaped(mark);

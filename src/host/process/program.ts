@@ -16,9 +16,9 @@ export interface ProcessOptions {
   /** Called when the process has been spawned. */
   readonly spawned?: (child: Child) => void;
   /**
-   * The run's environment mark. If it is set, a timeout spares descendants that have left the
-   * process group, because after a `start` they may be the service. Otherwise all descendants are
-   * killed.
+   * The value of HB_RUN, the environment variable that identifies this run's descendants. If it is
+   * given, a timeout spares descendants that have left the process group, because after a `start`
+   * they may be the service. Otherwise all descendants are killed.
    */
   readonly sparedMark?: string;
   /** The text for standard input, if any. */
@@ -92,7 +92,10 @@ export async function runProgram(
   }
 }
 
-/** Returns null if the program succeeded. @param timedOut the text for a timeout. */
+/**
+ * Describes why a program failed, or returns null if it succeeded. @param timedOut the text for a
+ * timeout.
+ */
 export function describeFailure(outcome: Outcome, timedOut: string): string | null {
   if (outcome.kind === "notSpawned") return outcome.why;
   if (outcome.kind === "timedOut") return timedOut;
@@ -120,8 +123,8 @@ const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
   "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
 
 /**
- * Searches for the program and executes it. A search by the daemon would block the engine on the
- * disk.
+ * A shell script that executes the first of several candidate paths that exists. Searching in the
+ * daemon would block its main thread on the disk.
  *
  * The script kills itself with SIGUSR2 if the program is missing or the exec fails. After a failed
  * exec, bash continues only with execfail, whereas dash runs the trap.
@@ -141,13 +144,16 @@ exec "$program" "$@"`;
 const NOT_BEGUN = 128 + 12;
 
 /**
- * True for the statuses of `env` without its program, and of an interpreter that rejects a
- * `#!/bin/sh -e` line ending in a carriage return.
+ * True if the result may mean that the program never ran: `env` did not find the interpreter (126,
+ * 127), or the shell rejected a `#!/bin/sh -e` line that ends in a carriage return.
  */
 const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
 
-/** A shell script runs in the shell of the preamble, which saves an exec during a move. */
+/**
+ * Returns the shell script and arguments that run the invocation. A `sh -c` command runs directly
+ * in hb's wrapper shell, which saves one exec.
+ */
 function scriptOf({ programs, args }: AgentInvocation): Pick<SpawnSpec, "script" | "operands"> {
   const [option, script, ...operands] = args;
   return programs[0] === SHELL && option === "-c" && script !== undefined

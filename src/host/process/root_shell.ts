@@ -12,8 +12,9 @@ export type ScriptInput = string | { readonly executable: true };
 
 export interface RootShell {
   /**
-   * The script appears in process lists and in sudo's log, so secrets belong in `input`.
-   * `$input_bytes` is the size of the input, which an interruption may truncate.
+   * Runs a script as root. The script appears in process lists and in sudo's log, so secrets belong
+   * in `input`. The script can compare `$input_bytes` with what it has read, to detect truncated
+   * input.
    */
   readonly run: (script: string, input?: ScriptInput) => Promise<ScriptResult>;
   readonly close: () => Promise<void>;
@@ -46,14 +47,17 @@ const SSH_OPTIONS: readonly string[] = [
 const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
-/** sudo's own default. */
+/** The number of password prompts, the same as sudo's default. */
 const MAX_PASSWORD_TRIES = 3;
 
 /** Removes the directory $0 after the command ends, even if a signal has ended hb. */
 const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@"; status=$?
 trap '' $signals; rm -rf "$0"; exit $status`;
 
-/** May prompt on the terminal. @param destination as for ssh; null selects this host. */
+/**
+ * Opens a root shell, and may prompt for passwords on the terminal. @param destination an ssh
+ * destination, or null for this host.
+ */
 export async function openRootShell(
   destination: string | null,
 ): Promise<Result<RootShell, string>> {
@@ -83,7 +87,10 @@ export async function openRootShell(
   });
 }
 
-/** Authenticates once. The master connection ends with its standard input, even if hb is killed. */
+/**
+ * Opens an ssh master connection, so that the user authenticates only once. It closes when its
+ * standard input does, even if hb is killed.
+ */
 async function connect(destination: string): Promise<Result<Login, string>> {
   // A socket's path is limited to 107 bytes, which TMPDIR may exceed.
   const directory = await Deno.makeTempDir({ dir: "/tmp", prefix: "hb-ssh-" });
@@ -141,7 +148,9 @@ async function becomeRoot(
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** env reports a missing program with status 127. */
+/**
+ * Spawns through `env`, so that a missing program gives exit status 127 instead of an exception.
+ */
 const spawn = (argv: readonly string[], stderr: "piped" | "inherit"): Deno.ChildProcess =>
   new Deno.Command("/usr/bin/env", { args: [...argv], stdin: "piped", stdout: "piped", stderr })
     .spawn();

@@ -149,7 +149,7 @@ const open = () =>
       syscall: { parameters: ["i64", "i32", "u32"], result: "i64" },
       clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
       sched_setscheduler: { parameters: ["i32", "i32", "buffer"], result: "i32" },
-      /** Only for `own_process.ts`. */
+      /** Only `own_process.ts` may call this. */
       execve: { parameters: ["buffer", "buffer", "buffer"], result: "i32" },
       posix_spawn: {
         parameters: ["buffer", "buffer", "buffer", "buffer", "buffer", "buffer"],
@@ -169,7 +169,7 @@ const open = () =>
       waitpid: { parameters: ["i32", "buffer", "i32"], result: "i32" },
       mmap: { parameters: ["u64", "usize", "i32", "i32", "i32", "i64"], result: "u64" },
       mlock2: { parameters: ["u64", "usize", "u32"], result: "i32" },
-      /** Only for `panic.ts`. */
+      /** Only the self-fencing code in `panic.ts` may call this. */
       reboot: { parameters: ["i32"], result: "i32" },
       flock: { parameters: ["i32", "i32"], result: "i32" },
       strerror: { parameters: ["i32"], result: "pointer" },

@@ -24,7 +24,9 @@ const ORDINARY: Scheduling = { policy: SCHED_OTHER, priority: 0 };
 
 /** Locks each page at its first use, without reading the whole file now. */
 const MLOCK_ONFAULT = 1;
-/** The bytes that are locked in one call, which takes less than 0.1 ms once they are cached. */
+/**
+ * The number of bytes that one mlock2 call locks. That takes less than 0.1 ms once they are cached.
+ */
 const PIECE = 1 << 20;
 
 /** Nearly exempts the daemon from the OOM killer. With -1000, the kernel could never kill it. */
@@ -57,7 +59,7 @@ const threadIds = (): readonly number[] =>
  */
 export function becomeRealtime(): string | null {
   isRealtime = setRealtime(0);
-  // ESRCH: the thread has exited.
+  // Ignore ESRCH, which means that a thread has exited meanwhile.
   if (
     isRealtime && threadIds().every((id) => setRealtime(id) || lastSystemError().name === "ESRCH")
   ) {
@@ -108,8 +110,8 @@ async function readRange(
 }
 
 /**
- * The shell that starts agents (`process/program.ts`). A spawn blocks this thread until the kernel
- * has loaded it.
+ * The shell that starts agents (`process/program.ts`). It is locked in memory, because a spawn
+ * blocks the main thread until the kernel has loaded it.
  */
 const SHELL = "/bin/sh";
 
@@ -136,7 +138,8 @@ export interface Scheduling {
 /** The scheduling that a child needs until its exec. Null if it can inherit this thread's. */
 export function childScheduling(): Scheduling | null {
   if (!isRealtime) return null;
-  // The permission can end at run time, and the child would then fail to start.
+  // Test again whether real-time priority is permitted, because the permission can be revoked at
+  // run time and the spawn would then fail.
   return setRealtime(0) ? UNTIL_EXEC : ORDINARY;
 }
 

@@ -9,11 +9,13 @@ import { type AgentAction, type Instant, type Millis, since } from "../../model/
 import { bootNow } from "./clock.ts";
 
 /**
- * Highest first. Stops lead because a node that has lost quorum has a deadline for them. Results
- * follow the operations, so that the engine receives many in one step. They cannot starve, because
- * a resource has no further operation until the engine has its result. `remove` and `add` are the
- * batches of addresses that precede the stops and starts of virtual IPs, and `review` reads the
- * interfaces after a change.
+ * The work queue's priorities, highest first.
+ *
+ * - `remove` and `add` change virtual IPs in batches, ahead of their stop and start operations.
+ * - `stop` is high because a node that has lost quorum must stop its resources by a deadline.
+ * - `review` reads the network interfaces after a change.
+ * - `result` is low so that the engine receives many results in one step. Results cannot starve,
+ *   because a resource has no further operation until the engine has its result.
  */
 const PRIORITIES = [
   "remove",
@@ -28,16 +30,22 @@ const PRIORITIES = [
 export type WorkPriority = typeof PRIORITIES[number];
 
 const SLICE: Millis = 10;
-/** A real sleep, because Linux throttles a real-time thread that uses 95% of a processor. */
+/**
+ * The sleep between two 10 ms time slices of work. It is needed because Linux throttles a real-time
+ * thread that uses 95% of a processor.
+ */
 const PAUSE: Millis = 1;
 
-/** If `beforeSlice` takes longer, the process may have stalled after the engine's decision. */
+/**
+ * If `beforeSlice` takes longer than this, the process may have been paused after the engine ran,
+ * so `beforeSlice` is called again.
+ */
 const STALLED: Millis = 100;
 
 export class WorkQueue {
   /**
-   * Runs before each slice. The daemon wakes an overdue engine here, so that after a stall the engine
-   * cancels queued starts before they run.
+   * Runs before each 10 ms time slice of work. The daemon wakes an overdue engine here, so that
+   * after a stall the engine can cancel queued starts before they run.
    */
   beforeSlice: () => void = () => {};
   readonly #tasks = new Map(PRIORITIES.map((priority) => [priority, new Set<() => void>()]));
@@ -62,7 +70,10 @@ export class WorkQueue {
     queueMicrotask(() => this.#work(since(this.#idleSince, this.now()) >= PAUSE));
   }
 
-  /** Resolves to null as soon as `signal` is aborted, unless the task has begun. */
+  /**
+   * Queues a task and resolves to its result. Resolves to null instead if `signal` is aborted
+   * before the task begins.
+   */
   run<Value>(
     priority: WorkPriority,
     task: () => Promise<Value>,
