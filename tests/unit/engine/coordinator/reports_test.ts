@@ -56,7 +56,7 @@ const known = (reports: PeerReports) =>
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
-Deno.test("a delta updates, adds and removes resources in a stored full report", () => {
+Deno.test("a report delta updates, adds and removes resources in the stored full report", () => {
   const reports = new PeerReports();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
@@ -64,7 +64,7 @@ Deno.test("a delta updates, adds and removes resources in a stored full report",
   assertEquals(reports.of(N1)?.version, 5);
 });
 
-Deno.test("a delta is not applied if its base version is missing", () => {
+Deno.test("a report delta is not applied if its base version is missing", () => {
   const reports = new PeerReports();
   assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);
@@ -81,14 +81,14 @@ Deno.test("a report that is older than the stored one is ignored", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("a delta is applied if its base is older than the stored version", () => {
+Deno.test("a report delta is applied if its base version is older than the stored report", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);
   assertEquals(known(reports), { a: 6, b: 3 });
 });
 
-Deno.test("a new generation's first report must be a full report", () => {
+Deno.test("the first report after a peer's daemon restarts must be a full report", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 9, { a: 9 }));
   assertEquals(reports.take(N1, 2, message(1, 2, { b: 0 }, [], 2)), false);
@@ -103,7 +103,7 @@ Deno.test("a report is ignored if its node or generation differs from the sender
   assertEquals(reports.of(N1), null);
 });
 
-Deno.test("a report is current only for its own generation and up to its own version", () => {
+Deno.test("a stored report counts as current only if it has the requested generation and at least the requested version", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);
@@ -137,7 +137,7 @@ Deno.test("the stored report converges after lost and reordered deltas, given a 
   }));
 });
 
-Deno.test("the fencing report is kept if a delta omits it", () => {
+Deno.test("the stored fencing report is kept if a report delta omits it", () => {
   const reports = new PeerReports();
   const fencing = {
     attempts: [],
@@ -150,7 +150,7 @@ Deno.test("the fencing report is kept if a delta omits it", () => {
   assertEquals(reports.of(N1)?.fencing, fencing);
 });
 
-Deno.test("a delta merges node attributes, and a null value deletes one", () => {
+Deno.test("a report delta merges node attributes, and a null value deletes an attribute", () => {
   const reports = new PeerReports();
   const sendAttributes = (
     base: number,
@@ -170,7 +170,7 @@ Deno.test("a delta merges node attributes, and a null value deletes one", () => 
   assertEquals(known(), { d: "4" }, "a full report replaces all attributes");
 });
 
-Deno.test("a delta that arrives early is applied once the missing one arrives", () => {
+Deno.test("a report delta that arrives out of order is applied once the missing delta arrives", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 1, { a: 1 }));
   assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);

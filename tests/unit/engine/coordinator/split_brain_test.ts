@@ -57,7 +57,7 @@ Deno.test("a node that was disconnected during a split brain loses it", () => {
   assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
-Deno.test("a disconnection before the split brain began does not affect the choice", () => {
+Deno.test("a disconnection before the split brain began does not affect which node keeps the resources", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 90_000, nginx: 90_000 }, 5001),
     copyOn("n2", { vip: 5000, nginx: 5000 }),

@@ -60,7 +60,7 @@ class ExecutorHarness {
     this.#drain();
   }
 
-  /** Completes the latest call. */
+  /** Completes the latest fence agent call with `outcome`. */
   end(outcome: FenceOutcome, took = 1000): void {
     this.now += took;
     const last = this.called.at(-1)?.id ?? 0;
@@ -177,7 +177,7 @@ Deno.test("a fence call times out without a result, and a late result is ignored
   assertEquals(harness.states, ["1 failed: timed out", "2 underWay"]);
 });
 
-Deno.test("an order from a new DC drops the queued calls of the previous DC", () => {
+Deno.test("a fence order from a new DC drops the queued calls that the previous DC ordered", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.order(2, { target: n3 });
@@ -187,7 +187,7 @@ Deno.test("an order from a new DC drops the queued calls of the previous DC", ()
   assertEquals(harness.states, ["1 done", "1 underWay"]);
 });
 
-Deno.test("the fencing history keeps 24 attempts, and older orders are still not repeated", () => {
+Deno.test("the fencing history keeps 24 attempts, and a resent order that has left the history is not executed again", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
     harness.order(serial);
@@ -212,7 +212,7 @@ Deno.test("identical fencing failures share one history entry, so that other ent
   assertEquals(harness.calls.length, 2000);
 });
 
-Deno.test("a new DC can reuse serials, and orders from the previous DC are then ignored", () => {
+Deno.test("a new DC can reuse the serial numbers of fence orders, and orders from the previous DC are then ignored", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 1100; serial += 1) {
     harness.order(serial);
@@ -315,7 +315,7 @@ Deno.test("a removed fence device finishes its running call, and a changed one l
   assertEquals(harness.fenceExecutor.report.devices[0]?.state, "unknown");
 });
 
-Deno.test("the queue of a fence device and the length of each reason are limited", () => {
+Deno.test("the number of queued calls to a fence device and the length of each fencing reason are limited", () => {
   const harness = new ExecutorHarness([device("ipmi")]);
   for (let serial = 1; serial <= 100; serial++) {
     harness.order(serial, { because: "x".repeat(5000) });
@@ -325,7 +325,7 @@ Deno.test("the queue of a fence device and the length of each reason are limited
   assert(attempts.every(({ because }) => because.length === 1000));
 });
 
-Deno.test("a node refuses the order of an older DC if the call would switch another node", () => {
+Deno.test("a node refuses a fence order if the device would switch a node other than the target", () => {
   const harness = new ExecutorHarness([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
   harness.order(1);
   const [attempt] = harness.fenceExecutor.report.attempts;

@@ -41,7 +41,7 @@ Deno.test("a node that still needs fencing after a success is fenced again only 
   assertEquals(cluster.calls.length, 2);
 });
 
-Deno.test("a fencing result does not cover a generation that starts during the call", () => {
+Deno.test("a fencing result does not apply to a generation of the target that starts during the fence call", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -50,7 +50,7 @@ Deno.test("a fencing result does not cover a generation that starts during the c
   assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("with several devices, the result covers the generation known at the first call", () => {
+Deno.test("with several fence devices, the result applies to the target's generation at the first device call", () => {
   const cluster = new FencingSimulation([pdu1, pdu2]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -93,7 +93,7 @@ Deno.test("a reboot through several devices powers all off, succeeds, and then p
   assertEquals(cluster.results.length, 1);
 });
 
-Deno.test("a device with action off is not powered on with the rest of its level", () => {
+Deno.test("a fence device with action = off is not powered on again with the other devices of its level", () => {
   const cluster = new FencingSimulation([pdu1, { ...pdu2, action: "off" }]);
   cluster.needs = [need(n2)];
   cluster.run(9000);
@@ -115,7 +115,7 @@ Deno.test("a failed fence call is retried from another node until the device's r
   ]);
 });
 
-Deno.test("a fence device is called neither by the target nor by a node outside its from list", () => {
+Deno.test("a fence device is called neither by the target nor by a node that is missing from the device's `from` list", () => {
   const cluster = new FencingSimulation([{ ...ipmi, from: [n2, n3] }]);
   cluster.members = NODES;
   cluster.needs = [need(n2)];
@@ -123,7 +123,7 @@ Deno.test("a fence device is called neither by the target nor by a node outside 
   assertEquals(cluster.calls, ["n3: ipmi reboot n2"]);
 });
 
-Deno.test("the only member fences itself only at an administrator's request", () => {
+Deno.test("a node that is the only member of its partition fences itself only at an administrator's request", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.members = [n1];
   cluster.needs = [need(n1)];
@@ -176,7 +176,7 @@ Deno.test("with verify, fencing succeeds only if a status call confirms that the
   }
 });
 
-Deno.test("a retry after a failed verification repeats the power-off", () => {
+Deno.test("if a status call finds the fenced node still on, the retry repeats the power-off", () => {
   let checks = 0;
   const cluster = new FencingSimulation(
     [{ ...ipmi, verify: true, retries: 1 }],
@@ -205,7 +205,7 @@ Deno.test("the back-off between failed fencing rounds doubles up to a minute", (
   assertEquals(failures.length, 1);
 });
 
-Deno.test("a withdrawn fencing need cancels pending steps, but a running call's result still counts", () => {
+Deno.test("once fencing is no longer needed, no further device is called, but a running call's result still counts", () => {
   const cluster = new FencingSimulation([device("slow", { delay: { [n2]: 5000 } })]);
   cluster.needs = [need(n2)];
   cluster.run(4000);
@@ -371,7 +371,7 @@ Deno.test("fencing reports an error if no device is configured for the target", 
   assertEquals(cluster.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
-Deno.test("a node whose monitor of the device failed is the last choice to call it", () => {
+Deno.test("a node whose monitor of a fence device failed is the last choice to call that device", () => {
   const cluster = new FencingSimulation(
     [{ ...ipmi, monitor: 60_000 }],
     (_, by) => by === n1 ? fails("no route to host") : done(),
@@ -406,7 +406,7 @@ Deno.test("the next fencing level is tried if the calling node never reports a r
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("a changed fence action restarts the round after the running call has ended", () => {
+Deno.test("changing the fence action from reboot to off restarts fencing after the running call has ended", () => {
   const cluster = new FencingSimulation([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
   cluster.needs = [need(n2)];
   cluster.run(1500);

@@ -76,7 +76,9 @@ export class FencingSimulation {
   now: Instant = instant(0);
   needs: readonly FencerNeed[] = [];
   members: readonly NodeName[] = [n1, n3];
-  /** The members that never receive an order. */
+  /**
+   * The members that never receive the DC's fence orders, to simulate a node that does not respond.
+   */
   unresponsive: readonly NodeName[] = [];
   readonly generations = new Map<NodeName, number>(NODES.map((node) => [node, 1]));
   silentSince: Instant | null = null;
@@ -134,7 +136,7 @@ export class FencingSimulation {
     this.fencer.drop(node);
   }
 
-  /** Exchanges orders and reports until nothing changes. */
+  /** Exchanges fence orders and reports between the DC and the nodes until nothing changes. */
   #settle(): void {
     for (let news = true; news;) {
       for (const node of this.members) this.fencer.confirm(node, this.#executorOf(node).report);

@@ -34,27 +34,27 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
 const proves = (devices: readonly FenceDeviceConfig[], changes: Partial<FenceAttempt> = {}) =>
   provesOff({ ...NO_FENCING, devices }, attempt(changes));
 
-Deno.test("a successful call proves the target off if its device is alone in its level", () => {
+Deno.test("a successful fence call proves that the target is off if the device is the only one in its level", () => {
   assertEquals(proves([device("power"), device("spare", { level: 2 })]), true);
   assertEquals(proves([device("power")], { action: "reboot" }), true);
 });
 
-Deno.test("a failed, unfinished or power-on call does not prove the target off", () => {
+Deno.test("a failed, unfinished or power-on fence call does not prove that the target is off", () => {
   assertEquals(proves([device("power")], { state: "failed" }), false);
   assertEquals(proves([device("power")], { state: "underWay" }), false);
   assertEquals(proves([device("power")], { action: "on" }), false);
 });
 
-Deno.test("one of two devices in a level proves nothing, unless the other is for a different node", () => {
+Deno.test("a call to one of two fence devices in a level does not prove that the target is off, unless the other device is for a different node", () => {
   assertEquals(proves([device("power"), device("second")]), false);
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });
 
-Deno.test("with verify, only the status call proves the target off", () => {
+Deno.test("for a fence device with verify, only the status call proves that the target is off", () => {
   assertEquals(proves([device("power", { verify: true })]), false);
   assertEquals(proves([device("power", { verify: true })], { action: "status" }), true);
 });
 
-Deno.test("a call to a device that is no longer configured proves nothing", () => {
+Deno.test("a call to a fence device that is no longer configured does not prove that the target is off", () => {
   assertEquals(proves([]), false);
 });

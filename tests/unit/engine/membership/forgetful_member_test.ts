@@ -1,5 +1,6 @@
 /**
- * Tests Absence with a member that has forgotten the leases that it granted.
+ * Tests that the DC does not take over too early if a member has forgotten the leases that it
+ * granted.
  *
  * The member is suspended for a whole lease on its fast clock, so it discards its state. The DC's
  * clock shows too short a gap to notice that. The active node's slow clock keeps the member's last
@@ -43,7 +44,7 @@ function play(rate: number, sleeps: number, cutBefore: number, offset: number): 
 }
 
 for (const rate of [0.95, 1.05]) {
-  Deno.test(`the DC does not rely on a member that forgot its leases in a suspend, at clock rate ${rate}`, () => {
+  Deno.test(`the DC does not take over early if a suspended member forgot the leases that it granted, at clock rate ${rate}`, () => {
     for (let sleeps = 1400; sleeps <= 1600; sleeps += 20) {
       for (const cutBefore of [400, 1200, 3000]) {
         for (const offset of [0, 100]) {

@@ -1,4 +1,4 @@
-/** Tests which generations of a peer are verified, and which are only echoed. */
+/** Tests the replay check that decides which generations of a peer are trusted. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
@@ -13,7 +13,7 @@ const N3 = nodeName("n3");
 const OWN = 7;
 const UNSEEN: Peer = { kind: "unseen", dead: false };
 
-/** The check on n1 in generation 7, which sent sequence number 10 at time 1000. */
+/** An `IdentityCheck` on n1 in generation 7, which sent sequence number 10 at time 1000. */
 function newCheck(): IdentityCheck {
   const identity = new IdentityCheck(N1, OWN);
   identity.noteSent(10, instant(1000));
@@ -54,7 +54,7 @@ function isVerified(
 const alive = (generation: number): Peer =>
   newAlivePeer(UNSEEN, generation, instant(900), instant(900));
 
-Deno.test("a generation is verified only if it echoes a recent message of this generation", () => {
+Deno.test("a peer's new generation is trusted only if it acknowledges a recent message of this node's current generation", () => {
   assertEquals(isVerified(newCheck()), true);
   assertEquals(isVerified(newCheck(), { fields: { hears: [] } }), false, "no echo");
   assertEquals(
@@ -71,7 +71,7 @@ Deno.test("a generation is verified only if it echoes a recent message of this g
   assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("unverified generations are echoed for a limited time, and the latest is never evicted", () => {
+Deno.test("a peer's untrusted generations are acknowledged for a limited time, and the highest is never evicted", () => {
   const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
     isVerified(identity, { generation, fields: { hears: [] } });
@@ -86,7 +86,7 @@ Deno.test("unverified generations are echoed for a limited time, and the latest 
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
-Deno.test("only a live generation's direct successor can replace it, and needs no echo", () => {
+Deno.test("a peer's live generation is replaced only by one that names it as predecessor, which need not acknowledge any message", () => {
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
@@ -95,7 +95,7 @@ Deno.test("only a live generation's direct successor can replace it, and needs n
   assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
 });
 
-Deno.test("a new generation must echo a message sent after the previous one was verified", () => {
+Deno.test("a peer's new generation must acknowledge a message that was sent after its previous generation became trusted", () => {
   const identity = newCheck();
   assertEquals(isVerified(identity, { at: 1100 }), true);
   assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);
@@ -116,7 +116,7 @@ Deno.test("a duplicate node name is reported once, after both hosts have proved 
   assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
 });
 
-Deno.test("a rollback is detected if a peer echoes an unsent message or reports a clone", () => {
+Deno.test("a snapshot rollback of this host is detected if a peer acknowledges an unsent message or reports a cloned host", () => {
   for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
     const identity = newCheck();
     identity.detectRollback(keepalive(heard));
@@ -137,7 +137,10 @@ Deno.test("another host with this node's name is detected, and forgotten after a
   assertEquals(identity.hasDuplicate(2000, instant(3200)), false);
 });
 
-/** The state of n3, which echoes n1 and has received message 5 of n2's generation 3. */
+/**
+ * The state of peer n3, which receives n1's heartbeats and has received message 5 of n2's
+ * generation 3.
+ */
 const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
   ...newAlivePeer(UNSEEN, 1, instant(1000), instant(1000)),
   hearsUs: true,
@@ -147,7 +150,7 @@ const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> 
   ...known,
 });
 
-Deno.test("a generation without an echo is verified if a peer vouches for it, but a replay is not", () => {
+Deno.test("a node that acknowledges no message is trusted if another peer reports it alive, but a replay of its heartbeat is not", () => {
   const deaf = (other: Peer, rest: Scenario = {}) =>
     isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);
@@ -160,14 +163,14 @@ Deno.test("a generation without an echo is verified if a peer vouches for it, bu
   assertEquals(deaf(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 
-Deno.test("a peer cannot vouch for a replay of this node's own previous generation", () => {
+Deno.test("a replay of this node's own old heartbeat is not mistaken for a duplicate host, even if a peer lists that generation as alive", () => {
   const identity = newCheck();
   const others = [vouching({ node: N1 })];
   isVerified(identity, { from: N1, others, fields: { hears: [] } });
   assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
 });
 
-Deno.test("an echo's send time is still known after many fragments of long reports", () => {
+Deno.test("the send time of an acknowledged message is still known after many fragments of long reports were sent", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
     identity.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
@@ -177,7 +180,7 @@ Deno.test("an echo's send time is still known after many fragments of long repor
   assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
 });
 
-Deno.test("an echo has no send time once its message has left the log", () => {
+Deno.test("the send time of an acknowledged message is unknown once the message has left the log of sent datagrams", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, instant(1000 + seq));
   const dated = [10, 5904, 5905, 10_000].map((seq) =>

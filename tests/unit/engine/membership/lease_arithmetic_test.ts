@@ -28,8 +28,8 @@ type TakeoverRule = (one: Absences, name: NodeName, of: Membership) => boolean;
 const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 
 /**
- * An unsafe rule that takes over once no member lists the node as alive, however old their
- * statements are.
+ * A deliberately unsafe takeover rule: take over once no member's last heartbeat lists the node as
+ * alive, however old those heartbeats are.
  */
 const unsafeRule: TakeoverRule = (_, name, of) =>
   of.off(name) && !of.names.some((other) => {
@@ -55,7 +55,8 @@ interface Phase {
   readonly sleeper: number;
   readonly sleeps: number;
   /**
-   * The fault on `sleeper`: a suspend, a crash or a clean shutdown. The node returns afterwards.
+   * The fault injected into the node `sleeper`: a suspend, a crash or a clean shutdown. The node
+   * returns afterwards.
    */
   readonly how: "stands" | "killed" | "leaves";
   readonly lend: number;
@@ -177,13 +178,13 @@ function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   return could;
 }
 
-Deno.test("a takeover is unsafe if the DC trusts old statements, and safe with the common interval", () => {
+Deno.test("a takeover is unsafe if the DC trusts outdated heartbeats, and safe if the members confirm that they lost the node during the same interval", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
   assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));
 });
 
-Deno.test("a clock error of 5% leaves a stop budget of more than a seventh of deadtime", () => {
+Deno.test("a clock rate error of 5% leaves more than a seventh of deadtime for stopping resources", () => {
   const left = 1 / (1 + SKEW) - LEASE_FRACTION / (1 - SKEW);
   assert(left > 1 / 7, `${left}`);
   assert((1 - SKEW) / (1 + SKEW) >= LEASE_FRACTION + (1 - LEASE_FRACTION) / 2);

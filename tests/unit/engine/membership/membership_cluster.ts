@@ -9,7 +9,10 @@ export const DEADTIME = 2000;
 export const LEASE = 1500;
 export const ETH0 = linkName("bcast:eth0");
 
-/** A heartbeat with the given echoes, and defaults for the fields that membership ignores. */
+/**
+ * A heartbeat with the given acknowledgements (`hears`), and defaults for the fields that
+ * membership ignores.
+ */
 export const keepalive = (
   hears: Heartbeat["hears"],
   phase: SenderPhase = "ready",
@@ -33,7 +36,9 @@ export const keepalive = (
   release: { version: "0.1.0", lowest: 1, highest: 1 },
 });
 
-/** A direct datagram from a verified generation, with the sender's timestamp `at`. */
+/**
+ * A datagram that arrived without a relay from a trusted sender, with the sender's timestamp `at`.
+ */
 export const received = (
   fields: Pick<ReceivedDatagram, "from" | "generation" | "seq" | "message">,
   at: number | null,
@@ -60,8 +65,8 @@ interface SimulatedNode {
 }
 
 /**
- * All nodes send their heartbeats at the same real time. On a working link, each arrives after
- * `delay`.
+ * A simulated cluster in which all nodes send their heartbeats at the same real time. On a working
+ * link, each arrives after `delay`.
  */
 export class MembershipCluster {
   readonly names: readonly NodeName[];

@@ -112,7 +112,7 @@ Deno.test("a peer is offline immediately after its final heartbeat, until a new 
   assertEquals(node.membership.off(N2), false);
 });
 
-Deno.test("a peer is mutual only if it echoes a recent message of this generation", () => {
+Deno.test("a peer counts as connected in both directions only if it acknowledges a recent message of this node's current generation", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, keepalive([]));
@@ -128,7 +128,7 @@ Deno.test("a peer is mutual only if it echoes a recent message of this generatio
   assertEquals(node.membership.isMutual(N2), false, "that was too long ago");
 });
 
-Deno.test("with three nodes, one peer's lease suffices and runs from when the echoed message was sent", () => {
+Deno.test("with three nodes, a lease from one peer suffices, and it runs from when the acknowledged message was sent", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(2000, 1, echo(10));
@@ -136,7 +136,7 @@ Deno.test("with three nodes, one peer's lease suffices and runs from when the ec
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
-Deno.test("a lease survives the peer's restart until it has listened for a lease without echoing", () => {
+Deno.test("a lease survives the peer's restart, until the peer has listened for a whole lease without acknowledging this node", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, echo(10));
@@ -150,7 +150,8 @@ Deno.test("a lease survives the peer's restart until it has listened for a lease
   receiveFromSuccessor(1, 10, 1300);
   assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
-  // This host was paused with its clock, so the peer's new generation is already a lease old.
+  // Simulate a pause of this host together with its clock: the restarted peer has already listened
+  // for a whole lease.
   receiveFromSuccessor(2, LEASE, 1400);
   assertEquals(node.membership.hasQuorumLease(instant(1400)), false);
 });
@@ -163,7 +164,7 @@ Deno.test("a heartbeat that arrives after a newer one is ignored", () => {
   assertEquals(node.membership.isMutual(N2), true);
 });
 
-Deno.test("a late duplicate on another link shows that the link works, not that the peer is alive", () => {
+Deno.test("a late duplicate datagram on another link shows that the link works, not that the peer is alive", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   const fields = { from: N2, generation: 1, seq: 1, message: null };
@@ -190,7 +191,7 @@ Deno.test("a pause of this node does not count towards its peers' timeouts", () 
   );
 });
 
-Deno.test("discounting a pause does not extend this node's lease", () => {
+Deno.test("excluding a pause of this node from its peers' timeouts does not extend its own lease", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(0));
   node.receive(1, 1, echo(10));
@@ -198,7 +199,7 @@ Deno.test("discounting a pause does not extend this node's lease", () => {
   assertEquals(node.membership.hasQuorumLease(instant(5001)), false);
 });
 
-Deno.test("after a long pause, all peers are unseen and get a whole initdead to return", () => {
+Deno.test("after a long pause of this node, it forgets all peers and waits a whole initdead for them", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.resetAfterPause(instant(9000));
@@ -226,7 +227,7 @@ Deno.test("each link goes down after its own deadtime without heartbeats", () =>
   assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
 });
 
-Deno.test("a report gets extra time only if the peer is reachable over serial links alone", () => {
+Deno.test("a node waits longer for a peer's report only if the peer is reachable over serial links alone", () => {
   const node = new MembershipHarness();
   const line = linkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
@@ -266,7 +267,7 @@ Deno.test("the longest heartbeat gap is reset when deadtime changes", () => {
   assertEquals(node.membership.longestGap(N2, instant(900)), 0);
 });
 
-Deno.test("a tick at the membership's deadline always moves the deadline forward", () => {
+Deno.test("running the membership timers when they are due always moves the next timer to a later time", () => {
   const heard = fc.double({ min: 0, max: 5000, noNaN: true });
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();
@@ -284,12 +285,12 @@ Deno.test("a tick at the membership's deadline always moves the deadline forward
   }));
 });
 
-Deno.test("a new generation inherits its predecessor's lease, capped at one lease duration", () => {
+Deno.test("a restarted daemon inherits the previous process's lease, capped at one lease duration", () => {
   const leases = [
     [instant(300), 300],
     [instant(1500), 1500],
     [null, 0],
-    // A damaged lease file, or one from a generation that needed no quorum.
+    // Such values come from a damaged lease file, or from a daemon that needed no peer for quorum.
     [instant(1e15), 1500],
     [NEVER, 1500],
   ] as const;

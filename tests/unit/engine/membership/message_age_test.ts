@@ -55,7 +55,7 @@ Deno.test("a replay with a constant delay still looks old after several messages
   assertEquals(late.slice(10, 15).every((age) => age > 1500), true);
 });
 
-Deno.test("an echo corrects the estimated age after the sender's clock was paused", () => {
+Deno.test("an acknowledgement in a message corrects its estimated age after the sender's clock was paused", () => {
   const now = instant(10_000);
   const { offset } = estimateMessageAge(null, 5000, null, now);
   // The sender's clock was paused for 3 s.

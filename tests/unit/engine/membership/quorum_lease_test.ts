@@ -34,9 +34,15 @@ const dropHeartbeatsTo =
     }
   };
 
-/** The last heartbeat that the peers received was sent one keepalive before the link failed. */
+/**
+ * The time from a one-way link failure until the lease expires. The last heartbeat that the peers
+ * received was sent one keepalive before the failure.
+ */
 const ONE_WAY_EXPIRY = LEASE + 1 - KEEPALIVE;
-/** After a two-way failure, the echo of that last heartbeat never arrives. */
+/**
+ * After a two-way link failure the lease expires one keepalive sooner, because the last delivered
+ * heartbeat is never acknowledged.
+ */
 const TWO_WAY_EXPIRY = ONE_WAY_EXPIRY - KEEPALIVE;
 
 Deno.test("one of three nodes keeps its lease while one peer receives its heartbeats", () => {
@@ -44,18 +50,18 @@ Deno.test("one of three nodes keeps its lease while one peer receives its heartb
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2], true)), null);
 });
 
-Deno.test("one of three nodes loses its lease ¾ deadtime after it sent the last echoed heartbeat", () => {
+Deno.test("one of three nodes loses its lease ¾ deadtime after it sent the last acknowledged heartbeat", () => {
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2, 3])), ONE_WAY_EXPIRY);
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2, 3], true)), TWO_WAY_EXPIRY);
 });
 
-Deno.test("one of five nodes needs echoes from two peers to keep its lease", () => {
+Deno.test("one of five nodes needs acknowledgements from two peers to keep its lease", () => {
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([2, 3])), null);
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([2, 3, 4])), ONE_WAY_EXPIRY);
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([3, 4, 5], true)), TWO_WAY_EXPIRY);
 });
 
-Deno.test("one of two nodes loses its lease if its peer keeps sending but no longer echoes it", () => {
+Deno.test("one of two nodes loses its lease if its peer keeps sending heartbeats but no longer acknowledges any", () => {
   const after = leaseLostAfter(2, dropHeartbeatsTo([2]));
   assert(
     after !== null && after >= ONE_WAY_EXPIRY && after <= ONE_WAY_EXPIRY + KEEPALIVE,

@@ -45,7 +45,8 @@ interface SimulatedNode {
   /** The latest generation received from each peer. */
   readonly lives: Map<NodeName, number>;
   /**
-   * The leases to inherit when the daemon restarts at `sleepsUntil`. Null while the daemon runs.
+   * The leases that the daemon inherits when it restarts at `sleepsUntil`. Null while the daemon
+   * runs.
    */
   nextLife: { readonly left: InheritedLease } | null;
   absences: Absences;
@@ -128,7 +129,10 @@ export class SkewedCluster {
     this.#of(name).sleepsUntil = this.time + millis;
   }
 
-  /** Kills the daemon. Its successor keeps the resources if it starts before the lease expires. */
+  /**
+   * Kills the node's daemon and restarts it after `downFor`. The resources keep running if it
+   * restarts before the lease expires.
+   */
   kill(name: NodeName, downFor: number): void {
     const one = this.#of(name);
     one.nextLife ??= { left: one.membership.inheritableLease };
@@ -184,7 +188,8 @@ export class SkewedCluster {
   }
 
   /**
-   * Runs one step of a node. Like the engine, it checks for its own pause before it reads messages.
+   * Runs a node for one tick of the simulation. Like the real engine, the node checks whether it
+   * was paused before it reads messages.
    */
   #turn(name: NodeName): void {
     const one = this.#of(name);

@@ -18,7 +18,7 @@ const N3 = nodeName("n3");
 
 const HEARD = { node: N1, generation: 7, alive: true, direct: true, twins: false };
 
-/** The `Membership` of n1, with helpers that deliver its peers' echoes. */
+/** The `Membership` of n1, with helpers that deliver its peers' acknowledgements. */
 class Voter {
   readonly membership: Membership;
   #seq = 0;
@@ -27,7 +27,9 @@ class Voter {
     this.membership = new Membership(config, N1, 7, instant(0), left);
   }
 
-  /** Sends a message from n1, and delivers its echo from the peer `from`. */
+  /**
+   * Sends a message from n1, and delivers a heartbeat from the peer `from` that acknowledges it.
+   */
   echoFrom(
     from: typeof N2,
     at: number,
@@ -60,7 +62,7 @@ Deno.test("a node with more than half of all votes has quorum alone", () => {
   assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
 });
 
-Deno.test("a node without a vote has a lease while peers with a majority echo it", () => {
+Deno.test("a node without a vote has a lease while peers with a majority of the votes acknowledge it", () => {
   const one = new Voter(configWithVotes([0, 1, 2]));
   one.echoFrom(N3, 1000);
   one.echoFrom(N2, 2000);
@@ -77,7 +79,7 @@ Deno.test("the quorum lease ends when the remaining leases no longer form a majo
   assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });
 
-Deno.test("a loan of the arbiter's vote lasts as long as the lender states, and at most one lease", () => {
+Deno.test("the arbiter's vote that a peer lends to this node counts for as long as the peer states, and at most one lease", () => {
   // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
     const one = new Voter(configWithVotes([1, 1, 1], true));
@@ -119,7 +121,7 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
   assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
 });
 
-Deno.test("the expiry of the arbiter's vote sets a deadline", () => {
+Deno.test("a membership timer is set for the expiry of the arbiter's vote", () => {
   const one = new Voter(configWithVotes([1, 1], true));
   one.membership.setArbiter(instant(700));
   one.membership.tick(instant(600));
@@ -179,7 +181,7 @@ Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is 
   assertEquals(new Voter(config, left(-1)).membership.waitsFor, [N2]);
 });
 
-Deno.test("a node passes no lease to its successor during wait_for_all", () => {
+Deno.test("a daemon saves no lease for its next process while wait_for_all is still waiting", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.inheritableLease, {

@@ -1,4 +1,7 @@
-/** Tests that clone notifications are sent correctly across plans, which keep no state. */
+/**
+ * Tests that clone notifications are sent correctly although the DC computes each plan from
+ * scratch.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -109,7 +112,7 @@ Deno.test("a clone's next action waits for its pending post-notifications", () =
   assertEquals(cluster.next(then), ["demote db on n2"]);
 });
 
-Deno.test("no post-notification is sent after a failed operation or to an instance that is gone", () => {
+Deno.test("no post-notification is sent after a failed operation or to a clone instance that is gone", () => {
   const failed = new Cluster();
   failed.next(PROMOTION);
   failed.end(N1);

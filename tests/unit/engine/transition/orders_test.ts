@@ -31,7 +31,7 @@ function plan(...texts: readonly string[]): Transition {
 const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
   orders.dispatch(plan(...texts)).map(({ id }) => id);
 
-/** A node's report that names its latest order for vip. */
+/** A node's resource report, which names the last action that the node received for vip. */
 const report = (serial: number, finished: boolean, counter = 3) => ({
   [resourceId("vip")]: {
     ...STOPPED,
@@ -56,7 +56,7 @@ Deno.test("only actions without pending prerequisites are dispatched", () => {
   assertEquals(orders.unacknowledged(N1), []);
 });
 
-Deno.test("a resource has at most one outstanding order on a node, even if the plan changes", () => {
+Deno.test("a resource has at most one dispatched action on a node at a time, even if the plan changes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   assertEquals(begun(orders, "start vip on n1"), []);
@@ -68,7 +68,7 @@ Deno.test("a resource has at most one outstanding order on a node, even if the p
   assertEquals([...orders.underWay(N1).keys()], ["vip", "db"]);
 });
 
-Deno.test("an order is resent until it is acknowledged, and ends when it is reported finished", () => {
+Deno.test("a dispatched action is resent until the node acknowledges it, and ends when the node reports it finished", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});
@@ -82,7 +82,7 @@ Deno.test("an order is resent until it is acknowledged, and ends when it is repo
   assertEquals(unacknowledgedSerials(orders), [2], "the next has a serial of its own");
 });
 
-Deno.test("a result for another order, epoch or node does not acknowledge an order", () => {
+Deno.test("a dispatched action is not acknowledged by a result for another action, epoch or node", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));
@@ -93,7 +93,7 @@ Deno.test("a result for another order, epoch or node does not acknowledge an ord
   assertEquals(unacknowledgedSerials(orders), [2]);
 });
 
-Deno.test("an order ends if the node reports a later order or epoch", () => {
+Deno.test("a dispatched action ends if the node reports a later action or epoch for the resource", () => {
   const [later, newer] = [new InFlightActions(EPOCH), new InFlightActions(EPOCH)];
   begun(later, "start vip on n1");
   later.confirm(N1, report(9, false));
@@ -103,7 +103,7 @@ Deno.test("an order ends if the node reports a later order or epoch", () => {
   assertEquals([...newer.underWay(N1)], []);
 });
 
-Deno.test("dropping a node ends its orders and keeps those of other nodes", () => {
+Deno.test("dropping a node ends the actions dispatched to it, and keeps those of other nodes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);

@@ -27,7 +27,7 @@ const anyLevels: fc.Arbitrary<ProtocolLevels> = fc.tuple(
 )
   .map(([lowest, more]) => ({ lowest, highest: lowest + more }));
 
-Deno.test("the negotiated level is the highest that all peers are known to read", () => {
+Deno.test("the negotiated protocol level is the highest that all peers are known to read", () => {
   const heard = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
   fc.assert(fc.property(anyLevels, heard, (own, heartbeats) => {
     const peers = others(N1);
@@ -52,7 +52,7 @@ Deno.test("two versions agree on whether they share a protocol level", () => {
   }));
 });
 
-/** Connected codecs that verify every generation that they receive. */
+/** Connected `MessageCodec`s that trust every sender without a replay check. */
 class CodecCluster {
   readonly #codecs = new Map<NodeName, MessageCodec>();
 
@@ -119,14 +119,14 @@ Deno.test("all nodes decode every heartbeat in any order of upgrades and downgra
     cluster.broadcastAll();
     for (const [at, { who, own }] of restarts.entries()) {
       cluster.begin(who, own, at + 2);
-      // The first heartbeat advertises the new generation's levels to its peers.
+      // The restarted node's first heartbeat advertises its protocol levels to its peers.
       cluster.broadcast(who);
       for (let round = 0; round < 3; round += 1) cluster.broadcastAll();
     }
   }));
 });
 
-Deno.test("an unverified heartbeat can lower the level but not raise it, and a verified one restores it", () => {
+Deno.test("a heartbeat that may be a replay can lower the protocol level but not raise it, and a trusted heartbeat restores it", () => {
   const own = { version: null, ...NEW };
   const common = new LevelNegotiation(own, new Set([N2]));
   common.note(N2, NEW, false);
@@ -141,7 +141,7 @@ Deno.test("an unverified heartbeat can lower the level but not raise it, and a v
   assertEquals(common.level, 2);
 });
 
-Deno.test("a node that is removed from the configuration no longer limits the level", () => {
+Deno.test("a node that is removed from the configuration no longer limits the protocol level", () => {
   const common = new LevelNegotiation(NEW, new Set([N2, N3]));
   common.note(N2, NEW, true);
   common.note(N3, OLD, true);

@@ -38,7 +38,7 @@ const codecOf = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
 const encryptingCodec = (): MessageCodec =>
   new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE, true);
 
-/** The codec of b, which has verified generation 1 of a. */
+/** The codec of node b, which trusts generation 1 of node a. */
 const receiverTrustingA = (keys = KEYS): MessageCodec => {
   const receiver = codecOf(B, 1, keys);
   receiver.admit(A, 1, 0);
@@ -182,7 +182,7 @@ const SIGN = {
   ReceivedDatagram
 >;
 
-Deno.test("a duplicate on a second link is accepted once, without its message", () => {
+Deno.test("a duplicate datagram on a second link is accepted once, but its message is not delivered again", () => {
   const receiver = receiverTrustingA();
   const datagram = one(codecOf());
   assertEquals(receiver.read(datagram, ETH0), {
@@ -196,7 +196,7 @@ Deno.test("a duplicate on a second link is accepted once, without its message", 
   assertEquals(problem(receiver, datagram, ETH1), "replayed");
 });
 
-Deno.test("a generation's datagrams are marked unverified until it is admitted", () => {
+Deno.test("a peer's datagrams are marked as possible replays until its generation is admitted as trusted", () => {
   const receiver = codecOf(B);
   const sender = codecOf();
   const first = one(sender);
@@ -220,7 +220,7 @@ Deno.test("a generation's datagrams are marked unverified until it is admitted",
   assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
-Deno.test("only the generation admitted last is verified, even if it is the older one", () => {
+Deno.test("the codec trusts only the most recently admitted generation of a peer, even if it has a lower number", () => {
   const receiver = codecOf(B);
   const [earlier, later] = [codecOf(A, 1), codecOf(A, 2)];
   const isVerified = (sender: MessageCodec) => {
@@ -233,7 +233,7 @@ Deno.test("only the generation admitted last is verified, even if it is the olde
   assertEquals([isVerified(earlier), isVerified(later)], [true, false]);
 });
 
-Deno.test("a message to another generation yields its timestamp but no content", () => {
+Deno.test("a message addressed to another node or generation yields its timestamp but no content", () => {
   const receiver = receiverTrustingA();
   const sender = codecOf();
   const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
@@ -281,7 +281,7 @@ Deno.test("a relayed datagram yields its hop count and the original message", ()
   assertEquals(problem(receiver, once), "replayed");
 });
 
-Deno.test("a node ignores its own datagrams, and treats those of its other generations as unverified", () => {
+Deno.test("a node ignores its own datagrams, and treats those of its other generations as possible replays", () => {
   const self = codecOf();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
   assertEquals(self.read(wrapForRelay(one(self)), ETH0), { ok: true, value: null });

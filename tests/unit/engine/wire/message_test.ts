@@ -86,7 +86,7 @@ Deno.test("a message is rejected if a required field is missing", () => {
   }));
 });
 
-Deno.test("a message with an unknown enum value is rejected, so a new value needs a new level", () => {
+Deno.test("a message with an unknown enum value is rejected, so a new value needs a new protocol level", () => {
   fc.assert(fc.property(messages.keepalive, messages.instruct, (keepalive, instruct) => {
     assertEquals(
       refusal(JSON.stringify({ ...HEADER, ...keepalive, phase: "dreaming" })),
@@ -118,7 +118,7 @@ Deno.test("a message is decoded only if its protocol level is supported", () => 
 Deno.test("a decoding error includes the timestamp and the sender's release if they are readable", () => {
   fc.assert(fc.property(messages.keepalive, (message) => {
     assert(message.kind === "keepalive");
-    // At an unknown level, only the header and the release have a known format.
+    // At an unknown protocol level, only the header and the `release` field have a known format.
     const { kind, release } = message;
     const read = decoded(JSON.stringify({ ...HEADER, level: 7, kind, release, phase: [] }));
     assertEquals(read, { ok: false, problem: { why: "unknownLevel", at: 5, release } });
@@ -133,7 +133,7 @@ Deno.test("a decoding error includes the timestamp and the sender's release if t
   assertEquals(undated, { ok: false, problem: { why: "malformed", at: null, release: null } });
 });
 
-Deno.test("a heartbeat is rejected if its highest level is below its lowest", () => {
+Deno.test("a heartbeat is rejected if its highest protocol level is below its lowest", () => {
   const [message] = fc.sample(messages.keepalive, 1);
   const release = { version: "1", lowest: 2, highest: 1 };
   assertEquals(refusal(JSON.stringify({ ...HEADER, ...message, release })), "malformed");

@@ -28,7 +28,7 @@ Deno.test("the replay window agrees with a reference implementation on any seque
   }));
 });
 
-Deno.test("the replay window reports a conflict only for a different datagram with the same number", () => {
+Deno.test("the replay window reports a conflict only for a different datagram with the same sequence number", () => {
   const markOf = (seq: number) => seq % 7919;
   fc.assert(fc.property(fc.array(seqs), (arrivals) => {
     const window = new ReplayWindow();
@@ -40,7 +40,7 @@ Deno.test("the replay window reports a conflict only for a different datagram wi
   assertEquals([5000, 6].map((mark) => window.conflictsWithSeen(5000, mark)), [false, true]);
 });
 
-Deno.test("the oldest number inside the replay window is accepted, and the one before it is rejected", () => {
+Deno.test("the oldest sequence number inside the replay window is accepted, and the one before it is rejected", () => {
   const window = new ReplayWindow();
   assertEquals(window.accept(50_000), true);
   assertEquals(window.accept(50_000 - ReplayWindow.SIZE + 1), true);

@@ -13,7 +13,10 @@ const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 /** Longer than the interval between full heartbeats. */
 const LATER = 6000;
 
-/** Two codecs, a and b, that have verified each other. a writes the highest protocol level. */
+/**
+ * The codecs of two nodes, a and b, that trust each other. Node a writes the highest protocol
+ * level.
+ */
 class Pair {
   readonly a = new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE);
   readonly b = new MessageCodec("web", B, 1, KEYS, new Set([A]), RELEASE);
@@ -122,7 +125,7 @@ Deno.test("short heartbeats are not sent while a peer's protocol level is unknow
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("a short heartbeat can refer to the heartbeat that verified its sender", () => {
+Deno.test("a short heartbeat can refer to the full heartbeat with which its sender passed the replay check", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);
