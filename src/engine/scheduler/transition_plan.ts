@@ -38,7 +38,7 @@ export interface PlannedFencing {
 export interface PlannedAction {
   readonly id: ActionId;
   readonly kind: OrderAction;
-  /** The id that the node uses. An anonymous clone instance has no `:N` suffix. */
+  /** The resource's id as the node knows it. An anonymous clone instance has no `:N` suffix. */
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The actions of the same plan that must complete first. */
@@ -86,7 +86,7 @@ export interface Placement {
 
 export interface CandidateNode {
   readonly node: NodeName;
-  /** The number of leading members of the unit that may run on the node. */
+  /** How many of the unit's members, counted from the first, may run on the node. */
   readonly room: number;
   /** The reason why not all members may run on the node, or null if they may. */
   readonly against: Reason | null;
@@ -96,7 +96,8 @@ export interface CandidateNode {
 
 export interface PlacementPart {
   /**
-   * `move` is an administrator's move. `stay` pins the unit because its start elsewhere is blocked.
+   * The origin of this part of the score. `move` is an administrator's move, and `stay` pins the
+   * unit to its node because its start elsewhere is blocked.
    */
   readonly kind: "move" | "stay" | "other";
   readonly name: string;

@@ -11,7 +11,7 @@ import type { SchedulerNode } from "./node.ts";
 import type { Millis } from "../../../model/mod.ts";
 
 export class GraphAction {
-  /** The action is not required. */
+  /** True while nothing requires the action. An optional action normally stays out of the plan. */
   optional = true;
   /** The action can run, because all its requirements are met. */
   runnable = true;
@@ -25,13 +25,19 @@ export class GraphAction {
   migrateRunnable = false;
   /** The action was selected for the plan. */
   inPlan = false;
-  /** A planner stage added the action after the scheduler ran, such as the stop of a duplicate. */
+  /**
+   * True if hb's planner added the action after the scheduler ran, for example to stop an extra
+   * copy after a split brain.
+   */
   added = false;
-  /** The stop cleans up a dangling migration, and does not imply a start. */
+  /**
+   * True for the stop on the source node of a live migration that has already reached its target (a
+   * dangling migration). Such a stop does not imply a start.
+   */
   dangling = false;
   /**
-   * The action enters the plan even if it is optional, for example to bracket required actions
-   * (Pacemaker: pe_action_print_always).
+   * True if the action enters the plan even while it is optional, for example as the pseudo action
+   * that marks the beginning of a group's required starts (Pacemaker: pe_action_print_always).
    */
   shown = false;
   /** The cluster condition that the action requires. */
@@ -50,8 +56,8 @@ export class GraphAction {
   /** The outgoing edges, to actions that run later. */
   readonly after: OutgoingEdge[] = [];
   /**
-   * An index of `after`, built only if that list is long: the original `ORDER` flags by successor
-   * id.
+   * An index of the outgoing edges in `after`, built only if there are many. It maps each
+   * successor's action id to the `ORDER` flags with which its edges were created.
    */
   kindsAfter: Map<number, number> | null = null;
   #requiredBefore: { count: number; runnable: number } | null = null;
@@ -59,7 +65,7 @@ export class GraphAction {
   #key: string | null;
   readonly #custom: boolean;
 
-  /** A null `key` selects the default, `RESOURCE_TASK_INTERVAL`. */
+  /** If `key` is null, the action gets the default operation key, such as `web_start_0`. */
   constructor(
     /** The action's index in creation order. */
     readonly id: number,
@@ -77,13 +83,17 @@ export class GraphAction {
     this.#custom = key !== null;
   }
 
-  /** `RESOURCE_TASK_INTERVAL`, or the name of a pseudo action. */
+  /**
+   * The operation key, in the form `RESOURCE_TASK_INTERVAL` (such as `web_start_0`), or the name of
+   * a pseudo action.
+   */
   get key(): string {
     return this.#key ??= `${this.resource?.id}_${this.task}_${this.interval}`;
   }
 
   /**
-   * For `requiresAny`: the number of runnable predecessors that are needed, and the number found.
+   * For an action that needs only some of its predecessors (`requiresAny`): how many must be
+   * runnable (`count`), and how many have been found runnable (`runnable`).
    */
   get requiredBefore(): { count: number; runnable: number } {
     return this.#requiredBefore ??= { count: 0, runnable: 0 };
@@ -134,8 +144,8 @@ export interface IncomingEdge extends OutgoingEdge {
    */
   state: "none" | "inPlan" | "duplicate";
   /**
-   * The versions of both actions when the edge was last evaluated. It needs no evaluation while
-   * they are unchanged.
+   * The version numbers of the edge's two actions (`FlagPropagation.stateOf`) when it was last
+   * evaluated. It need not be evaluated again while they are unchanged.
    */
   seenFirst: number;
   seenThen: number;

@@ -91,7 +91,10 @@ export function effectiveFailcount(
   return failcount(working, resource, node);
 }
 
-/** A failure that blocks the resource (on-fail = "block") does not expire. */
+/**
+ * Returns the resource's failure-timeout, or 0 (never expire) if one of the failures blocks the
+ * resource (on-fail = "block").
+ */
 function failureTimeout(
   working: WorkingSet,
   resource: Primitive,

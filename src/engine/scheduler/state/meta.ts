@@ -4,7 +4,10 @@
  */
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 
-/** Attributes that have no fixed default, because it depends on the context. */
+/**
+ * The meta attributes whose default is not fixed, but depends on the kind of resource or on the
+ * cluster.
+ */
 type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 
 export type ResolvedMeta =
@@ -33,7 +36,10 @@ const DEFAULTS: ResolvedMeta = {
   promotedNodeMax: 1,
 };
 
-/** `inherited` is the parent's resolved meta attributes, which already include its defaults. */
+/**
+ * Merges a resource's `own` meta attributes over the `inherited` ones of its parent, the configured
+ * `defaults`, and Pacemaker's defaults.
+ */
 export const resolveMeta = (
   own: ResourceMeta,
   inherited: ResourceMeta | null,

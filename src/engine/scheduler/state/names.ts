@@ -8,7 +8,7 @@ import type { WorkingSet } from "./working_set.ts";
 import { childrenOf, type Primitive, type Resource, topLevelOf } from "./resource.ts";
 
 export class HistoryNames {
-  /** All resource ids and all names that occur in histories. */
+  /** All resource ids, and all other names under which operation histories record resources. */
   readonly #known = new Set<string>();
 
   constructor({ resources }: WorkingSet) {
@@ -28,14 +28,19 @@ export class HistoryNames {
     return (resource.orphan ? recordedName(resource) : null) ?? resource.baseId;
   }
 
-  /** The name to display. An instance is shown with its number until its clone has a history. */
+  /**
+   * Returns the resource's name for display. An anonymous clone instance is shown with its number
+   * (`rsc:0`) until an operation history records the name without a number.
+   */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);
     return this.#known.has(preferred) ? preferred : recordedName(resource) ?? resource.id;
   }
 }
 
-/** The resource's name in histories, or null if that is its id. */
+/**
+ * Returns the name under which operation histories record the resource, or null if that is its id.
+ */
 export function recordedName(resource: Resource): string | null {
   if (resource.kind !== "primitive") return null;
   if (resource.recordedAs !== null) return resource.recordedAs;
@@ -48,8 +53,8 @@ export function recordedName(resource: Resource): string | null {
 
 /**
  * Finds the resource that a constraint refers to. The id of a cloned primitive resolves to its
- * clone, but only if a history has that name. Otherwise Pacemaker does not find it, and ignores the
- * constraint. Source: pcmk__find_constraint_resource.
+ * clone, but only if some node's operation history records that id. Otherwise this returns null,
+ * because Pacemaker ignores such a constraint. Source: pcmk__find_constraint_resource.
  */
 export function constraintResource(working: WorkingSet, id: string): Resource | null {
   const named = working.byId.get(id);

@@ -3,67 +3,108 @@ import type { Resource } from "./resource.ts";
 import type { GraphAction } from "./action.ts";
 
 /**
- * The effects of an ordering in addition to "`first` runs before `then`". Flags can be combined.
- * Each comment begins with Pacemaker's name for the flag (`pe_order_…`).
+ * Bit flags for the effects that an ordering has in addition to running the earlier action before
+ * the later one. They can be combined, and correspond to Pacemaker's `pe_order_…` flags.
  */
 export const ORDER = {
-  /** none: the ordering does not apply. */
+  /** Pacemaker's `pe_order_none`: the ordering does not apply. */
   none: 0,
-  /** optional: orders the actions if both run, but requires neither. */
+  /** Pacemaker's `pe_order_optional`: orders the two actions if both run, but requires neither. */
   optional: 1 << 0,
   /**
-   * apply_first_non_migratable: ignored if `first` migrates, because its migration is ordered
-   * instead.
+   * Pacemaker's `pe_order_apply_first_non_migratable`: the ordering is ignored if the earlier
+   * action's resource live-migrates, because its migration is ordered instead.
    */
   unlessFirstMigrates: 1 << 1,
-  /** implies_first: if `then` is required, so is `first`. */
+  /**
+   * Pacemaker's `pe_order_implies_first`: if the later action is required, so is the earlier one.
+   */
   impliesFirst: 1 << 2,
   /**
-   * promoted_implies_first: if `then` is required and its resource is promoted, `first` is
-   * required.
+   * Pacemaker's `pe_order_promoted_implies_first`: if the later action is required and its resource
+   * is promoted, the earlier action is required too.
    */
   impliesFirstIfPromoted: 1 << 3,
-  /** implies_then: if `first` is required, so is `then`. */
+  /**
+   * Pacemaker's `pe_order_implies_then`: if the earlier action is required, so is the later one.
+   */
   impliesThen: 1 << 4,
-  /** implies_then_on_node: like implies_then, but only for instances on the node of `first`. */
+  /**
+   * Pacemaker's `pe_order_implies_then_on_node`: if the earlier action is required, so is the later
+   * one, but only for clone instances on the earlier action's node.
+   */
   impliesThenThere: 1 << 5,
-  /** runnable_left: `then` is runnable only if `first` is. */
+  /**
+   * Pacemaker's `pe_order_runnable_left`: the later action is runnable only if the earlier one is.
+   */
   needsFirst: 1 << 6,
   /**
-   * implies_first_migratable: links the steps of a migration. `first` is unrunnable if `then` is.
+   * Pacemaker's `pe_order_implies_first_migratable`: links the actions of a live migration. The
+   * earlier action is unrunnable if the later one is.
    */
   migration: 1 << 7,
   /**
-   * pseudo_left: `first` replaces `then`, which stays a pseudo action unless `first` is unrunnable.
+   * Pacemaker's `pe_order_pseudo_left`: the earlier action replaces the later one, which stays a
+   * pseudo action unless the earlier one is unrunnable.
    */
   insteadOfThen: 1 << 8,
-  /** restart: the stop `first` is required if the start `then` is required or unrunnable. */
+  /**
+   * Pacemaker's `pe_order_restart`: orders a stop before a start. The stop is required if the start
+   * is required or unrunnable.
+   */
   restart: 1 << 9,
-  /** same_node: applies only if both actions are on the same node. */
+  /**
+   * Pacemaker's `pe_order_same_node`: the ordering applies only if both actions are on the same
+   * node.
+   */
   sameNode: 1 << 10,
-  /** serialize_only: the actions never run concurrently. */
+  /** Pacemaker's `pe_order_serialize_only`: the two actions never run concurrently. */
   neverTogether: 1 << 11,
-  /** implies_first_printed: if `then` is required, `first` enters the plan even if optional. */
+  /**
+   * Pacemaker's `pe_order_implies_first_printed`: if the later action is required, the earlier one
+   * enters the plan even if it is optional.
+   */
   showsFirst: 1 << 12,
-  /** implies_then_printed: if `first` is required, `then` enters the plan even if optional. */
+  /**
+   * Pacemaker's `pe_order_implies_then_printed`: if the earlier action is required, the later one
+   * enters the plan even if it is optional.
+   */
   showsThen: 1 << 13,
-  /** asymmetrical: has no reverse ordering. `then` does not run if `first` is unrunnable. */
+  /**
+   * Pacemaker's `pe_order_asymmetrical`: there is no reverse ordering for stops. The later action
+   * does not run if the earlier one is unrunnable.
+   */
   oneWay: 1 << 14,
-  /** load: `first` frees utilization capacity that `then` needs. */
+  /**
+   * Pacemaker's `pe_order_load`: the earlier action frees utilization capacity that the later one
+   * needs.
+   */
   load: 1 << 15,
-  /** one_or_more: `then` needs only some of its predecessors with this flag. */
+  /**
+   * Pacemaker's `pe_order_one_or_more`: the later action needs only some of the actions that are
+   * ordered before it with this flag.
+   */
   oneOrMore: 1 << 16,
-  /** anti_colocation: `first` vacates a node that the resource of `then` must not share. */
+  /**
+   * Pacemaker's `pe_order_anti_colocation`: the earlier action removes a resource from a node that
+   * the later action's resource must not share with it.
+   */
   apart: 1 << 17,
-  /** preserve: applies whether or not `first` is runnable. Used for stops that fencing implies. */
+  /**
+   * Pacemaker's `pe_order_preserve`: the ordering applies whether or not the earlier action is
+   * runnable. Used for stops that fencing implies.
+   */
   always: 1 << 18,
-  /** then_cancels_first: if `then` is required, `first` becomes optional. */
+  /**
+   * Pacemaker's `pe_order_then_cancels_first`: if the later action is required, the earlier one
+   * becomes optional.
+   */
   cancelsFirst: 1 << 19,
 } as const;
 
 /**
- * An ordering between actions that may not exist yet. It becomes edges after all actions are
- * created.
+ * An ordering between two actions that may not exist yet. It is turned into edges of the action
+ * graph after all actions have been created.
  */
 export interface Ordering {
   readonly firstResource: Resource | null;

@@ -28,8 +28,8 @@ interface ResourceBase {
   /** The meta attributes, with inherited values and defaults filled in. */
   readonly meta: ResolvedMeta;
   /**
-   * The resource's priority. During role selection it temporarily holds an instance's promotion
-   * score.
+   * The resource's priority. While the instances to promote are being chosen, it temporarily holds
+   * an instance's promotion score.
    */
   priority: Score;
   stickiness: Score;
@@ -49,7 +49,10 @@ interface ResourceBase {
   maintenance: boolean;
   /** The resource has not been assigned yet. Pacemaker: pe_rsc_provisional. */
   unassigned: boolean;
-  /** The resource is being assigned. This flag breaks colocation cycles. */
+  /**
+   * True while the resource is being assigned to a node. This stops the recursion on a colocation
+   * cycle.
+   */
   assigning: boolean;
   /** A start of the resource is pending. */
   startPending: boolean;
@@ -61,7 +64,10 @@ interface ResourceBase {
   reload: boolean;
   role: Role;
   nextRole: Role;
-  /** The reason for `nextRole`. Null if it simply follows from the assignment. */
+  /**
+   * The reason for `nextRole`. Null if the role only follows from whether the resource was assigned
+   * to a node.
+   */
   nextRoleBecause: string | null;
   /** The nodes on which the resource is active, in the order in which they were found. */
   readonly runningOn: SchedulerNode[];
@@ -104,8 +110,8 @@ export interface NodeScores {
 export interface ScorePart {
   readonly node: string;
   /**
-   * `move` and `stay` mark hb's temporary locations, and `group` a score from another group member.
-   * Absent for other causes.
+   * The origin of the score: `move` for an administrator's move, `stay` for hb pinning the resource
+   * to its node, `group` for another member of its group. Absent for all other origins.
    */
   readonly kind?: "move" | "stay" | "group";
   readonly name: string;
@@ -122,15 +128,18 @@ export interface Primitive extends ResourceBase {
   /** The node on which `pendingTask` is running. */
   pendingNode: SchedulerNode | null;
   /**
-   * The name in the history if it differs from the id, such as an earlier instance number
-   * (`rsc:3`).
+   * The name under which an operation history records the resource, if it differs from its id, such
+   * as with an earlier instance number (`rsc:3`). Otherwise null.
    */
   recordedAs: string | null;
   /** The cluster condition that the resource needs before it may start. */
   readonly requires: "nothing" | "quorum" | "fencing" | "unfencing";
   /** A live migration that has begun but not completed. */
   partialMigration: { readonly source: SchedulerNode; readonly target: SchedulerNode } | null;
-  /** The source nodes of dangling migrations, on which the resource must still be stopped. */
+  /**
+   * The source nodes of live migrations that reached their target but were not followed by a stop
+   * on the source. The resource must still be stopped there.
+   */
   readonly danglingMigrations: SchedulerNode[];
   /** The node to which shutdown-lock binds the resource, or null. */
   lockedTo: SchedulerNode | null;
@@ -176,7 +185,9 @@ export interface NotificationPseudoActions {
 
 /** A location constraint, resolved to node scores. */
 export interface LocationScores {
-  /** The name of the score component: `location ID`, or `health`. */
+  /**
+   * The label that `hb explain` shows for this score: `location ID`, or `health` for node health.
+   */
   readonly name: string;
   readonly aim?: PlannerLocation["aim"];
   readonly onlyIfEligible?: PlannerLocation["onlyIfEligible"];

@@ -4,8 +4,8 @@ import { childrenOf, type NodeScores, type Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
 /**
- * Marks a node on which the resource is not allowed, because no constraint names it
- * (symmetric-cluster = false).
+ * A sentinel in a score array for a node on which the resource is not allowed, because no
+ * constraint names that node (symmetric-cluster = false).
  */
 export const ABSENT = -0x8000_0000;
 
@@ -30,7 +30,7 @@ export function addScore(
   parts?.push({ node: node.name, name, score });
 }
 
-/** Calls `addScore` for every node. */
+/** Adds a score on every node to a resource and to all its children. */
 export function addScoreEverywhere(
   resource: Resource,
   nodes: readonly SchedulerNode[],

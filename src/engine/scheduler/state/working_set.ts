@@ -12,7 +12,7 @@ export interface WorkingSet {
   readonly input: SchedulerInput;
   readonly nodes: readonly SchedulerNode[];
   readonly nodeByName: ReadonlyMap<string, SchedulerNode>;
-  /** Top-level resources, orphans last. */
+  /** The top-level resources. Orphaned resources come last. */
   readonly resources: Resource[];
   /** All resources by id, instances included (`rsc:0`). */
   readonly byId: Map<string, Resource>;
@@ -28,6 +28,9 @@ export interface WorkingSet {
   readonly quorum: boolean;
   /** Whether to record the named components of scores, and `scoreLines`. */
   readonly collectScores: boolean;
-  /** The lines of `crm_simulate -s`, in its order. Empty unless collected. */
+  /**
+   * The node scores in the output format and order of `crm_simulate -s`. Empty unless
+   * `collectScores` is set.
+   */
   readonly scoreLines: string[];
 }

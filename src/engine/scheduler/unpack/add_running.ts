@@ -35,7 +35,8 @@ export function addActiveNode(working: WorkingSet, resource: Resource, node: Sch
 }
 
 /**
- * Cleanly offline nodes do not count. Unclean nodes count only if the resource requires fencing.
+ * Whether the resource is active on more than one node. Offline nodes count only if they are
+ * unclean and the resource requires fencing.
  */
 function isMultiplyActive(resource: Primitive): boolean {
   const fenced = needsFencing(resource);

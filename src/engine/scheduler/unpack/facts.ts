@@ -21,8 +21,9 @@ import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addActiveNode } from "./add_running.ts";
 
 /**
- * Unpacks the facts of online nodes first, so that their clone instances get the lowest numbers.
- * With fencing or shutdown locks, all facts are unpacked in recorded order instead.
+ * Applies each node's recorded resource states to the working set. Online nodes come first, so that
+ * their clone instances get the lowest numbers. With fencing or shutdown locks, the recorded order
+ * is used instead.
  */
 export function unpackFacts(working: WorkingSet): void {
   const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
@@ -86,8 +87,9 @@ function noteRecurring(
 }
 
 /**
- * Stores a fact, merged with any earlier one for the node. An instance can have two histories
- * there, under its current and an earlier number.
+ * Stores the resource's state on a node, merged with any state already stored for that node. A
+ * clone instance can have two operation histories there, under its current and an earlier instance
+ * number.
  */
 function noteFact(resource: Primitive, fact: ResourceFact, node: SchedulerNode): void {
   const known = resource.facts.get(node.index);
@@ -144,7 +146,10 @@ function notePending(resource: Primitive, task: string, node: SchedulerNode): vo
   resource.pendingNode = node;
 }
 
-/** A failure can force a resource's next role, and a later success clears it. */
+/**
+ * Applies the next role that a failure on this node forces on the resource, or clears it if a later
+ * operation has succeeded.
+ */
 function noteNextRole(resource: Primitive, fact: ResourceFact): void {
   if (fact.nextRoleCleared) {
     resource.nextRole = "unknown";
@@ -218,7 +223,7 @@ function applyResourceState(
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
-    // A stopped instance releases its recorded number.
+    // A stopped clone instance gives up the instance number under which its history was recorded.
     resource.recordedAs = null;
   } else {
     for (const action of resource.actions) {

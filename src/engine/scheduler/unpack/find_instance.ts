@@ -13,7 +13,10 @@ import {
 import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addCloneInstance } from "./resources.ts";
 
-/** Returns null if no such resource is configured. */
+/**
+ * Finds the resource or clone instance that a name in a node's operation history refers to. Returns
+ * null if no such resource is configured.
+ */
 export function findResourceByHistoryName(
   working: WorkingSet,
   recorded: string,
@@ -71,8 +74,8 @@ function instanceOn(
 }
 
 /**
- * Whether using this instance for an offline or unclean node would prevent another node from
- * starting it.
+ * Whether this clone instance would be wasted on an offline or unclean node, because a healthy node
+ * could otherwise start it.
  */
 function isWasted(
   working: WorkingSet,

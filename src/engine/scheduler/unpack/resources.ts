@@ -84,7 +84,8 @@ function unpackClone(w: WorkingSet, input: CloneInput): Clone {
   // Clones default to a stickiness of 1, so that instances do not swap nodes needlessly.
   const meta = { ...own, globallyUnique: unique, stickiness: own.stickiness ?? 1 };
   const cloneMax = meta.cloneMax ?? Math.max(1, w.nodes.length);
-  // A clone that is forced to be anonymous has at most one instance per node.
+  // If the clone is configured as globally unique but its agent does not support that, it becomes
+  // anonymous and has at most one instance per node.
   const limit = own.globallyUnique && !unique ? w.nodes.length : Infinity;
   const clone: Clone = enlist(w, {
     ...baseOf(w, input, meta, null),
@@ -97,7 +98,7 @@ function unpackClone(w: WorkingSet, input: CloneInput): Clone {
     cloneNodeMax: unique ? meta.cloneNodeMax : Math.min(1, meta.cloneNodeMax),
     notifications: { start: null, stop: null, promote: null, demote: null },
   });
-  // Even with clone-max = 0 there is one instance, to represent a copy that is found running.
+  // Create one instance even with clone-max = 0, in case the resource is found running somewhere.
   for (let number = 0; number < Math.max(1, clone.cloneMax); number += 1) {
     addCloneInstance(w, clone);
   }

@@ -5,7 +5,10 @@ import { unpackResources } from "./resources.ts";
 import { unpackFacts } from "./facts.ts";
 import { fenceAction } from "../graph/mod.ts";
 
-/** With `collectScores`, the named components of every score are recorded, which is slower. */
+/**
+ * Builds the working set for one scheduler run. With `collectScores`, the run also records the
+ * named components of every score, which is slower.
+ */
 export function unpack(input: SchedulerInput, collectScores = false): WorkingSet {
   const nodes = unpackNodes(input);
   const { fencingEnabled, watchdogFencing } = input.options;
@@ -32,8 +35,8 @@ export function unpack(input: SchedulerInput, collectScores = false): WorkingSet
 }
 
 /**
- * Creates optional fencing actions for unclean nodes that have been seen. Unseen nodes are handled
- * later (startup-fencing).
+ * Creates optional fencing actions for the unclean nodes that have been seen since the cluster
+ * started. The fencing of nodes that were never seen (startup-fencing) is scheduled later.
  */
 function noteUnclean(working: WorkingSet): void {
   for (const node of working.nodes) {

@@ -20,7 +20,10 @@ const TWO = [aNode("n1"), aNode("n2")];
 const MONITOR = { name: "monitor", interval: 10_000, role: null };
 const FENCING = { ...DEFAULT_CLUSTER_OPTIONS, fencingEnabled: true, watchdogFencing: true };
 
-/** Creates the actions with resource `r` assigned to `place`, or unassigned if that is null. */
+/**
+ * Runs the action creation stages with the test resource `r` assigned to the node `place`, or to no
+ * node if that is null.
+ */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
   const working = unpack(input);
   clearPastFailures(working);
@@ -132,7 +135,7 @@ Deno.test("a node's shutdown is scheduled together with the move of its resource
   assertEquals(needed(working), ["stop n1", "start n2", "do_shutdown n1"]);
 });
 
-Deno.test("newAction reuses an existing action, and a required action stays required", () => {
+Deno.test("newAction reuses an existing action, and never makes a required action optional again", () => {
   const working = unpack(aCluster(TWO, [aPrimitive("r")], []));
   const resource = working.byId.get("r") as Primitive;
   const [node = null] = working.nodes;

@@ -133,8 +133,8 @@ const withArbitraryPingReach = (known: ClusterNodeState): fc.Arbitrary<ClusterNo
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
 /**
- * With `calm`, no resource has a pending operation, a failed stop or an unknown state, and no node
- * is pending.
+ * Generates a planner input with a random cluster state. With `calm`, no resource has a pending
+ * operation, a failed stop or an unknown state, and no node is pending.
  */
 export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
   fc.integer({ min: 1, max: 4 }).map(nodes).chain((names) =>

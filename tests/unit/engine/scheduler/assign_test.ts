@@ -47,7 +47,7 @@ Deno.test("resources without preferences are spread evenly, with node names brea
   ]);
 });
 
-Deno.test("a dependent's preferences are scaled by its own colocation score, not by the whole chain", () => {
+Deno.test("in a chain of colocations, a resource's node preferences are scaled only by its own colocation's score", () => {
   const input = withConstraints(
     aCluster(THREE, ["a", "b", "c"].map((id) => aPrimitive(id)), []),
     {
@@ -61,7 +61,7 @@ Deno.test("a dependent's preferences are scaled by its own colocation score, not
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("a group's first member follows its primaries, and its last member gets its dependents' scores", () => {
+Deno.test("a group's first member gets the scores of the group's colocation primaries, and its last member those of its dependents", () => {
   const input = withConstraints(
     aCluster(
       THREE,

@@ -47,7 +47,7 @@ Deno.test("a resource colocated with a group starts on the group's node", () => 
   assertEquals(blocked, []);
 });
 
-Deno.test("a colocated resource waits until the group's first member has been probed on their node", () => {
+Deno.test("a resource colocated with a group waits until the group's first member has been probed on the target node", () => {
   assertEquals(planOf(tied("n1: vip=unknown", "n2 standby")), {
     starts: [],
     blocked: [

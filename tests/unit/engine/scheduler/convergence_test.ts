@@ -27,7 +27,10 @@ function assertConverges(seed: number, picks: readonly number[]): void {
 const cluster = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 
-/** Execution orders: whole plans first, then several orders that replan after each action. */
+/**
+ * The orders in which tests execute actions. An empty list executes whole plans; in the others,
+ * each number picks the one ready action to run before replanning.
+ */
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 
 Deno.test("plans converge if each is executed completely", () => {
@@ -106,7 +109,7 @@ function chainOfPromotions(): ScheduleInput {
   };
 }
 
-Deno.test("a resource that the next plan would stop is not started, and is reported as blocked", () => {
+Deno.test("a resource is reported as blocked instead of being started if the next plan would stop it again", () => {
   const input = chainOfPromotions();
   const { actions, blocked } = schedule(input);
   assertEquals(actions.map(({ id }) => id), []);

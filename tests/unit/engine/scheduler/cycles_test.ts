@@ -1,4 +1,7 @@
-/** Only hb's own successful actions form a cycle, and a paused plan is retried with back-off. */
+/**
+ * Tests the detection of scheduling cycles, in which hb's own successful actions lead back to an
+ * earlier state. Such a plan is paused and then retried with back-off.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
@@ -14,7 +17,10 @@ import { parseScheduleScenario } from "./story.ts";
 const GROUP = "group web: vip nginx prefer n1";
 const BASE = parseScheduleScenario([GROUP, "n1:", "n2:"]);
 
-/** The nodes never report the wanted definition of nginx, so every restart calls for another one. */
+/**
+ * Builds a cluster state in which the nodes never report the configured definition of nginx, so
+ * that every restart leads to another one.
+ */
 const stateOf = (...nodes: readonly string[]): ScheduleInput => ({
   ...BASE,
   definitions: Object.fromEntries([["nginx", "unreachable"]]),
@@ -32,7 +38,7 @@ const planThrough = (
   states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
     .at(-1) as Transition;
 
-Deno.test("a cycle pauses in the state with the most running resources, and the reason suggests a cleanup", () => {
+Deno.test("a scheduling cycle pauses in the state with the most running resources, and its message suggests hb cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);
@@ -40,11 +46,11 @@ Deno.test("a cycle pauses in the state with the most running resources, and the 
   assertMatch(reasonText(blocked[0]!.reason), /^scheduling cycle: .* 30s\..*hb cleanup web$/);
 });
 
-Deno.test("a cycle is detected even if a node's report is briefly missing", () => {
+Deno.test("a scheduling cycle is detected even if a node's report is briefly missing", () => {
   assert(isPausedByCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
-Deno.test("a lost node, a failure or an unplanned stop is not part of a cycle", () => {
+Deno.test("returning to an earlier state after a lost node, a failure or an unplanned stop does not count as a scheduling cycle", () => {
   const gone = stateOf("n1: vip", "n2 offline");
   const pending = stateOf("n1: vip", "n2 pending");
   const failed = stateOf("n1: vip nginx=failed 1", "n2:");
@@ -54,7 +60,7 @@ Deno.test("a lost node, a failure or an unplanned stop is not part of a cycle", 
   }
 });
 
-Deno.test("the pause doubles with each retry, and an external change resets it", () => {
+Deno.test("the pause after a scheduling cycle doubles with each retry, and an external change resets it", () => {
   const planner = new Planner();
   let now = instant(0);
   planThrough([WHOLE], planner);
@@ -70,7 +76,7 @@ Deno.test("the pause doubles with each retry, and an external change resets it",
   assertEquals(planner.deadline(now), later(now, 30_000));
 });
 
-Deno.test("retryNow ends a cycle pause early", () => {
+Deno.test("retryNow ends the pause after a scheduling cycle early", () => {
   const planner = new Planner();
   assert(isPausedByCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
   planner.retryNow(instant(0));

@@ -1,4 +1,4 @@
-/** The stops that end a split brain follow the order constraints. */
+/** Tests that the stops of extra copies after a split brain follow the order constraints. */
 import { assertEquals } from "@std/assert";
 import { type OrderConstraint, resourceId } from "../../../../src/model/mod.ts";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
@@ -15,7 +15,10 @@ const order = (first: string, then: string): OrderConstraint => ({
   requireAll: true,
 });
 
-/** The actions that begin immediately if n1 keeps everything and n2 runs `duplicates`. */
+/**
+ * Returns the actions that begin immediately after a split brain, if n1 keeps all resources and n2
+ * also runs those in `duplicates`.
+ */
 function firstActions(duplicates: string): readonly string[] {
   const input = parseScheduleScenario([
     ...["disk", "db", "app"].flatMap((name) => [`resource ${name}`, `kept ${name} n1`]),
@@ -28,7 +31,7 @@ function firstActions(duplicates: string): readonly string[] {
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
 
-Deno.test("a planned stop waits for the stop of a duplicate that depends on it", () => {
+Deno.test("after a split brain, a resource's stop waits for the stop of an extra copy that depends on it", () => {
   const input = parseScheduleScenario([
     "resource disk",
     "resource db",
@@ -44,7 +47,7 @@ Deno.test("a planned stop waits for the stop of a duplicate that depends on it",
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
 });
 
-Deno.test("the stop of a duplicate waits for the planned stop of its dependent", () => {
+Deno.test("after a split brain, the stop of an extra copy waits for the stop of a resource that depends on it", () => {
   for (const db of ["db", "db=busy stop"]) {
     const input = parseScheduleScenario([
       "resource disk",
@@ -63,7 +66,7 @@ Deno.test("the stop of a duplicate waits for the planned stop of its dependent",
   }
 });
 
-Deno.test("after a split brain, a duplicate stops only after the duplicates that depend on it", () => {
+Deno.test("after a split brain, an extra copy stops only after the extra copies that depend on it", () => {
   assertEquals(firstActions("disk db app"), ["stop app n2"]);
   assertEquals(firstActions("disk app"), ["stop app n2"]);
   assertEquals(firstActions("disk db"), ["stop db n2"]);

@@ -40,7 +40,10 @@ function done(
   }
 }
 
-/** The cluster after these ready actions of plan number `serial` have succeeded. */
+/**
+ * Returns the cluster state after `actions` have succeeded. They belong to `plan`, whose sequence
+ * number is `serial`.
+ */
 function after(
   input: ScheduleInput,
   actions: readonly PlannedAction[],

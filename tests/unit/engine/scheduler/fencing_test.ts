@@ -77,7 +77,7 @@ Deno.test("during fencing, clone instances on other nodes keep running and no in
   assertEquals(plan(input), ["fence n1"]);
 });
 
-Deno.test("a clone's only instance starts after every node has reported it stopped", () => {
+Deno.test("a clone with max = 1 starts its instance only after every node has reported it stopped", () => {
   const config = clusterConfig({
     nodes: 2,
     alone: ["db"],

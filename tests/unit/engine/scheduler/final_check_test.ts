@@ -1,4 +1,7 @@
-/** The final check withholds unsafe actions from plans that the tests have corrupted. */
+/**
+ * Tests that the planner's final safety check removes unsafe actions from deliberately corrupted
+ * plans.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -18,7 +21,10 @@ const cluster = (...lines: readonly string[]): ScheduleInput =>
 const IDLE = cluster("n1:", "n2:");
 const MOVING = cluster("n1 standby: vip nginx", "n2:");
 
-/** Asserts that the check fires in a way that the simulator notices, and returns the remaining actions. */
+/**
+ * Runs the final safety check on `actions`, asserts that it reports an unsafe plan and that
+ * `planViolations` notices this, and returns the ids of the remaining actions.
+ */
 function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };
   const checked = withholdUnsafeActions(plan, liveSchedulerInput(input), input);
@@ -27,26 +33,26 @@ function remaining(actions: readonly PlannedAction[], input: ScheduleInput): rea
   return checked.actions.map(({ id }) => id);
 }
 
-Deno.test("the final check returns a safe plan unchanged", () => {
+Deno.test("the planner's final safety check returns a safe plan unchanged", () => {
   const plan = schedule(MOVING);
   assertEquals(plan.actions.length, 4);
   assertStrictEquals(withholdUnsafeActions(plan, liveSchedulerInput(MOVING), MOVING), plan);
 });
 
-Deno.test("a start that does not wait for the stop is withheld with its dependents", () => {
+Deno.test("a start that does not wait for the stop on the old node is removed from the plan, together with its dependent actions", () => {
   const actions = schedule(MOVING).actions
     .map((action) => action.id === "start vip on n2" ? { ...action, after: [] } : action);
   assertEquals(remaining(actions, MOVING), ["stop nginx on n1", "stop vip on n1"]);
 });
 
-Deno.test("a start is withheld if another node may run the resource", () => {
+Deno.test("a start is removed from the plan if another node may be running the resource", () => {
   const peers = ["n1: vip", "n1: vip=unknown", "n1: vip=busy start", "n1 silent", "n1 unclean"];
   for (const peer of peers) {
     assertEquals(remaining(schedule(IDLE).actions, cluster("fencing", peer, "n2:")), [], peer);
   }
 });
 
-Deno.test("two starts of one resource are both withheld", () => {
+Deno.test("if a plan starts one resource on two nodes, both starts are removed", () => {
   const { actions } = schedule(IDLE);
   const second = { ...actions[0]!, id: "start vip on n1", node: nodeName("n1") };
   assertEquals(remaining([...actions, second], IDLE), []);

@@ -20,8 +20,8 @@ const LEFT: ResourceReport = { ...STOPPED, migration: { kind: "to", node: N2 } }
 const RUNS: ResourceReport = { ...STOPPED, state: "started", startedFor: 1000 };
 
 /**
- * A three-node cluster in which an administrator moves `vm` from n1 to n2. `here` and `there` are
- * their reports.
+ * A three-node cluster in which an administrator moves `vm` from n1 to n2. `here` is n1's report of
+ * `vm`, and `there` is n2's.
  */
 function moved(here: ResourceReport, there: ResourceReport): ScheduleInput {
   const input = parseScheduleScenario(["resource vm", "n1", "n2", "n3", "move vm n2"]);
@@ -120,7 +120,7 @@ Deno.test("a migrated resource is stopped on the source if the target has since 
   assertEquals(plan(moved(here, there))[0], "stop n1");
 });
 
-Deno.test("a resource restarts instead of migrating if its prerequisite needs its capacity", () => {
+Deno.test("a resource is restarted instead of live-migrated if a resource that must start first needs its capacity", () => {
   const input = moved(RUNS, STOPPED);
   const story = parseScheduleScenario([
     "resource vm",

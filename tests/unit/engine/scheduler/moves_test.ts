@@ -51,12 +51,15 @@ function afterMove(
   const planned = (transition: Transition) => {
     settings = settleMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
-  // Further plans may follow the one that ends the move.
+  // Run a second round, because more plans may follow the one that completes the move.
   const arrived = executeUntilIdle(idleCluster, picks, { beforePlan: asked, planned });
   return activeNodeOf(unit, executeUntilIdle(arrived, picks, { beforePlan: asked, planned }).nodes);
 }
 
-/** Returns whether the unit arrived. Constraints or a standby target can forbid a move. */
+/**
+ * Moves a unit of a random cluster to another node, and returns whether it arrived there.
+ * Constraints or a target in standby can prevent that.
+ */
 function arrives(seed: number, which: number, picks: readonly number[]): boolean {
   const drawn = randomCluster(seed);
   fc.pre(drawn !== null);
@@ -76,7 +79,7 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("a move that succeeds with whole plans also succeeds with replanning after each action", () => {
+Deno.test("a move that succeeds if each plan is executed completely also succeeds with replanning after each action", () => {
   let arrived = 0;
   const options = fuzzRuns(100);
   fc.assert(

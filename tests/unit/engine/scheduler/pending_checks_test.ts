@@ -10,7 +10,10 @@ import {
 } from "../../../../src/engine/scheduler/mod.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
-/** The state of the check on a node. With "booting", the virtual IP is not probed either. */
+/**
+ * The state of the health check resource on a node; "0" and "1" are its results. With "booting",
+ * neither the check nor the virtual IP has been probed.
+ */
 type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
 
 /** A cluster whose virtual IP prefers n1 and is banned from nodes that match `rule`. */
@@ -71,7 +74,7 @@ const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>
   );
 
 for (const rule of ["chk eq 0", "chk ne 1"]) {
-  Deno.test(`a virtual IP waits for the first check result: ${rule}`, () => {
+  Deno.test(`a virtual IP with the location rule "${rule}" waits for the health check's first result`, () => {
     for (const pending of ["booting", "unprobed", "stopped", "starting"] as const) {
       for (const active of ["n1", "n2", null]) {
         assertEquals(vipActions(rule, [pending, "1"], active), [], `${pending}, on ${active}`);
@@ -81,13 +84,13 @@ for (const rule of ["chk eq 0", "chk ne 1"]) {
     assertEquals(vipActions(rule, ["0", "1"], null), ["start vip on n2"]);
   });
 
-  Deno.test(`a forecast assumes that a new check passes: ${rule}`, () => {
+  Deno.test(`a forecast assumes that a health check without a result passes, with the location rule "${rule}"`, () => {
     const { outcome } = forecast(cluster(rule, ["stopped", "stopped"], null));
     assertEquals(outcome.nodes[0]?.resources?.[resourceId("vip")]?.state, "started");
   });
 }
 
-Deno.test("a virtual IP does not wait for a check that is disabled or depends on it", () => {
+Deno.test("a virtual IP does not wait for a health check that is disabled or that itself depends on the virtual IP", () => {
   for (
     const more of [
       'target_role = "stopped"',

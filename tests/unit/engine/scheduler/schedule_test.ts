@@ -72,7 +72,10 @@ function after(
 
 const sizeOf = (record: object): number => Object.keys(record).length;
 
-/** A valid partial execution of a plan. `picks` selects the next ready action at each step. */
+/**
+ * Returns the first actions of one valid execution order of the plan. Each number in `picks`
+ * selects the next action among those that are ready.
+ */
 function prefix({ actions }: Transition, picks: readonly number[]): readonly PlannedAction[] {
   const begun: PlannedAction[] = [];
   for (const pick of picks) {
@@ -98,7 +101,7 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   return { ...input, moves: Object.fromEntries(moves) };
 }
 
-Deno.test("every plan passes the plan checker", () => {
+Deno.test("no plan for a random cluster state violates the invariants in planViolations", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
       assertEquals(planViolations(schedule(input), input), []);
@@ -141,10 +144,12 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       // After a move or a split brain, a unit may move again to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
-      // A multiply active unit moves only after its duplicates have stopped.
+      // Skip cases with both a split brain and a move, because the unit moves only after its extra
+      // copies have stopped.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
-      // The scheduler sees a copy as a start, which can wait for a node that cannot be fenced. The
-      // group then needs a second plan. The next test checks that the plans converge.
+      // Skip extra copies of `overlap` resources in clusters with an unclean node. The scheduler
+      // plans a start for such a copy, which may wait for a node that cannot be fenced, so the
+      // group needs a second plan. The next test checks that those plans converge.
       const hasCopies = overlapCopiesIn(input, overlappingUnits(input)).length > 0;
       fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = schedule(input);

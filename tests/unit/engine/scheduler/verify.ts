@@ -57,7 +57,10 @@ export function planViolations(transition: Transition, input: ScheduleInput): re
   ];
 }
 
-/** Groups and resources that do not depend on each other always converge. */
+/**
+ * Reports units that are paused for a scheduling cycle although no resources depend on each other,
+ * in which case no cycle is possible.
+ */
 function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
   const { clones, colocations, colocationSets, orders, orderSets, options } = config;
   const ties = [clones, colocations, colocationSets, orders, orderSets];
@@ -115,8 +118,8 @@ const ACTIVATIONS: ReadonlySet<PlannedAction["kind"]> = new Set([
 ]);
 
 /**
- * Checks that actions go only to members that can run them, and that starts have quorum if they
- * need it.
+ * Checks that an action goes only to a cluster member that can run it, and that a start has quorum
+ * if it needs it.
  */
 function misplaced(action: PlannedAction, input: ScheduleInput): readonly string[] {
   const { nodes, quorum, config } = input;
@@ -289,7 +292,8 @@ const instanceLimitViolations = (
   resourceInstancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
-    // An overlapping resource is stopped on its old node when that node accepts actions again.
+    // A resource with `overlap` may exceed its limit, because it is stopped on its old node only
+    // when that node accepts actions again.
     if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
     const copies = clone === null || clone.unique ? 1 : clone.max;
     const promoted = clone?.promoted?.max ?? 0;
