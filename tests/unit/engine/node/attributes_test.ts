@@ -199,7 +199,8 @@ Deno.test("saved or received attributes that exceed the size limit are dropped a
     excess.join(),
     /a5, and 204 more: the attributes of a node are limited to 65536 bytes/,
   );
-  // Each node's writes stay within the limit, but together they exceed it.
+  // n1 and n2 each write attributes for n3 that fit within the size limit, but together they exceed
+  // it.
   assertEquals(setNamed(rig, N3, "mine", "1".repeat(4000)), null);
   for (const from of [N1, N2]) {
     for (let at = 0; at < 9; at++) {
@@ -219,7 +220,7 @@ Deno.test("saved or received attributes that exceed the size limit are dropped a
   assertEquals(rig.reports(N3).filter(({ kind }) => kind === "excess").length, 1);
 });
 
-Deno.test("a report contains only the attribute that has changed", () => {
+Deno.test("a node's incremental report contains only the attribute that has changed", () => {
   const rig = settled();
   for (let at = 0; at < 10; at++) setNamed(rig, N1, `x${at}`, "y".repeat(100));
   rig.run(1000);

@@ -1,4 +1,4 @@
-/** A shutdown ends although the DC cannot stop every resource. */
+/** A node's shutdown completes even if the DC cannot stop every resource. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, resourceId } from "../../../../src/model/mod.ts";
@@ -12,7 +12,7 @@ const ON_N1 = ['agent = "ocf:heartbeat:Dummy"', 'prefer = ["n1"]'];
 const order = (first: string, then: string, ...more: readonly string[]): string =>
   [`[[order]]\nfirst = "${first}"\nthen = "${then}"`, ...more].join("\n");
 
-/** Returns the duration of the shutdown. */
+/** Shuts down hb on the node, and returns how long that took. */
 function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
   rig.sendInput(name, { kind: "leave" });
   const took = rig.until(() => !rig.daemons.has(name), timeout);
@@ -30,7 +30,8 @@ Deno.test("a shutdown leaves a resource whose stop fails running, along with the
     assert(shutDown(rig, n1) < 1000);
     assertMatch(logOf(rig, n1), /failed stop: app may still be running.*keep running.*: vip\b/);
     assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [1]);
-    // A restarted peer has lost the final report, and must still not start a second instance.
+    // After its restart, n2 no longer has n1's final report. It must still not start a second
+    // instance.
     rig.run(2000);
     rig.kill(n2);
     rig.start(n2);
@@ -64,7 +65,7 @@ Deno.test("a shutdown waits for a slow stop on another node that must come first
   assertEquals(rig.effects(n1, "report").filter(({ event }) => event.kind === "releasing"), []);
 });
 
-Deno.test("the last node stops an address whose order constraints cannot be satisfied", () => {
+Deno.test("the last node stops a resource at shutdown even if the DC cannot satisfy its order constraints", () => {
   const rig = Rig.settled({
     nodes: 2,
     alone: ["db", "front"],
@@ -91,7 +92,7 @@ Deno.test("the last node stops an address whose order constraints cannot be sati
   assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [0]);
 });
 
-Deno.test("a shutdown stops a failed resource whose on_fail blocks the DC", () => {
+Deno.test("a shutdown stops a failed resource that the DC leaves alone because of on_fail = block", () => {
   const blocks = 'operation = [{ name = "monitor", interval = "1s", on_fail = "block" }]';
   const rig = Rig.settled({ nodes: 2, alone: ["app"], resource: { app: [...ON_N1, blocks] } });
   rig.host(n1).running.delete(resourceId("app"));

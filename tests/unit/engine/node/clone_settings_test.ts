@@ -23,7 +23,7 @@ Deno.test("a unique clone of a group runs as an anonymous clone if one member is
   assertEquals(placement(rig), ["db,app", "db,app", "db,app"]);
 });
 
-Deno.test("prefer of a cloned resource places the clone, unless the clone is unique", () => {
+Deno.test("`prefer` on a cloned resource decides where the clone runs, unless the clone is unique", () => {
   const app = service("ocf:heartbeat:Dummy", 'prefer = ["n3"]');
   const placed = (...keys: readonly string[]) =>
     placement(Rig.settled({ nodes: 3, more: [app, clone("app", "max = 1", ...keys)] }));

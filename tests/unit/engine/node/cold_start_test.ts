@@ -1,4 +1,7 @@
-/** A cold start of many nodes, in which every node lacks all other reports at the same time. */
+/**
+ * A cold start of many nodes, in which each node needs the reports of all the others at the same
+ * time.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertLess } from "@std/assert";
 import { clusterConfig } from "../../../support/cluster_config.ts";

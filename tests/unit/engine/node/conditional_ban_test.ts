@@ -1,4 +1,7 @@
-/** A conditional ban is a compare-and-set across the cluster. */
+/**
+ * A conditional ban is created only if no ban with its id exists: a compare-and-set across the
+ * cluster.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
@@ -30,7 +33,7 @@ const send = (rig: Rig, node: NodeName): void =>
 const allowed = (rig: Rig, node: NodeName): readonly NodeName[] | undefined =>
   engineOf(rig, node).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("exactly one of two racing nodes creates a ban, and its ban remains", () => {
+Deno.test("if two nodes create a conditional ban with the same id concurrently, exactly one succeeds and all nodes keep its ban", () => {
   for (const [first, second] of [[N1, N2], [N2, N1], [N2, N3]] as const) {
     for (const gap of [0, 2]) {
       const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -47,7 +50,7 @@ Deno.test("exactly one of two racing nodes creates a ban, and its ban remains", 
   }
 });
 
-Deno.test("the unconfirmed ban of an isolated node does not overwrite a confirmed ban", () => {
+Deno.test("a conditional ban that an isolated node could not replicate does not overwrite the one that the majority acknowledged", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const winners: NodeName[] = [];
   rig.onEffect = (node, effect) => {
@@ -65,7 +68,7 @@ Deno.test("the unconfirmed ban of an isolated node does not overwrite a confirme
   for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
 });
 
-Deno.test("the CIB omits a ban that only this node has stored", async () => {
+Deno.test("`cibadmin -Q` omits a conditional ban that only this node has stored", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const constraints = () => hb(rig, N3, "tool cibadmin -Ql -o constraints");
   const configured = await constraints();
@@ -74,7 +77,7 @@ Deno.test("the CIB omits a ban that only this node has stored", async () => {
   assertEquals(await constraints(), configured);
 });
 
-Deno.test("a conditional ban can be repeated, but not overwritten", () => {
+Deno.test("a create-if-absent ban succeeds again with the same content, but is refused with the same id and other content", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
     null,
@@ -83,14 +86,14 @@ Deno.test("a conditional ban can be repeated, but not overwritten", () => {
   assertMatch(submitRequest(rig, N3, onlyOn(N3)) ?? "", /another request/);
 });
 
-Deno.test("a ban that exceeds the size of a setting is refused, and later commands work", () => {
+Deno.test("a ban that exceeds the size limit of a runtime setting is refused, and later commands work", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const hosts = nodes(31).map((name) => name.padEnd(200, "x") as NodeName);
   assertMatch(submitRequest(rig, N2, { ...onlyOn(N2), nodes: [N2, ...hosts] }) ?? "", /too long/);
   assertEquals(submitRequest(rig, N2, onlyOn(N2)), null);
 });
 
-Deno.test("a handler's promotion ban survives the removal and rollback of its clone", () => {
+Deno.test("a fence-peer handler's ban on promotion survives if its clone is removed from the configuration and added again", () => {
   const plain = { nodes: 2, alone: ["drbd"] };
   const cloned = { ...plain, more: ['[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true'] };
   const rig = Rig.settled(cloned);
@@ -109,7 +112,10 @@ Deno.test("a handler's promotion ban survives the removal and rollback of its cl
   assertEquals([submitRequest(rig, N1, clear), allowed(rig, N2)], [null, undefined]);
 });
 
-/** The node receives the replies to its first heartbeat, but its later messages are lost. */
+/**
+ * Requests a conditional ban on `node`, and isolates that node so that it stores the ban but no
+ * peer receives it.
+ */
 function storeAndIsolate(rig: Rig, node: NodeName): void {
   send(rig, node);
   for (const peer of rig.names) rig.network.cut(node, peer);

@@ -62,7 +62,8 @@ for (const [what, shape, change] of CHANGES) {
         if (shape.nodes === 2) cluster.splitBrains.length = 0;
         cluster.rig.run(40_000);
         if (shape.nodes > 2) assertEquals(cluster.splitBrains, []);
-        // A partition at the moment of the change may separate the old majority from the new one.
+        // Check availability only if the change had time to complete. A partition during the change
+        // may leave no side with both the old and the new majority.
         if (wait > 0) assert(cluster.rig.names.some((name) => cluster.rig.runsOn(name).length > 0));
       });
     }
@@ -133,7 +134,7 @@ Deno.test("after a third node is added one reload at a time, isolating the activ
   assert([other!, n3].some((name) => cluster.rig.runsOn(name).length > 0));
 });
 
-Deno.test("added nodes that outnumber the running ones start nothing until those have loaded the change", () => {
+Deno.test("added nodes that outnumber the existing ones start nothing until the existing nodes have loaded the new configuration", () => {
   const cluster = new ReconfigurationRig({ nodes: 5, ...WEB }, 2, (five) => ({
     ...five,
     nodes: five.nodes.slice(0, 2),
@@ -178,7 +179,7 @@ Deno.test("a restarted daemon keeps the saved quorum configuration until all nod
   assertEquals([cluster.wasStopped, cluster.splitBrains], [false, []]);
 });
 
-Deno.test("a proposed change is withdrawn if the file is reverted before all nodes have loaded it", () => {
+Deno.test("a proposed quorum change is withdrawn if cluster.toml is reverted before all nodes have loaded it", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const [one] = cluster.others;
   cluster.reload({ ...cluster.config, ...SLOW }, one!);
@@ -210,7 +211,7 @@ Deno.test("the active node becomes a witness only after it has stopped its resou
   assert(cluster.others.some((name) => rig.runsOn(name).length > 0));
 });
 
-Deno.test("a node that missed one change takes part in the next", () => {
+Deno.test("a node that missed one quorum configuration change takes part in the next", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, others: [away, there], activeNode, config } = cluster;
   rig.sendInput(away!, { kind: "leave" });
@@ -280,10 +281,11 @@ Deno.test("a node with an outdated quorum configuration starts nothing even afte
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("a change that one node reverts is still activated by peers that missed the withdrawal", () => {
+Deno.test("a quorum change that one node reverts is still activated by peers that missed the revert", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
-  // The DC detects the agreement, so it must not be the node that is isolated.
+  // The DC decides when all nodes have loaded the change, so the node to isolate must not be the
+  // DC.
   const { coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
   const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };
@@ -329,7 +331,7 @@ Deno.test("two nodes that start with different deadtimes run no resources and lo
   assertEquals([n1, n2].flatMap((name) => rig.runsOn(name)), ["vip"]);
 });
 
-Deno.test("the status names the node that a change waits for, and no mismatch is logged meanwhile", () => {
+Deno.test("the status names the node that a quorum change waits for, and no configuration mismatch is logged meanwhile", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig } = cluster;
   const file = { ...cluster.config, ...SLOW, initdead: 30_000 };
@@ -357,7 +359,7 @@ Deno.test("the status names the node that a change waits for, and no mismatch is
   }
 });
 
-Deno.test("a node that missed a quorum change is outdated until it can install the file", () => {
+Deno.test("a node that missed a quorum change is reported as outdated until it can install the new cluster.toml", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, others: [away, stays], activeNode } = cluster;
   rig.sendInput(away!, { kind: "leave" });

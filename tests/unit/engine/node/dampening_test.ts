@@ -13,7 +13,7 @@ function set(rig: Rig, node: NodeName, value: string | null, delay?: Millis, via
   rig.run(50);
 }
 
-/** The values of n1, n2 and n3 in the planner's input on `node`. */
+/** Returns the attribute `pingd` of n1, n2 and n3, as the scheduler on `node` sees it. */
 const scheduled = (rig: Rig, node: NodeName = N1): string =>
   rig.daemons.get(node)!.node.clusterState(rig.now).nodes
     .map(({ attributes }) => attributes.pingd ?? "-").join(" ");
@@ -25,7 +25,7 @@ function connected(): Rig {
   return rig;
 }
 
-Deno.test("the scheduler never sees a change or deletion that is undone within the delay", () => {
+Deno.test("the scheduler never sees an attribute change or deletion that is undone within the dampening delay", () => {
   const rig = connected();
   set(rig, N1, null);
   set(rig, N2, "0");
@@ -36,7 +36,7 @@ Deno.test("the scheduler never sees a change or deletion that is undone within t
   assertEquals(rig.until(() => scheduled(rig) !== "1 1 1", 2 * DELAY), null);
 });
 
-Deno.test("dampened changes of several nodes reach the scheduler together", () => {
+Deno.test("dampened attribute changes of several nodes reach the scheduler together", () => {
   const rig = connected();
   set(rig, N1, "0", DELAY);
   rig.run(2000);
@@ -47,7 +47,7 @@ Deno.test("dampened changes of several nodes reach the scheduler together", () =
   assertEquals(scheduled(rig), "0 - 1");
 });
 
-Deno.test("a flapping node postpones another node's change by at most one more delay", () => {
+Deno.test("a flapping attribute postpones another node's dampened change by at most one more dampening delay", () => {
   const rig = connected();
   set(rig, N1, "0", DELAY);
   for (let second = 0; second < 10; second += 1) {
@@ -57,7 +57,7 @@ Deno.test("a flapping node postpones another node's change by at most one more d
   assertEquals(scheduled(rig), "0 11 1");
 });
 
-Deno.test("a delay of 0 applies a dampened value immediately, even if another node sets it", () => {
+Deno.test("a delay of 0 applies a dampened attribute value immediately, even if another node sets it", () => {
   const rig = connected();
   set(rig, N2, "0", DELAY, N3);
   assertEquals(scheduled(rig), "1 1 1");
@@ -65,7 +65,7 @@ Deno.test("a delay of 0 applies a dampened value immediately, even if another no
   assertEquals(scheduled(rig), "1 0 1");
 });
 
-Deno.test("a new DC continues the delay, and drops the values of the dead DC", () => {
+Deno.test("a new DC continues a running dampening delay, and drops the attributes of the dead DC", () => {
   const rig = connected();
   set(rig, N3, "0", 4 * DELAY);
   rig.crash(N1);

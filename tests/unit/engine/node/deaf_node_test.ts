@@ -1,4 +1,7 @@
-/** Two nodes, one of which receives nothing. Every test checks each step for a split brain. */
+/**
+ * Two nodes, one of which receives no packets. Every test checks continuously that there is no
+ * split brain.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -115,7 +118,7 @@ Deno.test("either daemon can restart while the standby is isolated", () => {
   keepsServing(rig, N1);
 });
 
-Deno.test("a node that boots isolated starts nothing and does not hold back its peer", () => {
+Deno.test("a node that boots isolated starts nothing and does not keep its peer from starting resources", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   reboot(rig, N2);
@@ -124,7 +127,7 @@ Deno.test("a node that boots isolated starts nothing and does not hold back its 
   takesOver(rig, N1);
 });
 
-Deno.test("a node that regains only its ping node waits for its peer to stop", () => {
+Deno.test("an isolated node that regains only its ping node delays its takeover until its peer has stopped the resources", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   keepsServing(rig, N1);
@@ -157,7 +160,7 @@ Deno.test("ping nodes do not delay a failover, even if both nodes have lost them
   }
 });
 
-Deno.test("the survivor keeps serving if its ping node fails later", () => {
+Deno.test("the surviving node keeps its resources if the ping node fails after the failover", () => {
   const rig = pair(PING);
   rig.crash(N1);
   takesOver(rig, N2);
@@ -165,7 +168,7 @@ Deno.test("the survivor keeps serving if its ping node fails later", () => {
   keepsServing(rig, N2);
 });
 
-Deno.test("if peer and ping node fail together, an operator's confirmation ends the isolation", () => {
+Deno.test("if the peer and the ping node fail together, the remaining node takes over only after hb fence confirm", () => {
   const rig = pair(PING);
   rig.crash(N1);
   losePing(rig, N2);
@@ -220,7 +223,7 @@ function record(rig: Rig): (duration: number) => void {
   };
 }
 
-Deno.test("a replay of an earlier generation does not delay a failover", () => {
+Deno.test("replayed heartbeats from the peer's earlier generation do not delay a failover", () => {
   const rig = pair();
   const replay = record(rig);
   rig.kill(N1);
@@ -234,7 +237,7 @@ Deno.test("a replay of an earlier generation does not delay a failover", () => {
 
 for (const isConfirmed of [false, true]) {
   const end = isConfirmed ? "an operator confirms" : "the recording repeats";
-  Deno.test(`a replay delays a rebooted node's takeover only until ${end}`, () => {
+  Deno.test(`replayed heartbeats delay a rebooted node's takeover only until ${end}`, () => {
     const rig = pair();
     const replay = record(rig);
     rig.crash(N1);
@@ -247,7 +250,7 @@ for (const isConfirmed of [false, true]) {
   });
 }
 
-Deno.test("a replay does not stop the survivor's resources", () => {
+Deno.test("replayed heartbeats of a crashed peer do not stop the surviving node's resources", () => {
   const rig = pair();
   const replay = record(rig);
   rig.crash(N1);

@@ -15,7 +15,10 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
   warntime: config.warntime * 2,
 });
 
-/** Sends both requests of a two-step apply. @returns the reply to the second. */
+/**
+ * Sends `giveFile`, which validates the new cluster.toml, and then `applyFile`. Returns the reply
+ * to `applyFile`.
+ */
 function apply(
   { rig }: ReconfigurationRig,
   on: ReconfigurationRig["activeNode"],

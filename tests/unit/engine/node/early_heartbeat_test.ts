@@ -1,6 +1,6 @@
 /**
- * The engine continues the generation of an early heartbeat that the daemon sent before the engine
- * started.
+ * The daemon sends one early heartbeat before its engine has started. The engine must continue with
+ * the same generation.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -88,19 +88,19 @@ function afterEchoOf(seq: number) {
   };
 }
 
-Deno.test("the engine continues the early heartbeat's generation with sequence number 2", () => {
+Deno.test("the engine's messages continue the generation of the daemon's early startup heartbeat, from sequence number 2", () => {
   const { said: sent } = afterEchoOf(1);
   assertEquals(sent.map(({ seq }) => seq), sent.map((_, index) => index + 2));
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));
 });
 
-Deno.test("a peer that echoes the early heartbeat is verified as alive", () => {
+Deno.test("a peer that acknowledges the daemon's early startup heartbeat is accepted as alive", () => {
   const { node, events } = afterEchoOf(1);
   assert(events.includes("peerAlive"), events.join());
   assert(!events.includes("putBack"));
   assertEquals(node.snapshot(later(NOW, 5)).generation, GENERATION);
 });
 
-Deno.test("a peer that echoes a datagram that was never sent is not accepted as alive", () => {
+Deno.test("a peer that acknowledges a datagram that was never sent is not accepted as alive", () => {
   assert(!afterEchoOf(100).events.includes("peerAlive"));
 });

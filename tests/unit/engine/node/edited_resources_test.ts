@@ -107,7 +107,7 @@ Deno.test("grouping, extending a group and cloning restart nothing", () => {
   }
 });
 
-Deno.test("a new resource disturbs no other while the nodes load the file in turn", () => {
+Deno.test("adding a resource disturbs no other resource while the nodes reload cluster.toml one by one", () => {
   const clone = '[[clone]]\nname = "all"\nof = "g"';
   const cases: readonly (readonly [Partial<ClusterShape>, Partial<ClusterShape>])[] = [
     [{}, { groups: ["g: a b c"] }],

@@ -1,4 +1,4 @@
-/** The engine's part in the transfer of events between nodes. */
+/** How the engine carries event log entries from one node to another. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -7,7 +7,7 @@ import { Rig, WEB } from "./rig.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
 
-Deno.test("a chunk of events is one encrypted datagram, which the receiver only forwards", () => {
+Deno.test("a chunk of the event log is sent as one encrypted datagram, which the receiving engine passes to its daemon without logging it", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const message: EventChunk = {
     kind: "events",

@@ -5,7 +5,7 @@ import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 const FAILBACK = ["stop db n2", "start db n1"];
 
-/** n1 has crashed, and n2 runs the database. */
+/** Returns a cluster in which n1 has crashed and n2 runs the database. */
 function failedOver(more: readonly string[] = []): ServiceRig {
   const rig = new ServiceRig({
     nodes: 2,

@@ -43,7 +43,7 @@ const failOn = (rig: ServiceRig, nodes: readonly NodeName[], result = BAD_GATEWA
   rig.check = (node) => nodes.includes(node) ? result : null;
 };
 
-Deno.test("a check that fails on the active node moves the service within three intervals", () => {
+Deno.test("a health check that fails on the active node moves the service within three check intervals", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster({ cluster: ["auto_failback = true"] });
     failOn(rig, [n1], result);
@@ -59,7 +59,7 @@ Deno.test("a check that fails on the active node moves the service within three 
   }
 });
 
-Deno.test("a node that failed in an earlier incident takes over in the next one", () => {
+Deno.test("a node whose health check failed earlier takes over when the check fails on the other node", () => {
   const rig = cluster();
   failOn(rig, [n1]);
   rig.during(5000);
@@ -67,7 +67,7 @@ Deno.test("a node that failed in an earlier incident takes over in the next one"
   assertEquals(rig.during(3000), move(n2, n1));
 });
 
-Deno.test("a check that fails everywhere tries each node once and keeps the service running", () => {
+Deno.test("if a health check fails on all nodes, the service is tried once on each node and then keeps running", () => {
   for (const limits of [[], ["migration_threshold = 1", 'failure_timeout = "5s"']]) {
     const rig = cluster({ nodes: 3, defaults: [TIMEOUT, ...limits] });
     failOn(rig, rig.names);
@@ -80,7 +80,7 @@ Deno.test("a check that fails everywhere tries each node once and keeps the serv
   }
 });
 
-Deno.test("/health and the headline report a service that runs but fails its check", () => {
+Deno.test("/health and the status headline report a service that runs but fails its health check", () => {
   const rig = cluster();
   failOn(rig, rig.names);
   rig.during(10_000);
@@ -103,7 +103,7 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   ]);
 });
 
-Deno.test("a shared outage that ends during the start on the standby leaves no warning", () => {
+Deno.test("a health check outage on all nodes leaves no warning if it ends while the service starts on the standby", () => {
   const rig = cluster();
   failOn(rig, rig.names, WARMING_UP);
   assertEquals(rig.during(15_000), move(n1, n2));
@@ -137,7 +137,7 @@ Deno.test("after a check has failed everywhere, a repaired standby is found with
   }
 });
 
-Deno.test("a standby whose start failed earlier gets one attempt when the check fails", () => {
+Deno.test("a standby whose start failed earlier gets one more start attempt when the health check fails on the active node", () => {
   for (const isRepaired of [true, false]) {
     const rig = new ServiceRig(SHAPE);
     const isBroken = (node: NodeName, { action, resource }: Operation) =>
@@ -150,7 +150,7 @@ Deno.test("a standby whose start failed earlier gets one attempt when the check 
   }
 });
 
-Deno.test("repeated attempts become rare and do not hold back dependent resources", () => {
+Deno.test("retries of a service that fails its health check everywhere become rare, and do not delay dependent resources", () => {
   const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
   failOn(rig, rig.names);
   rig.during(MINUTE);
@@ -163,14 +163,14 @@ Deno.test("repeated attempts become rare and do not hold back dependent resource
   assert(secondsDown <= starts, `the virtual IP was down for ${secondsDown} s`);
 });
 
-Deno.test("an expired certificate does not make dependent resources wait", () => {
+Deno.test("dependent resources do not wait for a service whose health check fails on an expired certificate", () => {
   const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
   failOn(rig, rig.names, EXPIRED);
   rig.during(3000);
   assertEquals(rig.runsOn(n2), ["nginx", "vip"]);
 });
 
-Deno.test("the last node restarts a frozen service once, and leaves a responding one running", () => {
+Deno.test("the only available node restarts a frozen service once, but leaves one that responds with errors running", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster();
     rig.sendRequest(n1, { kind: "standby", node: n2, on: true });
@@ -194,7 +194,7 @@ Deno.test("a service that fails its check does not move to an unready standby", 
   assertEquals(rig.during(MINUTE), []);
 });
 
-Deno.test("a slow start gets its timeout, also on a node that failed earlier", () => {
+Deno.test("a slowly starting service gets its full start timeout to pass its health check, even on a node where it failed earlier", () => {
   for (const result of [WARMING_UP, FROZEN]) {
     const rig = cluster();
     failOn(rig, [n1], result);
@@ -206,7 +206,7 @@ Deno.test("a slow start gets its timeout, also on a node that failed earlier", (
   }
 });
 
-Deno.test("a service that usually starts quickly moves on if it responds with errors after a start", () => {
+Deno.test("a service that usually starts quickly moves to another node if it responds with errors after a start", () => {
   const restarted = cluster();
   failOn(restarted, [n1]);
   restarted.host(n1).running.delete(nginx);
@@ -218,7 +218,7 @@ Deno.test("a service that usually starts quickly moves on if it responds with er
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
-Deno.test("a service that always responds with errors while it starts gets its time on every node", () => {
+Deno.test("a service that always responds with errors while it starts is given time to pass its health check on every node", () => {
   const rig = waitingOnN1();
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
@@ -234,7 +234,7 @@ function waitingOnN1(shape: Partial<ClusterShape> = {}): ServiceRig {
   return rig;
 }
 
-Deno.test("a move, a standby, a ban or a shutdown ends the wait for the first check", () => {
+Deno.test("a move, a standby, a ban or a shutdown interrupts a start that waits for its health check", () => {
   const ban = { name: "web", id: null, nodes: [n1], except: false, promoted: false };
   const requests: readonly (Request | null)[] = [
     { kind: "move", unit: unitName("web"), to: n2 },
@@ -251,7 +251,7 @@ Deno.test("a move, a standby, a ban or a shutdown ends the wait for the first ch
   }
 });
 
-Deno.test("the death of the service ends the wait for the first check", () => {
+Deno.test("the exit of the service interrupts a start that waits for its health check", () => {
   for (const isNoticed of [true, false]) {
     const rig = waitingOnN1();
     rig.host(n1).running.delete(nginx);
@@ -260,7 +260,7 @@ Deno.test("the death of the service ends the wait for the first check", () => {
   }
 });
 
-Deno.test("a corrected check clears the failures of the old one", () => {
+Deno.test("correcting a health check clears the failures that the old check caused", () => {
   const rig = cluster();
   failOn(rig, rig.names);
   rig.during(MINUTE);
@@ -313,7 +313,7 @@ Deno.test("a virtual IP moves to the clone instance that passes its check", () =
   assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed/);
 });
 
-Deno.test("the promoted role leaves a failing node, but only for an eligible instance", () => {
+Deno.test("the promoted role leaves a node whose health check fails only if another instance has a positive promotion score", () => {
   for (const score of ["5", "-1"]) {
     const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
     for (const [node, value] of [[n1, "10"], [n2, score]] as const) {

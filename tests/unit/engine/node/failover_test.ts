@@ -229,7 +229,7 @@ Deno.test("hb_node_ready is 0 for a banned node although another node could take
   ]);
 });
 
-Deno.test("a last-resort node with a failed verification or without a link is not ready", () => {
+Deno.test("a node whose readiness check has failed or whose interface has no carrier is shown as not ready to take over", () => {
   const broken = cluster();
   broken.readiness.breakOn(n2, "nginx");
   broken.readiness.enable();
@@ -304,7 +304,7 @@ for (const [name, shape, command] of QUIET) {
   });
 }
 
-Deno.test("a planned move causes no assessment while it runs, and no warning on any node", () => {
+Deno.test("failover readiness is not recomputed during a planned move, and no node warns", () => {
   const rig = cluster();
   const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);
@@ -320,7 +320,7 @@ Deno.test("a planned move causes no assessment while it runs, and no warning on 
   assertEquals(states(status(rig, n1, trackers[0]![1])), ["web ready n1"]);
 });
 
-Deno.test("an idle cluster is assessed only once", () => {
+Deno.test("failover readiness is computed only once in an idle cluster", () => {
   const rig = cluster();
   const tracker = new FailoverTracker();
   const { failover } = status(rig, n1, tracker);
@@ -350,7 +350,7 @@ Deno.test("only a lasting change of failover readiness raises an alert, and its 
 });
 
 for (const nodes of [2, 3]) {
-  Deno.test(`a standby of ${nodes} nodes that lacks the resource's definition is critical`, () => {
+  Deno.test(`the status is critical if a standby among ${nodes} nodes lacks the resource's definition`, () => {
     const rig = cluster({ nodes, alone: ["db"] });
     const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
     const stale = rig.names.find((name) => name !== dc)!;

@@ -16,8 +16,8 @@ const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
 ];
 
 /**
- * n2 runs the group, and is partitioned in both directions from n1 and n4, one of which becomes the
- * DC.
+ * Returns a five-node cluster in which n2 runs the group and is partitioned from n1 and n4, one of
+ * which becomes the DC.
  */
 function partlyPartitioned(requireQuorum: boolean): Rig {
   const rig = Rig.settled({
@@ -71,7 +71,7 @@ for (const requireQuorum of [true, false]) {
   });
 }
 
-Deno.test("a manual confirmation is refused while any member is known to receive the node's heartbeats", () => {
+Deno.test("hb fence confirm is refused while any member is known to receive the node's heartbeats", () => {
   const rig = partlyPartitioned(false);
   for (const name of [N1, N4]) {
     const problem = rig.sendRequest(name, { kind: "fenceConfirm", node: N2 });
@@ -80,9 +80,10 @@ Deno.test("a manual confirmation is refused while any member is known to receive
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("a manual confirmation causes no split brain if the DC learns only later that the node is alive", () => {
+Deno.test("hb fence confirm causes no split brain if the DC learns only later that the node is alive", () => {
   const rig = partlyPartitioned(false);
-  // The DC receives the confirmation while it has no messages from the nodes that reach n2.
+  // The DC receives the fence confirmation while it is cut off from n3 and n5, the only nodes that
+  // still reach n2.
   const coordinator = coordinatorOf(rig);
   for (const name of [N3, N5]) rig.network.cut(name, coordinator);
   rig.run(3000);
@@ -92,7 +93,7 @@ Deno.test("a manual confirmation causes no split brain if the DC learns only lat
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("watchdog fencing allows for the kernel's last watchdog reset when a hung daemon is killed", () => {
+Deno.test("watchdog fencing waits long enough even if killing a hung daemon makes the kernel feed the watchdog once more", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,
@@ -110,7 +111,7 @@ Deno.test("watchdog fencing allows for the kernel's last watchdog reset when a h
 
 for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) {
   const variant = fencing.length === 0 ? "without fencing" : "with fencing";
-  Deno.test(`a node that started after the target failed can confirm it off, ${variant}`, () => {
+  Deno.test(`hb fence confirm works on a node that started after the target failed, ${variant}`, () => {
     const rig = Rig.settled({ nodes: 3, ...WEB, more: fencing });
     for (const name of [N1, N2]) rig.crash(name);
     rig.run(5000);

@@ -119,7 +119,7 @@ Deno.test("every node reports an unreachable node as unclean until it is confirm
   assertEquals([told(N2), told(N3)], [[], []]);
 });
 
-Deno.test("a manual confirmation replaces fencing, but is refused for a node that sends heartbeats", () => {
+Deno.test("hb fence confirm replaces fencing, but is refused for a node that sends heartbeats", () => {
   const rig = fenced(2);
   behaviour(rig, "fails");
   assert(
@@ -135,14 +135,14 @@ Deno.test("a manual confirmation replaces fencing, but is refused for a node tha
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("a confirmation that no quorum acted on is lost when the daemon that received it restarts", () => {
+Deno.test("a fence confirmation that was given without quorum is lost when the daemon that received it restarts", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   rig.crash(N1);
   rig.kill(N3);
   rig.run(3000);
-  // Without quorum no node acts on the confirmation, and then the only daemon that knows it is
-  // killed.
+  // Without quorum no node acts on the fence confirmation. Then kill the only daemon that knows of
+  // it.
   rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 });
   rig.kill(N2);
   rig.start(N2);

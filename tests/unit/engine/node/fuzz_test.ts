@@ -107,7 +107,7 @@ const messages = sampleMessages();
 const anySample = fc.oneof(
   ...Map.groupBy(messages, ({ kind }) => kind).values().map((some) => fc.constantFrom(...some)),
 );
-/** Names that exist in the cluster, and one that does not. */
+/** The names that mutated messages use: those that exist in the cluster, and n9, which does not. */
 const KNOWN_NAMES = [
   "n1",
   "n2",

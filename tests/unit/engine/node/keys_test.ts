@@ -10,7 +10,7 @@ import { Rig, WEB } from "./rig.ts";
 const [OLD] = TEST_KEYS;
 const NEW = { id: "new", secret: new Uint8Array(32).fill(9) };
 
-/** The steps of a rotation: append the new key, move it to the top, remove the old key. */
+/** The keys files during a rotation: append the new key, move it to the top, remove the old key. */
 const STEPS: readonly ClusterKeys[] = [[OLD, NEW], [NEW, OLD], [NEW]];
 
 const SHAPE = { nodes: 3, ...WEB, alone: ["db"] };

@@ -1,4 +1,7 @@
-/** Orders that arrive long after the DC has declared their target node dead. */
+/**
+ * Orders from the DC (start, stop) that arrive long after the DC has declared their target node
+ * dead.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName, UnitName } from "../../../../src/model/mod.ts";
@@ -6,7 +9,7 @@ import { TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 import { Rig, WEB } from "./rig.ts";
 
-/** The datagrams with orders that `from` has sent to `to`. */
+/** Returns the datagrams in which the DC `from` has sent orders to the node `to`. */
 function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[] {
   const stranger = new MessageSniffer();
   return rig.effects(from, "send").filter((sent) =>
@@ -14,7 +17,7 @@ function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[]
   ).map(({ datagram }) => datagram);
 }
 
-Deno.test("a node that rejoins ignores an order from before it was declared dead", () => {
+Deno.test("a node that rejoins ignores a start that the DC ordered before the node was declared dead", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const target = rig.names.find((name) => name !== coordinator && rig.runsOn(name).length === 0)!;

@@ -9,7 +9,7 @@ const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]'
 const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];
 
 for (const role of ["lender", "borrower"]) {
-  Deno.test(`a restart of the ${role} of the arbiter's vote stops no resource`, () => {
+  Deno.test(`a daemon restart on the ${role} of the arbiter's vote, which two surviving nodes share, stops no resource`, () => {
     for (
       const [[web, mail], downtime] of PLACEMENTS.flatMap((one) =>
         [50, 900].map((ms) => [one, ms] as const)

@@ -1,4 +1,4 @@
-/** The load throttle, which limits concurrent agents according to the engine's delays. */
+/** The load throttle, which runs fewer agents concurrently if the engine's timers fire late. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { DEFAULT_OPTIONS, instant } from "../../../../src/model/mod.ts";
@@ -20,11 +20,11 @@ Deno.test("the concurrency limit is twice the number of processors, unless node_
   assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 
-Deno.test("a local stop has no concurrency limit", () => {
+Deno.test("a node that stops its resources without a DC has no concurrency limit", () => {
   assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
 });
 
-Deno.test("each delay halves the concurrency limit, which recovers when the delays end", () => {
+Deno.test("each late engine timer halves the agent concurrency limit, which recovers when the timers are on time again", () => {
   const throttle = new LoadThrottle(2);
   note(throttle, 60, 1000);
   assertEquals(concurrencyLimit(throttle, 1000), 2);
@@ -40,7 +40,7 @@ Deno.test("each delay halves the concurrency limit, which recovers when the dela
   ], [1, 2, 4]);
 });
 
-Deno.test("delays that peers may notice are logged at most once a minute, with the worst value", () => {
+Deno.test("engine delays that peers may notice are logged at most once a minute, with the worst value", () => {
   const throttle = new LoadThrottle(2);
   assertEquals(note(throttle, 100, 1000), []);
   assertEquals(note(throttle, 101, 2000), [101]);
@@ -49,7 +49,7 @@ Deno.test("delays that peers may notice are logged at most once a minute, with t
   assertEquals(note(throttle, 120, 62_000), [400]);
 });
 
-Deno.test("the worst delay is remembered for one to two days", () => {
+Deno.test("the engine's worst delay is remembered for one to two days", () => {
   const throttle = new LoadThrottle(2);
   note(throttle, 300, 0);
   note(throttle, 40, 1000);

@@ -71,7 +71,7 @@ Deno.test("a loss of quorum does not stop the group members that precede a faile
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
 });
 
-Deno.test("the local stop after a daemon crash leaves an unmanaged resource and its dependencies running", () => {
+Deno.test("stopping the resources after a daemon crash leaves an unmanaged resource and its dependencies running", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   command(rig, { kind: "manage", name: "db", on: false });
   rig.kill(n1);
@@ -111,7 +111,7 @@ for (
 ) {
   for (const n3IsLate of [false, true]) {
     const delay = n3IsLate ? ", even if n3 learns of it late" : "";
-    Deno.test(`a manual move in maintenance of ${begin} is adopted when ${end} leave${delay}`, () => {
+    Deno.test(`a resource that was moved manually with ${begin} in maintenance is adopted when maintenance ends on ${end}${delay}`, () => {
       const rig = movedManually(begin);
       if (n3IsLate) rig.names.forEach((name) => rig.network.cut(name, n3));
       for (const node of end) command(rig, maintenance(node, false), 50);
@@ -124,7 +124,7 @@ for (
 }
 
 for (const event of ["shuts down", "crashes", "reboots"]) {
-  Deno.test(`a manual move is adopted when the node in maintenance ${event}`, () => {
+  Deno.test(`a manually moved resource is adopted on its new node when its old node, which is in maintenance, ${event}`, () => {
     const rig = movedManually([n1]);
     if (event === "shuts down") rig.sendInput(n1, { kind: "leave" });
     else if (event === "crashes") rig.crash(n1);
@@ -152,7 +152,7 @@ Deno.test("a passive node in maintenance does not block a failover to another no
 
 for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
   for (const end of [[to], [to, from]]) {
-    Deno.test(`a manual move from ${from} is no split brain when ${end} leave maintenance`, () => {
+    Deno.test(`a resource that was moved manually from ${from} is not reported as a split brain when maintenance ends on ${end}`, () => {
       const rig = Rig.settled({ nodes: 3, groups: [`data: db prefer ${from}`] });
       for (const node of rig.names) command(rig, maintenance(node, true));
       rig.host(from).running.delete(DB);
@@ -169,7 +169,7 @@ for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
   }
 }
 
-Deno.test("a real second instance is stopped although the first is in maintenance", () => {
+Deno.test("a second running instance of a resource is stopped if the first runs on a node in maintenance", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
   for (const node of [n1, n3]) command(rig, maintenance(node, true));
   rig.host(n3).running.add(DB);

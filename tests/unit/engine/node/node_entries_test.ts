@@ -1,6 +1,6 @@
 /**
- * The cluster record remembers how an offline node went down, and never trusts that entry after the
- * node has returned.
+ * The replicated cluster state records how an offline node went down (shut down, fenced or
+ * confirmed off). That record is never trusted after the node has returned.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
@@ -45,7 +45,7 @@ for (const nodes of [2, 3]) {
       assertEquals([rig.fenced, rig.active.length], [[n1], 1]);
     });
 
-    Deno.test(`a confirmation for one of ${nodes} nodes still holds after ${how}`, () => {
+    Deno.test(`a fence confirmation for one of ${nodes} nodes still holds after ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: MANUAL });
       rig.crashPermanently(n1);
       rig.settle();
@@ -74,7 +74,7 @@ Deno.test("a node that is recorded as shut down is not declared dead after initd
   }
 });
 
-Deno.test("a node that was left running in maintenance is neither fenced nor taken over", () => {
+Deno.test("a node that shut down in maintenance and left its resources running is neither fenced nor taken over", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.command(n1, { kind: "maintenance", node: n1, on: true });
   rig.shutDown(n1);
@@ -100,7 +100,7 @@ function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): voi
   assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
 }
 
-Deno.test("a shutdown entry is not trusted if its only source missed the node's return", () => {
+Deno.test("the record of a node's clean shutdown is not trusted if the only node that has it missed the node's return", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1, n2);
   rejoin(rig);
@@ -108,7 +108,7 @@ Deno.test("a shutdown entry is not trusted if its only source missed the node's 
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("full disks neither delay a returning node nor keep its outdated entry", () => {
+Deno.test("full disks on the peers neither delay a returning node nor leave it recorded as shut down", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
@@ -138,7 +138,7 @@ Deno.test("fencing that causes a loss of quorum is not reported as ineffective",
   assertEquals([rig.fenced, alarms], [[n2], []]);
 });
 
-Deno.test("a node of a two-node cluster does not trust its saved entry for the peer after a reboot", () => {
+Deno.test("after a reboot, one of two nodes does not trust its saved record that the peer shut down cleanly", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = false"], more: FENCING });
   rig.shutDown(n1, n2);
   rig.startAll(n1);
@@ -147,7 +147,7 @@ Deno.test("a node of a two-node cluster does not trust its saved entry for the p
   assertFencedAfterHang(rig, [n2]);
 });
 
-Deno.test("a node that missed the addition of a node fences it when it hangs", () => {
+Deno.test("a node that was offline while a new node was added fences the new node when it hangs", () => {
   const [two, three] = [2, 3].map((nodes) => configOf({ nodes, more: FENCING }));
   const rig = new RecordRig(three!);
   for (const name of [n1, n2]) rig.host(name).file = two!;

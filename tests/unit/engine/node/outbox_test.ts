@@ -1,4 +1,7 @@
-/** The outbox: oversized messages, report requests and the number of messages sent. */
+/**
+ * The outbox, which sends a node's messages: oversized messages, requests for missing reports, and
+ * the number of messages sent.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../../../src/engine/executor/mod.ts";
@@ -86,7 +89,7 @@ const OWN_STATE = {
 const ordersOf = (message: Message): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
-Deno.test("orders that exceed one message are split across several, in order", () => {
+Deno.test("orders from the DC that exceed one message are split across several messages, in sequence", () => {
   const { said, made } = limitedOutbox(500);
   const order = (serial: number): DispatchedAction => ({
     serial,
@@ -145,14 +148,16 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
     for (const name of rig.names) rig.start(name);
-    // The move begins between two heartbeats, and its save ends during the first stop.
+    // Time the move so that it begins between two heartbeats, and its disk write ends during the
+    // first stop.
     rig.run(3100);
     rig.host(N1).disk.busyUntil = later(rig.now, 1.5);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
     assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
-    // On the DC, the first stop begins in the step that reports the move.
+    // If n1 is the DC, the report that announces the move already shows the first stop as pending,
+    // so do not count it.
     if (dc === N1) rig.steps.length = 0;
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);

@@ -1,4 +1,4 @@
-/** A node that cannot install the latest revision does not decide for the cluster. */
+/** A node that cannot install the latest revision of cluster.toml does not plan for the cluster. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
@@ -16,7 +16,10 @@ function commit(rig: RecordRig, text: string): void {
   rig.settle();
 }
 
-/** While n1 is offline, a revision disables the resource. n1 cannot write its cluster.toml. */
+/**
+ * Returns a cluster that has disabled the resource while n1 was offline. n1 cannot update its
+ * cluster.toml, which is read-only.
+ */
 function withOutdatedN1(nodes: number): RecordRig {
   const rig = RecordRig.of({ nodes });
   rig.shutDown(n1);
@@ -33,7 +36,7 @@ function withOutdatedN1(nodes: number): RecordRig {
 const starts = (rig: RecordRig, name: NodeName): number =>
   rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "start").length;
 
-Deno.test("an outdated node loses the election", () => {
+Deno.test("a node with an outdated cluster.toml loses the DC election", () => {
   const rig = withOutdatedN1(3);
   rig.startAll(n1);
   rig.steps.length = 0;
@@ -43,15 +46,15 @@ Deno.test("an outdated node loses the election", () => {
   assertEquals(rig.reports(n1).some((one) => one.kind === "coordinator" && one.node === n1), false);
 });
 
-Deno.test("a DC that learns of a revision that it cannot install is replaced", () => {
+Deno.test("a DC that learns of a cluster.toml revision that it cannot install is replaced", () => {
   const rig = withOutdatedN1(3);
   rig.steps.length = 0;
   rig.powerCycle(n1, n2, n3);
-  // Both up-to-date nodes claim the role, and either may win.
+  // Both up-to-date nodes stand for DC, and either may win.
   assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
 });
 
-Deno.test("a survivor takes over if the revision that it cannot install changes no setting", () => {
+Deno.test("the last node takes over if the cluster.toml revision that it cannot install only adds a comment", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.shutDown(n1);
   rig.host(n1).isConfigReadOnly = true;
@@ -63,7 +66,7 @@ Deno.test("a survivor takes over if the revision that it cannot install changes 
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("a survivor that cannot install the revision starts nothing and reports why until its file is writable", () => {
+Deno.test("the last node starts nothing and reports why while it cannot install the latest cluster.toml", () => {
   const rig = withOutdatedN1(2);
   rig.startAll(n1);
   rig.crash(n2);

@@ -1,4 +1,4 @@
-/** A member that has missed a revision starts no resource from its old file. */
+/** A member that has missed a revision of cluster.toml starts no resource from its old file. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -7,7 +7,10 @@ import { TransactionRig } from "./transaction_rig.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
-/** The preferred node n1 is offline during a change, and the group has no other node. */
+/**
+ * Returns a cluster whose configuration changed while the preferred node n1 was offline. The other
+ * nodes are in standby.
+ */
 function missedChange(): TransactionRig {
   const cluster = new TransactionRig();
   const { rig, rig: { config } } = cluster;
@@ -24,7 +27,7 @@ function missedChange(): TransactionRig {
   return cluster;
 }
 
-Deno.test("a returning member installs the revision before it starts a resource", () => {
+Deno.test("a returning member installs the latest cluster.toml before it starts a resource", () => {
   const cluster = missedChange();
   const { rig } = cluster;
   rig.host(n1).isConfigReadOnly = true;
@@ -35,7 +38,7 @@ Deno.test("a returning member installs the revision before it starts a resource"
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("a resource starts elsewhere if its preferred node cannot install the revision", () => {
+Deno.test("a resource starts elsewhere if its preferred node cannot install the latest cluster.toml", () => {
   const cluster = missedChange();
   const { rig } = cluster;
   rig.host(n1).isConfigReadOnly = true;
@@ -45,14 +48,14 @@ Deno.test("a resource starts elsewhere if its preferred node cannot install the 
   assertEquals([rig.runsOn(n1), rig.runsOn(n3)], [[], ["vip", "nginx"]]);
 });
 
-Deno.test("a returning member logs no mismatch while it installs the revision", () => {
+Deno.test("a returning member logs no configuration mismatch while it installs the latest cluster.toml", () => {
   const cluster = missedChange();
   cluster.start(n1);
   const events = cluster.rig.names.flatMap((name) => cluster.rig.reports(name));
   assertEquals(events.filter(({ kind }) => kind === "configDiffers"), []);
 });
 
-Deno.test("an administrator can force the edited file of the last node, which then takes over", () => {
+Deno.test("an administrator can force-apply the manually edited cluster.toml of the last node, which then takes over", () => {
   const cluster = new TransactionRig(2);
   const { rig } = cluster;
   const edited = { ...rig.config, autoFailback: !rig.config.autoFailback };

@@ -35,7 +35,10 @@ async function fencePeer(rig: Rig, node = PRIMARY, clone = "disk"): Promise<stri
 const unfencePeer = (rig: Rig, clone = "disk"): Promise<string> =>
   hb(rig, SECONDARY, `tool cibadmin -D -t 8 -X <rsc_location\tid="${idOf(clone)}"/>`);
 
-/** The agent of an outdated secondary still sets a promotion score. */
+/**
+ * Sets a promotion score on the secondary, as the DRBD agent does even if its data is outdated, and
+ * returns whether it gets promoted.
+ */
 function promotesSecondary(rig: Rig): boolean {
   const score = { name: "master-drbd", value: "1000", scope: "reboot" } as const;
   assertEquals(rig.sendRequest(SECONDARY, { kind: "attribute", node: SECONDARY, ...score }), null);
@@ -49,7 +52,7 @@ function load(rig: Rig, shape: ClusterShape): void {
   rig.run(1500);
 }
 
-Deno.test("wait_for_all keeps a secondary that missed its ban from being promoted", async () => {
+Deno.test("wait_for_all prevents the promotion of a DRBD secondary that was offline when the fence-peer handler banned it", async () => {
   for (const more of [[FENCING], [FENCING, ARBITER]]) {
     for (const waits of [false, true]) {
       const cluster = [`wait_for_all = ${waits}`];
@@ -70,7 +73,7 @@ Deno.test("wait_for_all keeps a secondary that missed its ban from being promote
   }
 });
 
-Deno.test("a ban follows its DRBD resource into a renamed clone", async () => {
+Deno.test("the fence-peer handler's ban follows its DRBD resource into a renamed clone", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   load(rig, shapeOf("store"));
@@ -84,8 +87,9 @@ Deno.test("a ban follows its DRBD resource into a renamed clone", async () => {
   assertEquals([promotesSecondary(rig), banCounts(rig)], [true, [0, 0, 0]]);
 });
 
-Deno.test("lifting a ban during a network partition does not remove the next ban", async () => {
-  // The partition begins before the secondary's first or second change of the ban is sent.
+Deno.test("lifting a fence-peer ban during a network partition does not remove a ban that is set afterwards", async () => {
+  // Lifting the ban changes it twice. The secondary is isolated just before it sends the first or
+  // the second change.
   for (const lost of [1, 2]) {
     const rig = Rig.settled(shapeOf("disk"));
     assertEquals(await fencePeer(rig), "[0] ");
@@ -99,7 +103,8 @@ Deno.test("lifting a ban during a network partition does not remove the next ban
       if (!versions.has(version) && versions.size === lost) isolateNode(rig, SECONDARY);
       return effects;
     };
-    // The request that lifts the ban must not win because of its later clock.
+    // Set the secondary's clock far ahead, to check that a later timestamp does not let its removal
+    // of the ban win.
     const tell = rig.sendInput.bind(rig);
     rig.sendInput = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);
@@ -113,7 +118,7 @@ Deno.test("lifting a ban during a network partition does not remove the next ban
   }
 });
 
-Deno.test("only an administrator can lift the ban while the primary is unreachable", async () => {
+Deno.test("only an administrator can lift the fence-peer ban while the DRBD primary is unreachable", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   isolateNode(rig, PRIMARY);

@@ -59,7 +59,7 @@ Deno.test("after a long pause and slow stops, one of two nodes starts nothing th
   }
 });
 
-Deno.test("a lone node of two that was paused for almost initdead stops its resources immediately", () => {
+Deno.test("the only online node of two stops its resources immediately after a pause of almost initdead", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   const other = rig.names.find((name) => name !== pausedNode)!;
@@ -79,7 +79,7 @@ Deno.test("a lone node of two that was paused for almost initdead stops its reso
   );
 });
 
-Deno.test("a lone node of two keeps its resources after a short pause", () => {
+Deno.test("the only online node of two keeps its resources after a short pause", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   rig.crash(rig.names.find((name) => name !== pausedNode)!);

@@ -1,4 +1,7 @@
-/** When the planner runs: once per result, and in stages between heartbeats for large clusters. */
+/**
+ * When the planner runs: once per operation result, and for large clusters in parts between
+ * heartbeats.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
@@ -40,7 +43,7 @@ Deno.test("a small plan is computed immediately, and is reused while its input i
   assert(planner.plan([2], () => SMALL, LONG_AFTER) !== plan);
 });
 
-Deno.test("a large plan is computed over several steps, with the same result", () => {
+Deno.test("a large plan is computed in several parts, with the same result as in one pass", () => {
   const planner = new Planner();
   const { plan, steps } = finish(planner, [1]);
   assert(steps > 5, `${steps} steps`);
@@ -48,7 +51,7 @@ Deno.test("a large plan is computed over several steps, with the same result", (
   assertEquals(plan, schedule(LARGE));
 });
 
-Deno.test("progress during a staged plan does not discard it, but schedules another plan", () => {
+Deno.test("new input while a large plan is being computed does not discard that plan, but schedules another one", () => {
   const planner = new Planner();
   assertEquals(planner.plan([1], () => LARGE, NOW), null);
   assertEquals(planner.deadline(NOW), later(NOW, 1));
@@ -59,7 +62,7 @@ Deno.test("progress during a staged plan does not discard it, but schedules anot
   assert(planner.continuePlanning(NOW));
 });
 
-Deno.test("an external change restarts a staged plan, but only a limited number of times", () => {
+Deno.test("a change of quorum restarts the computation of a large plan, but only a limited number of times", () => {
   const planner = new Planner();
   const gone = (round: number) => ({ ...LARGE, quorum: round % 2 === 0 });
   assertEquals(planner.plan([0], () => gone(0), NOW), null);
@@ -91,7 +94,7 @@ Deno.test("changes within a few milliseconds of a plan are batched into one new 
   assertEquals(planner.deadline(due), NEVER);
 });
 
-Deno.test("an isolated change is planned immediately", () => {
+Deno.test("a single change after a quiet period is planned immediately", () => {
   const planner = new Planner();
   planner.plan([1], () => MEDIUM, NOW);
   assert(planner.plan([2], () => MEDIUM, later(NOW, 5)) !== null);
@@ -116,7 +119,7 @@ Deno.test("continuous changes are planned at a limited rate", () => {
   assert(plans > 80 && plans < 110, `${plans} plans`);
 });
 
-Deno.test("the DC plans after each result, but not when an order begins", () => {
+Deno.test("the DC computes a new plan after each operation result, but not when an operation begins", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [coordinator] = [...rig.daemons.values()].filter(({ node }) => node.lastPlan !== null);
   const made = new Set<Node["lastPlan"]>();

@@ -13,7 +13,10 @@ const THREE: ClusterShape = { nodes: 3 };
 const WITNESS: ClusterShape = { nodes: 3, node: { n3: ["witness = true"] } };
 const WITH_ARBITER: ClusterShape = { nodes: 2, more: [ARBITER] };
 
-/** All hosts lose power, the arbiter becomes unreachable, and only `returning` boot again. */
+/**
+ * Returns a cluster in which all hosts have lost power, the arbiter is unreachable, and only the
+ * nodes in `returning` have booted again.
+ */
 function afterPowerLoss(shape: ClusterShape, returning = [N1], uptime = 2100): LossyRig {
   const rig = LossyRig.started(clusterConfig({ groups: ["web: vip nginx"], ...shape }), 5000);
   for (const name of rig.names) {
@@ -65,7 +68,7 @@ for (const [name, base] of Object.entries(SHAPES)) {
     "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
   };
   for (const [variant, shape] of Object.entries(variants)) {
-    Deno.test(`an override lasts across restarts until quorum returns: ${name}, ${variant}`, () => {
+    Deno.test(`a quorum override lasts across daemon restarts until quorum returns: ${name}, ${variant}`, () => {
       const rig = overridden(shape);
       for (const pause of [500, 3000, 20_000]) {
         restart(rig);
@@ -87,7 +90,7 @@ for (const [name, base] of Object.entries(SHAPES)) {
   }
 }
 
-Deno.test("confirmations alone do not override quorum", () => {
+Deno.test("fence confirmations for all absent nodes do not override quorum", () => {
   const rig = afterPowerLoss(THREE);
   for (const node of [N2, N3]) {
     assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node }), null);
@@ -97,7 +100,7 @@ Deno.test("confirmations alone do not override quorum", () => {
   assertEquals(quorumOf(rig), { held: false, votes: 1, of: 3, waitsFor: [] });
 });
 
-Deno.test("an override must name every unreachable node, but a witness only for its vote", () => {
+Deno.test("a quorum override must name every unreachable node, except a witness whose vote is not needed", () => {
   assertMatch(override(afterPowerLoss(THREE), [N2]) ?? "", /must also name n3/);
   const rig = afterPowerLoss({ ...WITNESS, cluster: ["wait_for_all = true"] });
   assertMatch(override(rig, [N3]) ?? "", /must also name n2/);
@@ -108,7 +111,7 @@ Deno.test("an override must name every unreachable node, but a witness only for 
   assertMatch(override(heavy, [N2]) ?? "", /must also name n3/);
 });
 
-Deno.test("an override is refused while a named node may be running", () => {
+Deno.test("a quorum override is refused while a node that it names as powered off may be running", () => {
   assertMatch(override(afterPowerLoss(THREE, [N1], 500)) ?? "", /repeat the command in 2 s/);
   const five = afterPowerLoss({ nodes: 5 }, [N1, N2]);
   assertMatch(override(five, [N2, N3, N4, N5]) ?? "", /n2 is not powered off/);
@@ -132,7 +135,7 @@ Deno.test("an override is refused while a named node may be running", () => {
   }
 });
 
-Deno.test("an override ends when the arbiter returns", () => {
+Deno.test("a quorum override ends when the arbiter returns", () => {
   const rig = overridden(WITH_ARBITER);
   rig.external.arbiter.repair();
   rig.run(20_000);
@@ -140,7 +143,7 @@ Deno.test("an override ends when the arbiter returns", () => {
   assertUndisturbed(rig);
 });
 
-Deno.test("a peer of the overriding node keeps its resources if it reaches the returning nodes late", () => {
+Deno.test("when a quorum override ends, a member keeps its resources even if it reaches the returning nodes late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -151,7 +154,7 @@ Deno.test("a peer of the overriding node keeps its resources if it reaches the r
   assertUndisturbed(rig);
 });
 
-Deno.test("an override does not resume if quorum returns and is lost again", () => {
+Deno.test("a quorum override does not resume if quorum returns and is lost again", () => {
   const rig = overridden(THREE);
   rig.start(N2);
   rig.run(1000);
@@ -164,7 +167,7 @@ Deno.test("an override does not resume if quorum returns and is lost again", () 
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("a returning node that does not restore quorum removes only its own vote from the override", () => {
+Deno.test("a returning node that does not restore quorum is removed from the quorum override, which continues", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -175,7 +178,7 @@ Deno.test("a returning node that does not restore quorum removes only its own vo
   assertUndisturbed(rig);
 });
 
-Deno.test("a reboot, a clean shutdown and a long stall end an override", () => {
+Deno.test("a reboot, a clean shutdown and a long stall each end a quorum override", () => {
   const ends: readonly ((rig: LossyRig) => void)[] = [
     (rig) => rig.crash(N1),
     (rig) => rig.sendInput(N1, { kind: "leave" }),
@@ -192,7 +195,7 @@ Deno.test("a reboot, a clean shutdown and a long stall end an override", () => {
   }
 });
 
-Deno.test("a peer of the overriding node runs resources only while it has that node's lease", () => {
+Deno.test("under a quorum override, a member runs resources only while it has a lease from the node that issued the override", () => {
   for (const isConcurrent of [false, true]) {
     const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
     assertEquals(override(rig), null);
@@ -213,7 +216,7 @@ Deno.test("a peer of the overriding node runs resources only while it has that n
   }
 });
 
-Deno.test("a DC cannot use overridden votes to declare a peer of the overriding node absent", () => {
+Deno.test("under a quorum override, the DC does not take over from a member that still reaches the node that issued the override", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);
@@ -225,7 +228,7 @@ Deno.test("a DC cannot use overridden votes to declare a peer of the overriding 
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("contact with a separate majority ends the override and the split brain", () => {
+Deno.test("contact with a separate majority ends the quorum override and the split brain", () => {
   const rig = overridden(THREE);
   const repairs = [N2, N3].map((peer) => rig.partition(N1, peer));
   for (const name of [N2, N3]) rig.start(name);
@@ -237,7 +240,7 @@ Deno.test("contact with a separate majority ends the override and the split brai
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("an override on one of two nodes ends wait_for_all without casting the peer's vote", () => {
+Deno.test("a quorum override on one of two nodes ends wait_for_all without counting the peer's vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });

@@ -60,7 +60,7 @@ const alerts = (rig: Rig): readonly (string | undefined)[] =>
   rig.reports(n2).filter(({ kind }) => kind === "readiness")
     .map((event) => alertOf(event, status(rig).snapshot)?.facts["desc"]);
 
-Deno.test("readiness: a failure and its repair reach the status, the metrics and the alerts", () => {
+Deno.test("a failed readiness check and its repair appear in the status, the metrics and the alerts", () => {
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(verify(rig));
@@ -75,7 +75,7 @@ Deno.test("readiness: a failure and its repair reach the status, the metrics and
   assertEquals(alerts(rig), ["not ready (syntax error)", "ok"]);
 });
 
-Deno.test("readiness: an unchanged result sends no report", () => {
+Deno.test("a readiness check with an unchanged result sends no report", () => {
   const rig = cluster({}, n2);
   rig.steps.length = 0;
   assertEquals(verify(rig).effects(n2, "verifyReadiness").length, 1);
@@ -84,7 +84,7 @@ Deno.test("readiness: an unchanged result sends no report", () => {
 
 for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   for (const node of [n1, n2]) {
-    Deno.test(`readiness: ${node} refuses ${JSON.stringify(request)} unless forced`, () => {
+    Deno.test(`${node} refuses ${JSON.stringify(request)} unless forced if the target node is not ready`, () => {
       const rig = cluster({});
       rig.readiness.breakOn(n2, "nginx");
       assertMatch(command(rig, request, node), REFUSAL);
@@ -95,7 +95,7 @@ for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   }
 }
 
-Deno.test("readiness: a move immediately after the repair succeeds", () => {
+Deno.test("a move succeeds immediately after the cause of a failed readiness check is repaired", () => {
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(rig).readiness.enable();
@@ -104,7 +104,7 @@ Deno.test("readiness: a move immediately after the repair succeeds", () => {
   assertEquals([command(rig, MOVE), rig.runsOn(n2)], ["accepted", ALL]);
 });
 
-Deno.test("readiness: a pending or unsupported verification neither warns nor refuses", () => {
+Deno.test("a pending or unsupported readiness check causes no warning and does not refuse a standby command", () => {
   for (const verifying of [[n1], [n1, n2]]) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     rig.readiness.duration = 60_000;
@@ -114,7 +114,7 @@ Deno.test("readiness: a pending or unsupported verification neither warns nor re
   }
 });
 
-Deno.test("readiness: a fence handler's ban is never refused", () => {
+Deno.test("a fence-peer handler's ban is accepted even if the other node is not ready", () => {
   assertEquals(command(cluster({}, n2), { ...BAN, id: "drbd-fence" }), "accepted");
 });
 
@@ -187,14 +187,14 @@ function unplug(rig: Rig, node: NodeName): Rig {
   return rig;
 }
 
-Deno.test("readiness: a standby without a carrier does not count as ready", () => {
+Deno.test("a standby whose network interface has no carrier does not count as ready", () => {
   assertMatch(
     nagiosResultOf(status(unplug(cluster({}), n2))).line,
     /Readiness unknown: n2 .*no carrier/,
   );
 });
 
-Deno.test("readiness: an active node without a carrier fails over to an unready node", () => {
+Deno.test("resources fail over to an unready node if the active node's network interface loses its carrier", () => {
   assertEquals(unplug(cluster({}, n2), n1).runsOn(n2), ALL);
 });
 
@@ -211,12 +211,12 @@ const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [name, shape] of Object.entries(NO_ALARM)) {
-  Deno.test(`readiness: ${name} raises no alarm`, () => {
+  Deno.test(`a failed readiness check raises no alarm in the case of ${name}`, () => {
     const rig = cluster(shape, n2);
     assertEquals([nagiosResultOf(status(rig)).code, alerts(rig)], [0, []]);
   });
 }
 
-Deno.test("readiness: a failure on the node that mounts the storage is a warning", () => {
+Deno.test("a failed readiness check is a warning on the node that has the shared storage mounted", () => {
   assertEquals(nagiosResultOf(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
 });

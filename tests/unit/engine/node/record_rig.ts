@@ -1,4 +1,7 @@
-/** A simulated cluster for the tests of the cluster record. */
+/**
+ * A simulated cluster for testing the state that nodes save and replicate: runtime settings, and
+ * how offline nodes went down.
+ */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { nodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../../src/engine/node/mod.ts";
@@ -12,7 +15,7 @@ export const FENCING = [
   '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
 ];
 
-/** The group `db` prefers n1. */
+/** Builds a configuration with one group, `db`, which prefers n1. */
 export const configOf = (shape: ClusterShape): ClusterConfig =>
   clusterConfig({ groups: ["db: postgres prefer n1"], ...shape });
 
@@ -23,7 +26,7 @@ export class RecordRig extends LossyRig {
     return rig;
   }
 
-  /** Runs for longer than `initdead`. */
+  /** Runs the cluster for longer than `initdead`. */
   settle(): void {
     this.run(10_000);
   }

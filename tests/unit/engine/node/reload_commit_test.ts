@@ -15,7 +15,10 @@ import { TransactionRig } from "./transaction_rig.ts";
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
 class Rollout extends TransactionRig {
-  /** Returns a file that needs no joint consensus, so each node activates it immediately. */
+  /**
+   * Returns a numbered version of the configuration. Versions differ only in a node attribute, so
+   * each node activates them without joint consensus.
+   */
   override file(version: number) {
     const { config } = this.rig;
     const attributes: Record<string, string> = version === 0 ? {} : { version: `${version}` };
@@ -64,7 +67,7 @@ class Rollout extends TransactionRig {
   }
 }
 
-Deno.test("a slow rollout makes one revision and replaces no file", () => {
+Deno.test("reloading the same cluster.toml node by node creates one revision and overwrites no node's file", () => {
   const story = new Rollout();
   story.reload(1, n2);
   story.rig.run(20_000);
@@ -91,7 +94,7 @@ Deno.test("a reloaded file reaches an offline node and a reinstalled node", () =
   assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
 });
 
-Deno.test("a rollout by restart makes one revision", () => {
+Deno.test("restarting each node with the same new cluster.toml creates one revision", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) {
     story.stop(name);
@@ -101,7 +104,7 @@ Deno.test("a rollout by restart makes one revision", () => {
   assertEquals([story.numbers, story.committed(), story.installs], [[2, 2], 2, []]);
 });
 
-Deno.test("a returning node keeps the next file of a rollout", () => {
+Deno.test("a returning node keeps a newer cluster.toml that was copied to it while it was offline", () => {
   const story = new Rollout();
   story.stop(n3);
   story.reload(1, n1, n2);
@@ -112,7 +115,7 @@ Deno.test("a returning node keeps the next file of a rollout", () => {
   assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
 });
 
-Deno.test("a commit does not overwrite a file that was restored during its round", () => {
+Deno.test("committing a reloaded cluster.toml does not overwrite a node's file that was reverted during the commit", () => {
   const story = new Rollout();
   const { rig } = story;
   story.reload(1, n1, n2);
@@ -122,7 +125,7 @@ Deno.test("a commit does not overwrite a file that was restored during its round
   assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
 });
 
-Deno.test("a restored file does not become a revision while the peer is offline", () => {
+Deno.test("a cluster.toml that may be a restored backup is not committed while the peer is offline", () => {
   const story = new Rollout(2);
   story.reload(1, n1, n2);
   story.stop(n1);
@@ -134,7 +137,7 @@ Deno.test("a restored file does not become a revision while the peer is offline"
   assertEquals([story.versions, story.committed()], [[0, 1], 2]);
 });
 
-Deno.test("a rollback by reload reaches the offline peer", () => {
+Deno.test("an earlier cluster.toml that is restored and reloaded reaches the offline peer when it returns", () => {
   const story = new Rollout(2);
   story.reload(1, n1, n2);
   story.stop(n2);
@@ -154,7 +157,7 @@ Deno.test("a file that is reloaded without quorum is committed when quorum retur
   assertEquals([story.versions, story.numbers], [[1, 1, 1], [2, 2, 2]]);
 });
 
-Deno.test("a full disk delays the commit but not the reload", () => {
+Deno.test("a full disk delays the commit of a reloaded cluster.toml but not the reload itself", () => {
   const story = new Rollout();
   story.rig.host(n2).disk.writeError = "no space left on device";
   story.reload(1, n1, n2, n3);
@@ -165,21 +168,21 @@ Deno.test("a full disk delays the commit but not the reload", () => {
   assertEquals([story.committed(n2), story.warnings()], [2, ""]);
 });
 
-Deno.test("files that differ in a comment are kept, and the status reports them", () => {
+Deno.test("copies of cluster.toml that differ only in a comment are not overwritten, and the status reports the difference", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) story.reloadWithComment(name, `# Generated for ${name}.\n`);
   assertEquals([story.committed(), story.installs], [undefined, []]);
   assertMatch(story.warnings(), /not committed.* not identical on n2$/);
 });
 
-Deno.test("a file that is too large is loaded, and the status reports it", () => {
+Deno.test("a cluster.toml that is too large to distribute is still loaded, and the status reports it", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) story.reloadWithComment(name, "#\n".repeat(MAX_REQUEST_BYTES / 2));
   assertEquals([story.numbers, story.committed()], [[2, 2], undefined]);
   assertMatch(story.warnings(), /not committed.* too large/);
 });
 
-Deno.test("a transaction logs no mismatch, but a reload on one node does", () => {
+Deno.test("a cluster-wide configuration change logs no mismatch, but a reload on one node does", () => {
   const story = new Rollout();
   const { rig } = story;
   const mismatches = () =>

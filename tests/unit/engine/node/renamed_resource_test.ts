@@ -32,7 +32,7 @@ Deno.test("a renamed resource keeps running, in any order of the nodes' reloads"
   }
 });
 
-Deno.test("if the agent does not find the service under the new name, the old name stops first", () => {
+Deno.test("if the agent does not find a renamed resource running, the old name is stopped before the new one starts", () => {
   const rig = new ServiceRig(shape("db", n1)).boot();
   rig.agent = (node, { action, resource }) =>
     action === "start" && resource.id === "pg" && rig.runsOn(node).includes("db")

@@ -23,7 +23,10 @@ const setAttribute = (rig: Rig, value: number) =>
     scope: "reboot",
   });
 
-/** n2 misses one partial report of n1, while `delay` milliseconds of later ones wait in its queue. */
+/**
+ * Returns a cluster in which n2 has missed one incremental report from n1, and n1's later messages
+ * arrive `delay` ms late.
+ */
 function missOneReport(delay: number, isAnswerLost = false): LossyRig {
   const rig = LossyRig.started(config(2), 3000);
   rig.network.deliveryDelays = (from) => [from === N1 ? delay : 1];

@@ -1,6 +1,6 @@
 /**
- * Failures are cleared once their cause is gone: by retries with back-off, new definitions and
- * readiness verifications.
+ * Failures are cleared once their cause is gone: by retries with back-off, by a changed resource
+ * definition, or by a readiness check that passes again.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -46,7 +46,7 @@ Deno.test("a resource that has failed on all nodes starts on whichever is repair
   }
 });
 
-Deno.test("the delay between attempts doubles from 2 s to one minute", () => {
+Deno.test("the delay between retries of a failed start doubles from 2 s to one minute", () => {
   const rig = failOn(new ServiceRig({ ...LONE, nodes: 1 }), [n1]);
   rig.start(n1);
   const seconds = [];
@@ -56,7 +56,7 @@ Deno.test("the delay between attempts doubles from 2 s to one minute", () => {
   assertEquals(seconds, [0, 2, 6, 14, 30, 62, 122, 182]);
 });
 
-Deno.test("a banned node is not retried while the resource runs, but takes over as the last resort", () => {
+Deno.test("a node that failed to start a resource is not retried while it runs elsewhere, but takes over as the last resort", () => {
   const rig = failOn(new ServiceRig({ ...WEB, cluster: ["auto_failback = true"] }), [n1]).boot();
   assertEquals(failOn(rig, []).during(10 * MINUTE), []);
   rig.crash(n2);
@@ -89,7 +89,7 @@ Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => 
   }
 });
 
-Deno.test("a failed stop stays blocked after failure_timeout and a new definition", () => {
+Deno.test("a failed stop still blocks the resource after failure_timeout and after a change of its definition", () => {
   const shape = { ...LONE, defaults: ['failure_timeout = "5s"'] };
   const rig = failOn(new ServiceRig(shape).boot(), [n1], "stop", MISSING);
   rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
@@ -100,7 +100,7 @@ Deno.test("a failed stop stays blocked after failure_timeout and a new definitio
   assertMatch(rig.nagios(), /Stop failed: nginx .*the agent does not exist/);
 });
 
-Deno.test("a new definition clears the failures, also if it arrives while the daemons are stopped", () => {
+Deno.test("changed resource parameters clear the failures, even if they change while the daemons are stopped", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   for (const restarts of [false, true]) {
     const rig = failOn(failing(shape), []);
@@ -120,7 +120,7 @@ Deno.test("a new definition clears the failures, also if it arrives while the da
   }
 });
 
-Deno.test("a failed probe is repeated instead of a start, until the agent works", () => {
+Deno.test("after a failed probe, hb retries the probe instead of starting the resource, until the agent works", () => {
   const rig = failOn(new ServiceRig(LONE), [n1, n2], "probe", exitOutcome(5)).boot();
   assertEquals(rig.during(5 * MINUTE), []);
   assertMatch(rig.nagios(), /probe returned "not installed", next attempt at/);
@@ -129,7 +129,7 @@ Deno.test("a failed probe is repeated instead of a start, until the agent works"
   ]);
 });
 
-Deno.test("a failed start triggers a verification, so that its repair clears the ban", () => {
+Deno.test("a failed start triggers a readiness check, and the node's ban is cleared once that check passes again", () => {
   const rig = new ServiceRig(LONE).boot();
   rig.readiness.enable();
   rig.during(1000);
@@ -143,7 +143,7 @@ Deno.test("a failed start triggers a verification, so that its repair clears the
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("a verification that passes again clears the standby's failed probe", () => {
+Deno.test("a readiness check that passes again clears the standby's failed probe", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();
   const repair = rig.readiness.breakOn(n2, "nginx");
@@ -161,7 +161,8 @@ Deno.test("a service that failed to start without its virtual IP starts when the
   const setCarrier = (node: NodeName, value: string | null) =>
     rig.sendRequest(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
   for (const node of [n1, n2]) setCarrier(node, "out");
-  // The next retry is half a minute away.
+  // After this wait, the next regular retry is half a minute away, so it cannot cause the start
+  // below.
   rig.during(1.5 * MINUTE);
   failOn(rig, []);
   for (const node of [n1, n2]) setCarrier(node, null);

@@ -1,4 +1,7 @@
-/** A simulated cluster with a reliable network, which records every step of its nodes. */
+/**
+ * A simulated cluster with a reliable network, which records every input and the resulting effects
+ * of its nodes.
+ */
 import { Random } from "../../../../src/base/mod.ts";
 import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Input, Request } from "../../../../src/engine/node/mod.ts";

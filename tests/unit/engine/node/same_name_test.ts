@@ -66,7 +66,7 @@ function join(rig: LossyRig, name: NodeName, node: Node, running: Iterable<never
   return clone;
 }
 
-Deno.test("a clone of the active node is not admitted, runs nothing, and causes warnings", () => {
+Deno.test("a cloned host with the active node's name is not admitted, runs nothing, and causes warnings", () => {
   const rig = started();
   const coordinator = rig.leader;
   const activeNode = rig.names.find((name) => name !== coordinator)!;

@@ -1,4 +1,4 @@
-/** A poison pill counts only if the target reported a working sbd daemon. */
+/** An SBD poison pill counts as fencing only if the target had reported a working sbd daemon. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { fenceDeviceName, nodeName, type SbdReport } from "../../../../src/model/mod.ts";
@@ -48,7 +48,7 @@ const UNTRUSTED: Record<string, readonly SbdReport[]> = {
   "reads another slot": [{ ...READY, slot: "other" }],
 };
 for (const [name, reports] of Object.entries(UNTRUSTED)) {
-  Deno.test(`a takeover needs confirmation if the target's sbd ${name}`, () => {
+  Deno.test(`a takeover needs a manual fence confirmation if the target's sbd ${name}`, () => {
     const rig = pairAfter([[READY], reports]);
     const before = warnings(rig);
     assertEquals(takenOver(rig), []);
@@ -59,7 +59,7 @@ for (const [name, reports] of Object.entries(UNTRUSTED)) {
   });
 }
 
-Deno.test("the next fencing level replaces a stopped sbd", () => {
+Deno.test("the next fencing level is used if the target's sbd has stopped", () => {
   const power = '[[fence]]\nname = "power"\nagent = "fence_ipmilan"\nlevel = 2';
   assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
 });

@@ -19,7 +19,10 @@ import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
-/** Delivers the results of 100 ms as one batch. */
+/**
+ * A simulated cluster that delivers all agent results of a 100 ms period to the engine as one
+ * batch.
+ */
 class BatchingRig extends Rig {
   readonly #results = new Map<SimulatedDaemon, Input[]>();
 
@@ -36,7 +39,7 @@ class BatchingRig extends Rig {
   }
 }
 
-Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with few plans and writes", () => {
+Deno.test("a lost carrier moves more virtual IPs than a node may have attributes, and needs at most 6 plans and 8 state file writes", () => {
   const alone = Array.from({ length: MAX_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [
     'agent = "hb:vip"',
@@ -67,7 +70,7 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
   assertEquals(rig.sendRequest(N1, { ...attribute, name: "other" }), null);
 });
 
-/** Counts the steps in which the engine visits its resources. */
+/** Returns how often `run` makes the engine iterate over its resources (`Executor.tick`). */
 function countVisits(run: () => void): number {
   const { tick } = Executor.prototype;
   let visits = 0;
@@ -83,7 +86,7 @@ function countVisits(run: () => void): number {
   return visits;
 }
 
-Deno.test("a discarded datagram does not make the engine visit its resources", () => {
+Deno.test("a discarded datagram does not make the engine iterate over its resources", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
   for (const name of [N1, N2]) rig.start(name);
   rig.run(1100);
@@ -93,7 +96,7 @@ Deno.test("a discarded datagram does not make the engine visit its resources", (
       rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes });
     }
   };
-  // The first replay is logged.
+  // The first replayed datagrams cause a log event, so measure only the second replay.
   replay();
   const visits = countVisits(replay);
   assert(datagrams.length > 10);
@@ -106,7 +109,7 @@ Deno.test("an incremental report before the first probe contains no resources", 
   assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
 });
 
-Deno.test("relaying a fragment does not make the engine visit its resources", () => {
+Deno.test("relaying a message fragment does not make the engine iterate over its resources", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
   const N3 = nodeName("n3");
   for (const name of rig.names) rig.start(name);

@@ -12,7 +12,7 @@ export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeN
 export const MINUTE = 60_000;
 
 export class ServiceRig extends Rig {
-  /** Overrides a passing check result. Null keeps the result. */
+  /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
   check: (node: NodeName) => CheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
   agent: (node: NodeName, operation: Operation) => Outcome | null = () => null;
@@ -40,7 +40,10 @@ export class ServiceRig extends Rig {
     return this;
   }
 
-  /** Runs the cluster, and returns the actions in that time. */
+  /**
+   * Runs the cluster for `millis`, and returns the starts, stops, promotions and demotions in that
+   * time.
+   */
   during(millis: number): readonly string[] {
     this.actions.length = this.steps.length = 0;
     this.run(millis);

@@ -102,8 +102,8 @@ Deno.test("a later command replaces the time limit of an earlier one", () => {
 });
 
 /**
- * Returns the expiry logic of a DC whose wall clock is `ahead` of n1's. n1 has accepted the
- * command.
+ * Returns a `SettingExpiry` for the DC n2, whose wall clock is `ahead` ms ahead of that of n1, the
+ * node that accepted the command.
  */
 function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
@@ -111,7 +111,7 @@ function follower(settings: Settings, ahead: number, members: readonly NodeName[
   return new SettingExpiry(N2, { settings }, leadership, wall);
 }
 
-Deno.test("clock skew affects an expiry only if the node that accepted the command is offline", () => {
+Deno.test("clock skew affects when a timed standby expires only if the node that accepted the command is offline", () => {
   const key = standbyKey(N3);
   const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {

@@ -34,7 +34,10 @@ const cluster = (more: string[]) =>
     more,
   });
 
-/** Restarts a daemon whose probe of the disk is slow, and returns the changes that follow. */
+/**
+ * Restarts a daemon whose probe of the resource `disk` is slow, and returns the starts, stops and
+ * demotions that follow.
+ */
 function restart(rig: Rig, name: NodeName) {
   const host = rig.host(name);
   const usual = host.duration.bind(host);
@@ -51,7 +54,7 @@ function restart(rig: Rig, name: NodeName) {
 }
 
 for (const [name, constraints] of Object.entries(CONSTRAINTS)) {
-  Deno.test(`a slow probe restarts no resource that depends on it through ${name}`, () => {
+  Deno.test(`after a daemon restart, a resource's slow probe restarts no resource that depends on it through ${name}`, () => {
     const rig = cluster(constraints);
     assertEquals(rig.names.filter((node) => rig.runsOn(node).includes("vip")).length, 1);
     for (const node of rig.names) assertEquals(restart(rig, node), [], node);

@@ -93,7 +93,7 @@ Deno.test("a healed split brain is a warning on all nodes, with its nodes, time 
   );
 });
 
-Deno.test("the warning survives the restart of all nodes, and ends only with hb acknowledge", async () => {
+Deno.test("a split brain warning survives the restart of all nodes, and ends only with hb acknowledge", async () => {
   const rig = partition(settled({ nodes: 2, ...WEB }));
   const text = warningOn(rig, n1);
   assert(text !== undefined);
@@ -108,7 +108,7 @@ Deno.test("the warning survives the restart of all nodes, and ends only with hb 
   assertEquals(rig.names.map((node) => warningOn(rig, node)), [undefined, undefined]);
 });
 
-Deno.test("a node that missed the acknowledgement does not restore the warning", async () => {
+Deno.test("a node that was offline during hb acknowledge does not bring the split brain warning back", async () => {
   const rig = partition(settled({ nodes: 2, ...WEB }));
   rig.crash(n2);
   rig.run(5000);
@@ -118,7 +118,7 @@ Deno.test("a node that missed the acknowledgement does not restore the warning",
   assertEquals(rig.names.flatMap((node) => recordsOn(rig, node)), []);
 });
 
-Deno.test("a repeated split brain is counted", () => {
+Deno.test("the split brain warning counts repeated occurrences", () => {
   const rig = partition(partition(settled({ nodes: 2, ...WEB })));
   assertMatch(warningOn(rig, n1) ?? "", /the last of 2 times/);
 });

@@ -8,7 +8,9 @@ import { LossyRig } from "./lossy_rig.ts";
 const MEMBERS = ["fs", "server", "ip"];
 const NODES = ["n1", "n2", "n3"].map(nodeName);
 
-/** Stops are slow, so the DC sees each intermediate state. */
+/**
+ * Starts a three-node cluster whose stops are slow, so that the DC sees each intermediate state.
+ */
 function cluster(preferred: NodeName, seed: number): LossyRig {
   const groups = [`nfs: ${MEMBERS.join(" ")} prefer ${preferred}`];
   const agents = { slowestStart: 40, slowestStop: 900, startFails: 0 };
@@ -39,7 +41,10 @@ Deno.test("a group restarts after a partition that outlasts the lease but not de
   }
 });
 
-/** The second member has failed to start on every node, and the cause has been fixed since. */
+/**
+ * Returns a cluster in which the group's second member has failed to start on every node, and the
+ * cause has been fixed since.
+ */
 function failedEverywhere(preferred: NodeName): LossyRig {
   const rig = cluster(preferred, 1);
   for (const name of NODES) rig.host(name).agentFaults.set("start server", "fails");
@@ -77,7 +82,7 @@ Deno.test("a node that never receives a cleanup does not block the group", () =>
   assert(rig.activeNodesOf("server")[0] !== active);
 });
 
-Deno.test("a stop that was ordered before a cleanup is not mistaken for an action cycle", () => {
+Deno.test("a group starts completely if a cleanup arrives after the DC has already ordered a stop", () => {
   const rig = failedEverywhere(nodeName("n1"));
   rig.sendRequest(rig.leader, { ...CLEANUP, node: nodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);

@@ -135,7 +135,7 @@ for (const issuer of [N1, N2]) {
 
 for (const count of [2, 3]) {
   for (const node of [null, N1]) {
-    Deno.test(`${count} nodes remember resources left in maintenance of ${node ?? "all"}`, () => {
+    Deno.test(`${count} nodes remember across reboots that a node shut down with resources running during maintenance of ${node ?? "all"}`, () => {
       const rig = cluster({ nodes: count });
       const others = rig.names.slice(1);
       command(rig, N2, maintenance(true, node));
@@ -149,7 +149,7 @@ for (const count of [2, 3]) {
       rig.crash(N1);
       command(rig, N2, { kind: "fenceConfirm", node: N1 }, LONG);
       assertEquals(hostsOf(rig), [N2]);
-      // The confirmation survives a reboot too.
+      // The fence confirmation survives a reboot too.
       for (const name of others) rig.reset(name, "the test");
       rig.run(LONG);
       assertEquals(hostsOf(rig), [N2]);
@@ -172,7 +172,7 @@ for (const outage of [10, 6000]) {
   });
 }
 
-Deno.test("maintenance protects no resource unless an isolated standby has acknowledged it", () => {
+Deno.test("maintenance mode does not keep a resource on the active node if the isolated standby has not acknowledged it", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.external.unreachablePings.add("10.0.0.1<n2");
@@ -183,7 +183,7 @@ Deno.test("maintenance protects no resource unless an isolated standby has ackno
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a daemon that restarts in a partition does not trust a new managed = false", () => {
+Deno.test("a daemon that restarts in a minority partition stops its resources even if its new cluster.toml sets managed = false", () => {
   const rig = cluster();
   isolate(rig, N1);
   rig.kill(N1);
@@ -216,7 +216,7 @@ Deno.test("fencing an unreachable node allows a failover after maintenance ends"
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a standby that shuts down cleanly in maintenance blocks nothing", () => {
+Deno.test("a standby that shuts down cleanly in maintenance mode does not block a later start on the other node", () => {
   const rig = cluster({ nodes: 2 });
   command(rig, N1, maintenance(true));
   stopDaemons(rig, N2);
@@ -245,7 +245,7 @@ Deno.test("resources survive a restart of all daemons in maintenance, without qu
 });
 
 for (const node of [null, N1]) {
-  Deno.test(`state saved by 0.1.0 in maintenance of ${node ?? "all"} keeps its resources`, () => {
+  Deno.test(`a daemon keeps its resources if its state was saved by hb 0.1.0 during maintenance of ${node ?? "all"}`, () => {
     const rig = cluster();
     command(rig, N2, maintenance(true, node));
     stopDaemons(rig, N1);
@@ -274,7 +274,7 @@ Deno.test("a failed stop still blocks the resource after its node becomes unreac
 });
 
 for (const first of ["the DC", "its host"]) {
-  Deno.test(`a running service is adopted without a restart if ${first} reloads first`, () => {
+  Deno.test(`a running service that is added to the configuration is adopted without a restart if ${first} reloads first`, () => {
     const rig = cluster({ groups: ["web: vip"] });
     const dc = snapshot(rig, N1).coordinator!;
     const host = rig.names.find((name) => name !== dc)!;

@@ -34,7 +34,7 @@ function scan(rig: Rig, name: NodeName, findings: readonly Stray[], times = 2): 
   }
 }
 
-Deno.test("a stray on the standby warns on every node until it is gone, and stops nothing", () => {
+Deno.test("a service or address that runs outside hb's control on the standby warns on every node until it is gone, and stops nothing", () => {
   const cases = [
     [UNIT, "systemctl stop nginx.service"],
     [SOCKET, "systemctl stop nginx.socket"],
@@ -63,25 +63,25 @@ Deno.test("a stray on the standby warns on every node until it is gone, and stop
   }
 });
 
-Deno.test("the active node reports only units that are enabled at boot as strays", () => {
+Deno.test("on the active node, a scan for stray services reports only systemd units that are enabled at boot", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);
 });
 
-Deno.test("scans that overlap with moves report no stray", () => {
+Deno.test("a scan for stray services that overlaps with a move reports nothing", () => {
   const rig = pair();
   for (const node of [n2, n1, n2]) {
     assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: node }), null);
     rig.run(1000);
     assertEquals(rig.runsOn(node), ["vip", "nginx"]);
-    // The scan began before the stop.
+    // Simulate a scan for stray services that began before n1 stopped the resources.
     if (node === n2) scan(rig, n1, [ADDRESS, UNIT], 1);
   }
   assertEquals(logged(rig, n1), []);
 });
 
-Deno.test("a unit that another start activates as its dependency is no stray", () => {
+Deno.test("a systemd unit that another resource's start activates as a dependency is not reported as a stray service", () => {
   const rig = pair();
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   rig.until(
@@ -94,7 +94,7 @@ Deno.test("a unit that another start activates as its dependency is no stray", (
   assertEquals(logged(rig, n2), []);
 });
 
-Deno.test("a move to the node ends the warning without another scan", () => {
+Deno.test("moving a resource to the node with its stray copy ends the warning without another scan", () => {
   const rig = pair();
   scan(rig, n2, [UNIT]);
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
@@ -102,7 +102,7 @@ Deno.test("a move to the node ends the warning without another scan", () => {
   assertEquals(logged(rig, n1), ["strayFound", "strayCleared"]);
 });
 
-Deno.test("no stray is reported in maintenance mode or for an unmanaged resource", () => {
+Deno.test("no stray service is reported in maintenance mode or for an unmanaged resource", () => {
   const requests = [
     { kind: "maintenance", node: null, on: true },
     { kind: "maintenance", node: n2, on: true },

@@ -18,7 +18,10 @@ const SETUPS: Readonly<Record<string, Partial<ClusterShape>>> = {
   "manual fencing": { more: ['[[fence]]\nname = "admin"\nagent = "manual"'] },
 };
 
-/** n1 runs the group. n2 was shut down or has lost power, and does not return. */
+/**
+ * Returns a two-node cluster in which n1 runs the group. n2 was shut down or has lost power, and
+ * does not return.
+ */
 function survivor(
   setup: Partial<ClusterShape>,
   end: "shutdown" | "power loss" = "shutdown",
@@ -48,7 +51,7 @@ function assertUndisturbed(rig: LossyRig): void {
 
 for (const [name, setup] of Object.entries(SETUPS)) {
   for (const end of ["shutdown", "power loss"] as const) {
-    Deno.test(`the survivor of a ${end} keeps its resources across restarts, with ${name}`, () => {
+    Deno.test(`after the peer's ${end}, the surviving node keeps its resources across daemon restarts, with ${name}`, () => {
       const rig = survivor(setup, end);
       // The second restart is within initdead of the first.
       for (const pause of [3000, 20_000, 20_000]) {
@@ -67,7 +70,7 @@ const pair = (setup: Partial<ClusterShape>): LossyRig =>
   );
 
 for (const name of ["no safeguards", "a ping node"]) {
-  Deno.test(`a restart shortly after the peer's crash keeps the resources, with ${name}`, () => {
+  Deno.test(`a daemon restart shortly after the peer's crash keeps the resources running, with ${name}`, () => {
     for (const delay of [0, 500, 1000]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
@@ -82,7 +85,7 @@ for (const name of ["no safeguards", "a ping node"]) {
 }
 
 for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
-  Deno.test(`restarts around the peer's deadtime keep the resources, with ${name}`, () => {
+  Deno.test(`daemon restarts around the time when the crashed peer is declared dead keep the resources running, with ${name}`, () => {
     for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
@@ -97,7 +100,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
   });
 }
 
-Deno.test("a restarted node yields to a late peer that returns over a one-way link", () => {
+Deno.test("a restarted daemon hands its resources over to a peer that reappears before deadtime but receives no heartbeats", () => {
   const rig = pair({});
   const doubles = rig.splitBrainsDuring(() => {
     rig.network.cut(N1, N2);
@@ -110,7 +113,7 @@ Deno.test("a restarted node yields to a late peer that returns over a one-way li
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("a restart does not hide a one-way link or an isolation that has just begun", () => {
+Deno.test("a daemon restart just after a one-way link failure or an isolation still leads to a failover without a split brain", () => {
   for (const isIsolated of [false, true]) {
     for (const delay of [0, 500, 1000, 1300]) {
       const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);
@@ -129,7 +132,7 @@ Deno.test("a restart does not hide a one-way link or an isolation that has just 
   }
 });
 
-Deno.test("a restarted survivor tolerates a stall that is longer than a lease", () => {
+Deno.test("the surviving node keeps its resources if its restarted daemon stalls for longer than a lease", () => {
   const rig = survivor({});
   restart(rig, 500);
   rig.run(500);
@@ -141,7 +144,7 @@ Deno.test("a restarted survivor tolerates a stall that is longer than a lease", 
 });
 
 for (const after of [0, 300, 3000, 4900]) {
-  Deno.test(`a restarted survivor keeps its resources if the peer boots ${after} ms later`, () => {
+  Deno.test(`the surviving node keeps its resources if the peer boots ${after} ms after its daemon restart`, () => {
     const rig = survivor({});
     restart(rig, 500);
     rig.run(after);
@@ -153,7 +156,7 @@ for (const after of [0, 300, 3000, 4900]) {
   });
 }
 
-Deno.test("a restarted survivor stops in time for a returning peer that receives nothing", () => {
+Deno.test("a restarted surviving node stops its resources before a returning peer that receives nothing takes over", () => {
   const rig = survivor({}, "power loss");
   const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);
@@ -167,7 +170,7 @@ Deno.test("a restarted survivor stops in time for a returning peer that receives
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("the survivor's lease does not count in a cluster that has gained a third node", () => {
+Deno.test("the saved lease of a two-node cluster's survivor is not valid once the cluster has three nodes", () => {
   const { lease } = survivor({}).host(N1).runtime;
   const rig = new LossyRig(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
   rig.host(N1).runtime.lease = lease;

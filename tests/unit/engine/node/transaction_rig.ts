@@ -13,7 +13,10 @@ export class TransactionRig {
     this.rig = Rig.settled({ ...WEB, nodes });
   }
 
-  /** Returns a numbered version of the file. Versions differ in their quorum configuration. */
+  /**
+   * Returns a numbered version of the configuration. Versions differ in `initdead`, which is part
+   * of the quorum configuration.
+   */
   file(version: number): ClusterConfig {
     return { ...this.rig.config, initdead: this.rig.config.initdead + version * 1000 };
   }
@@ -89,7 +92,10 @@ export class TransactionRig {
     }
   }
 
-  /** Partitions `isolated` in the step in which the first peer saves the accepted entry. */
+  /**
+   * Isolates the node `isolated` as soon as another node has saved the accepted revision, before it
+   * is committed.
+   */
   isolateOnAccept(isolated: NodeName): void {
     this.rig.afterStep = () => {
       const hasSaved = (name: NodeName) =>

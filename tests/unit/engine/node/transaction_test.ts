@@ -9,7 +9,7 @@ import { TransactionRig } from "./transaction_rig.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
-Deno.test("a revision names its parent, user and node on every node", () => {
+Deno.test("every node shows a configuration revision's parent, user and originating node", () => {
   const cluster = new TransactionRig();
   const first = cluster.snapshot(n1).revisions!.loaded;
   assertEquals(cluster.change(n2, 1), "committed");
@@ -18,7 +18,7 @@ Deno.test("a revision names its parent, user and node on every node", () => {
   assertEquals([parent, who, node], [first.digest, "alice as root (uid 0)", n2]);
 });
 
-Deno.test("one of two concurrent changes commits, and a stale base conflicts", () => {
+Deno.test("only one of two concurrent configuration changes commits, and a change based on an outdated file is a conflict", () => {
   const cluster = new TransactionRig();
   cluster.submit(n1, 1);
   assertEquals([cluster.change(n2, 2), cluster.outcome(n1)], ["committed", "conflict"]);
@@ -41,7 +41,7 @@ Deno.test("a refused change is discarded, and an offline node later gets the com
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("a manual edit, loaded or not, blocks a change unless it is forced", () => {
+Deno.test("a manual edit of one node's cluster.toml, reloaded or not, blocks a configuration change unless it is forced", () => {
   const cluster = new TransactionRig();
   cluster.rig.host(n3).file = cluster.file(7);
   assertEquals(cluster.change(n1, 1), "refused");
@@ -57,7 +57,7 @@ Deno.test("a manual edit, loaded or not, blocks a change unless it is forced", (
   assertEquals(install?.backup, ".before-3");
 });
 
-Deno.test("a returning node keeps an unknown file, and installs once the edit is undone", () => {
+Deno.test("a returning node keeps a manually edited cluster.toml, and installs the committed one once the edit is undone", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   cluster.change(n1, 1);
@@ -70,7 +70,7 @@ Deno.test("a returning node keeps an unknown file, and installs once the edit is
   assertEquals(cluster.versions, [1, 1, 1]);
 });
 
-Deno.test("a reinstalled node gets the committed revision unless reloads have replaced it", () => {
+Deno.test("a reinstalled node gets the committed cluster.toml, unless all nodes have since reloaded another file", () => {
   const cluster = new TransactionRig();
   cluster.change(n1, 1);
   cluster.reinstall(n3, 0);
@@ -82,7 +82,7 @@ Deno.test("a reinstalled node gets the committed revision unless reloads have re
   assertEquals([cluster.change(n3, 2), cluster.numbers], ["committed", [4, 4, 4]]);
 });
 
-Deno.test("the next DC commits an entry that a quorum accepted before the proposer was isolated", () => {
+Deno.test("the next DC commits a configuration revision that a quorum accepted before the proposer was isolated", () => {
   const cluster = new TransactionRig();
   cluster.isolateOnAccept(n1);
   cluster.submit(n1, 1);
@@ -93,7 +93,7 @@ Deno.test("the next DC commits an entry that a quorum accepted before the propos
   assertEquals([cluster.outcome(n1), cluster.versions], ["committed", [1, 1, 1]]);
 });
 
-Deno.test("a proposal of an isolated node is refused and never takes effect", () => {
+Deno.test("a configuration change that an isolated node proposes is refused and never takes effect", () => {
   const cluster = new TransactionRig();
   cluster.isolate(n1);
   cluster.submit(n1, 1);
@@ -149,7 +149,7 @@ Deno.test("the committed revision stays readable after a key rotation", () => {
   assertEquals([decryptConfigText(entry.sealed, keys).ok, cluster.numbers], [true, [2, 2]]);
 });
 
-Deno.test("the largest file that a request can carry commits twice", () => {
+Deno.test("the largest cluster.toml that a request can carry can be committed twice in a row", () => {
   const cluster = new TransactionRig(2);
   for (const version of [1, 2]) {
     const noise = Array.from(
@@ -163,7 +163,7 @@ Deno.test("the largest file that a request can carry commits twice", () => {
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {
-  Deno.test(`${left} of ${nodes} nodes recover after the others are confirmed off`, () => {
+  Deno.test(`${left} of ${nodes} nodes regain quorum with --without-quorum after the others are confirmed off`, () => {
     const cluster = new TransactionRig(nodes);
     const { rig } = cluster;
     const lost = rig.names.slice(left);

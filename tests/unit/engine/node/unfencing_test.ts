@@ -1,4 +1,7 @@
-/** Storage fencing leaves its victim running. The victim must stay off the disk until it has rejoined. */
+/**
+ * Storage fencing leaves the fenced node running. That node must not access the disk until it has
+ * rejoined.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
@@ -70,7 +73,7 @@ function failStops(rig: Rig, name: NodeName): void {
 }
 
 for (const nodes of [2, 3]) {
-  Deno.test(`the victim among ${nodes} nodes is unfenced only after the partition ends`, () => {
+  Deno.test(`a storage-fenced node among ${nodes} nodes is unfenced only after the partition ends`, () => {
     const rig = settled(nodes, [N2_WINS]);
     isolate(rig, N1);
     rig.run(15_000);
@@ -86,7 +89,7 @@ for (const nodes of [2, 3]) {
   });
 }
 
-Deno.test("a victim that reboots behind the partition needs an administrator's confirmation", () => {
+Deno.test("a storage-fenced node that reboots during the partition starts resources only after hb fence confirm", () => {
   const rig = settled(2, [N2_WINS], ["wait_for_all = false"]);
   isolate(rig, N1);
   rig.run(6000);
@@ -100,7 +103,7 @@ Deno.test("a victim that reboots behind the partition needs an administrator's c
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("a victim that rejoins with running resources does not displace the survivor", () => {
+Deno.test("a storage-fenced node that rejoins with running resources stops them, and the other node keeps its own", () => {
   const rig = settled(2, [`${DISK}\ndelay = { n2 = "60s" }`], ["auto_failback = false"]);
   isolate(rig, N1);
   rig.run(6000);
@@ -110,7 +113,7 @@ Deno.test("a victim that rejoins with running resources does not displace the su
   assertEquals([rig.runsOn(N1), keys(rig), stops(rig, N2)], [[], [N1, N2], 0]);
 });
 
-Deno.test("a victim that cannot stop its resources stays fenced", () => {
+Deno.test("a storage-fenced node that cannot stop its resources stays fenced", () => {
   const rig = settled(3);
   failStops(rig, N1);
   isolate(rig, N1);
@@ -139,7 +142,7 @@ Deno.test("a failed unfencing is reported and retried, and resources start elsew
   assertEquals([keys(rig), warnings(rig, N2)], [[N1, N2], "[]"]);
 });
 
-Deno.test("a restarted daemon keeps its access and its resources", () => {
+Deno.test("a restarted daemon keeps its storage access and its resources", () => {
   const rig = settled(2);
   rig.kill(N1);
   rig.start(N1);
@@ -155,7 +158,7 @@ Deno.test("a missing reservation key does not confirm fencing if the disk has lo
   assertEquals([keys(rig), rig.runsOn(N2)], [[], []]);
 });
 
-Deno.test("a failed stop blocks the resource unless a level has a power device", () => {
+Deno.test("with storage fencing, a failed stop blocks the resource unless a fencing level has a power device", () => {
   for (const [more, expected] of [[[], []], [[`${POWER}\nlevel = 2`], ALL]] as const) {
     const rig = settled(2, [DISK, ...more]);
     failStops(rig, N1);
@@ -166,7 +169,7 @@ Deno.test("a failed stop blocks the resource unless a level has a power device",
   }
 });
 
-Deno.test("a level with both storage and power devices does not restore the victim's key when it reboots", () => {
+Deno.test("a fencing level with both storage and power devices does not restore the fenced node's reservation key when it reboots it", () => {
   const rig = settled(2, [DISK, POWER]);
   isolate(rig, N2);
   rig.pause(N2);
@@ -174,7 +177,7 @@ Deno.test("a level with both storage and power devices does not restore the vict
   assertEquals(keys(rig), [N1]);
 });
 
-Deno.test("hb fence makes a reachable node stop its resources and unfence itself again", () => {
+Deno.test("with storage fencing, hb fence makes a reachable node stop its resources and then unfence itself", () => {
   const rig = settled(2);
   assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "reboot" }), null);
   rig.run(8000);
@@ -182,7 +185,7 @@ Deno.test("hb fence makes a reachable node stop its resources and unfence itself
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("adding a device restarts the resources once, after unfencing", () => {
+Deno.test("adding a storage fence device restarts the resources once, after unfencing", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
   for (const name of rig.names) rig.reload(name, config);
@@ -217,7 +220,7 @@ Deno.test("an administrator can unfence a node whose peer has shut down", () => 
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("a start that reaches a node whose unfencing fails moves to another node", () => {
+Deno.test("a resource starts on another node if the DC has ordered its start on a node whose unfencing fails", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const member = dc === N1 ? N2 : N1;
@@ -248,7 +251,7 @@ const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = 
   (rig) => rig.external.repair(),
 ];
 
-Deno.test("random faults never produce two writers, and the cluster recovers", () => {
+Deno.test("random faults never let two nodes write to the shared disk, and the cluster recovers", () => {
   for (let seed = 1; seed <= Number(Deno.env.get("FUZZ") ?? 6); seed++) {
     const rig = settled(2 + seed % 2, [DISK], [`wait_for_all = ${seed % 4 === 0}`], seed);
     const random = new Random(seed);

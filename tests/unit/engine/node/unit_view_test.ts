@@ -1,4 +1,4 @@
-/** The active nodes of a unit, as the snapshot reports them. */
+/** The active nodes of a resource, group or clone, as the status snapshot reports them. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -14,7 +14,10 @@ import { STOPPED } from "../scheduler/story.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started" };
 
-/** @param here each node's resources. They are started, unless the given fields override that. */
+/**
+ * Returns the active nodes of the group `web`, separated by spaces.
+ * @param here each node's resources. They are started, unless the given fields override that.
+ */
 function activeNodesFor(
   clone: readonly string[],
   here: Readonly<Record<string, Readonly<Record<string, Partial<ResourceReport>>>>>,

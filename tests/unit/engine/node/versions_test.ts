@@ -23,7 +23,9 @@ class FakePeer {
   }
 
   /**
-   * Sends a message as n2. @param late the age of the message. @param generation n2's generation.
+   * Sends a message as n2.
+   * @param late the age of the message in milliseconds.
+   * @param generation n2's generation.
    */
   send(message: Readonly<Record<string, unknown>>, late = 0, generation = this.#generation): void {
     const at = Math.round(this.rig.now) - late;
