@@ -35,7 +35,7 @@ export function addActiveNode(working: WorkingSet, resource: Resource, node: Sch
 }
 
 /**
- * Whether the resource is active on more than one node. Offline nodes count only if they are
+ * Whether the resource is active on more than one node. Offline nodes do not count, and
  * unclean and the resource requires fencing.
  */
 function isMultiplyActive(resource: Primitive): boolean {
