@@ -35,8 +35,8 @@ export function addActiveNode(working: WorkingSet, resource: Resource, node: Sch
 }
 
 /**
- * Whether the resource is active on more than one node. Offline nodes do not count, and
- * unclean and the resource requires fencing.
+ * Whether the resource is active on more than one node. An unclean node counts only if the
+ * resource requires fencing, and any other node only if it is online.
  */
 function isMultiplyActive(resource: Primitive): boolean {
   const fenced = needsFencing(resource);
