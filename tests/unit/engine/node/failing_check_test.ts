@@ -313,7 +313,7 @@ Deno.test("a virtual IP moves to the clone instance that passes its check", () =
   assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed/);
 });
 
-Deno.test("the promoted role leaves a node whose health check fails only if another instance has a positive promotion score", () => {
+Deno.test("the promoted role leaves a node whose health check fails, unless the other instance has a negative promotion score", () => {
   for (const score of ["5", "-1"]) {
     const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
     for (const [node, value] of [[n1, "10"], [n2, score]] as const) {
