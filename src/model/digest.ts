@@ -15,7 +15,9 @@ export function sameDigest(one: string, other: string): boolean {
 }
 
 /**
- * The possible new names of a reported resource that is no longer configured.
+ * Returns the configured resources that may be the renamed `id`, because their definition has the
+ * same digest. Returns none if `id` is still configured.
+ *
  * @param definitions the digest of each configured resource.
  */
 export const renameCandidatesOf = (

@@ -31,7 +31,10 @@ interface Events {
   started: { generation: number };
   coordinator: { node: NodeName | null; epoch: number };
   quorum: { held: boolean; votes: number; of: number };
-  /** This node casts the votes of `nodes`. The list is empty when the override has ended. */
+  /**
+   * After an operator's quorum override, this node casts the votes of `nodes`. The list is empty
+   * when the override has ended.
+   */
   quorumOverride: { nodes: readonly NodeName[] };
   /**
    * The arbiter's vote was gained, lost for the reason `why`, or released voluntarily (`wanted:
@@ -62,7 +65,10 @@ interface Events {
    * In a two-node cluster, this node has lost or regained contact with its peer and all ping nodes.
    */
   isolation: { isolated: boolean };
-  /** In a two-node cluster, the peer's unverified heartbeats delay a takeover. */
+  /**
+   * In a two-node cluster, the takeover is delayed because the peer still sends heartbeats,
+   * although it receives none.
+   */
   takeoverHeld: { node: NodeName };
   /**
    * In a two-node cluster, a virtual IP has begun or ceased to answer pings although the peer was
@@ -87,7 +93,10 @@ interface Events {
     meaning: string;
     reason: string;
     took: Millis;
-    /** Only after a failure: the OCF exit status, the expected one, and the monitor's interval. */
+    /**
+     * Details of a failed operation: its OCF exit status, the expected status, and the monitor's
+     * interval.
+     */
     failure?: { rc: number; targetRc: number; interval: Millis };
   };
   /**
@@ -95,7 +104,10 @@ interface Events {
    * unchanged.
    */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };
-  /** A problem with a health check began or ended. A resulting failure is an `operation` instead. */
+  /**
+   * A problem with a health check began or ended. If the problem makes the resource fail, an
+   * `operation` event reports that instead.
+   */
   healthCheck: {
     resource: ResourceId;
     check: string;
@@ -168,7 +180,10 @@ interface Events {
   strayCleared: { node: NodeName; stray: Stray };
   /** This node's readiness for a resource has changed. `problem` is null if it is ready again. */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
-  /** These units could not fail over now. `why` describes the first. Only the DC reports it. */
+  /**
+   * These units could not fail over now. `why` gives the reason for the first of them. Only the DC
+   * reports this event.
+   */
   failoverImpossible: { units: readonly string[]; why: string };
   /** Failover is possible again for all units. `units` lists those that were affected. */
   failoverPossible: { units: readonly string[] };
@@ -207,7 +222,10 @@ interface Events {
   configRefused: { why: string };
   revisionInstalled: { number: number; what: string; by: NodeName; user: string | null };
   revisionNotInstalled: { number: number; why: string };
-  /** Another partition's revision has replaced this one. `backup` is the suffix of the saved file. */
+  /**
+   * A cluster.toml revision from another partition has replaced revision `number`. `backup` is the
+   * file name suffix under which the discarded file was saved.
+   */
   revisionDiscarded: { number: number; backup: string };
   legacyFileInstalled: { backup: string };
   /** Key rotation: all reachable nodes accept the new first key, so this node now signs with it. */
@@ -221,9 +239,12 @@ interface Events {
   junk: { junk: string; link: LinkName; count: number };
   stateNotSaved: { problem: string };
   stateSaved: null;
-  /** systemd is restarting this daemon. The next generation adopts the running resources. */
+  /** systemd is restarting this daemon. The new daemon process adopts the running resources. */
   restarting: null;
   leaving: null;
-  /** `running`: the resources that keep running without hb. It includes those in `stopFailed`. */
+  /**
+   * This node has shut down. `running` lists the resources that keep running without hb, including
+   * those in `stopFailed`.
+   */
   left: { running?: readonly ResourceId[]; stopFailed?: readonly ResourceId[] };
 }

@@ -1,7 +1,10 @@
 /** Features that work only if the other nodes support them. See docs/internals/protocol-versions.md. */
 import type { Release } from "./version.ts";
 
-/** The feature set of this hb. A node that reports none has feature set 0. */
+/**
+ * The feature set number of this hb release, which rises when features are added. A node that
+ * reports none has feature set 0.
+ */
 export const FEATURE_SET = 2;
 
 /** The feature set that introduced each feature. */

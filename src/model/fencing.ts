@@ -14,7 +14,7 @@ import {
 } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
-/** `on` powers a fenced node back on. */
+/** The schema of a fencing action. `on` powers a fenced node back on. */
 export const FENCE_ACTION = v.picklist(["off", "reboot", "on"]);
 export type FenceAction = Infer<typeof FENCE_ACTION>;
 
@@ -32,7 +32,10 @@ export type FenceAgentRef =
    * `status` finds the node off.
    */
   | { readonly kind: "command"; readonly command: readonly string[] }
-  /** An administrator, who runs `hb fence confirm NODE` (Heartbeat: meatware). */
+  /**
+   * Manual fencing: an administrator powers the node off and runs `hb fence confirm NODE`
+   * (Heartbeat: meatware).
+   */
   | { readonly kind: "manual" }
   /**
    * The target's own watchdog, which is assumed to have reset it once it has been unreachable for
@@ -46,7 +49,7 @@ export interface FenceDeviceConfig {
   readonly params: Readonly<Record<string, string>>;
   /** Maps each node that the device can fence to its plug name (Pacemaker: pcmk_host_map). */
   readonly targets: Readonly<Record<NodeName, string>>;
-  /** The nodes that may run its agent. */
+  /** The nodes that may run this device's fence agent. */
   readonly from: readonly NodeName[];
   /**
    * The fencing topology level. Lower levels are tried first, and all devices of one level must
@@ -75,7 +78,10 @@ export interface FenceDeviceConfig {
   readonly monitor: Millis;
   /** The device revokes storage access, and each target restores its own access with `on`. */
   readonly unfencing: boolean;
-  /** hb calls the device even if that appears to switch another node (fence_conflicts.ts). */
+  /**
+   * If true, hb uses the device even if its configuration suggests that it would power off the
+   * wrong node (fence_conflicts.ts).
+   */
   readonly allowSharedPlug: boolean;
 }
 
@@ -113,7 +119,10 @@ export const NO_FENCING: FencingConfig = {
   devices: [],
 };
 
-/** "reboot" and "off" act immediately, without a clean shutdown. A command replaces them. */
+/**
+ * How a node fences itself: an immediate "reboot" or "off" without a clean shutdown, or a custom
+ * command.
+ */
 export type PanicAction = "reboot" | "off" | readonly string[];
 
 /** The DC's order to a node to call a fence device's agent. */
@@ -124,7 +133,7 @@ export const FENCE_ORDER = v.object({
   targetGeneration: GENERATION,
   device: nameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,
-  /** The reason, as a clause that follows "because". */
+  /** Why the node is fenced, as a clause that follows "because". */
   because: BOUNDED_TEXT,
 });
 export interface FenceOrder extends Infer<typeof FENCE_ORDER> {}
@@ -139,7 +148,7 @@ export const fenceAttemptSchema = (strictness: SchemaStrictness) =>
     action: DEVICE_ACTION,
     device: strictness.name<FenceDeviceName>(),
     by: strictness.name<NodeName>(),
-    /** The reason, as a clause that follows "because". */
+    /** Why the node is fenced, as a clause that follows "because". */
     because: strictness.sentence,
     state: v.picklist(["underWay", "done", "failed"]),
     /** One line of the agent's output, truncated. Empty if there was none. */
@@ -163,12 +172,15 @@ export const FENCE_PENDING = v.object({
   node: nameSchema<NodeName>(),
   action: FENCE_ACTION,
   because: BOUNDED_TEXT,
-  /** The failure so far, or null if there was none. */
+  /** Why fencing has failed so far, or null if it has not. */
   problem: v.nullable(BOUNDED_TEXT),
 });
 export interface FencePending extends Infer<typeof FENCE_PENDING> {}
 
-/** A node's access to shared storage. `blocked` may need an administrator; `pending` ends soon. */
+/**
+ * The schema of a node's unfencing state. `pending` ends soon by itself, whereas `blocked` may need
+ * an administrator.
+ */
 const UNFENCING_REPORT = v.object({
   state: v.picklist(["done", "pending", "blocked"]),
   why: BOUNDED_TEXT,
@@ -180,7 +192,7 @@ export const FENCING_REPORT = v.object({
   /** The most recent attempts, oldest first. */
   attempts: v.array(fenceAttemptSchema(WIRE_STRICTNESS)),
   devices: v.array(FENCE_DEVICE_REPORT),
-  /** Absent if no device with unfencing targets the node. */
+  /** The node's unfencing state. Absent if none of its fence devices needs unfencing. */
   unfencing: v.optional(UNFENCING_REPORT),
 });
 export interface FencingReport extends Infer<typeof FENCING_REPORT> {}

@@ -36,19 +36,25 @@ export const stripInstanceSuffix = (id: string): string =>
 /** Returns the number of a clone instance, or undefined if the id has none: `2` for `rsc:2`. */
 export const instanceNumber = (id: string): string | undefined => INSTANCE_SUFFIX.exec(id)?.[1];
 
-/** The transient attribute that is "out" while this virtual IP's interface reaches no client. */
+/**
+ * Returns the name of the transient attribute that is set to "out" while this virtual IP's
+ * interface can reach no client, as after a lost carrier.
+ */
 export const carrierAttribute = (address: ResourceId): string => `cable-${address}`;
 
 /**
- * The transient attribute that is "out" while only the default route is lost. It is separate
- * because location rules may ban a node by `carrierAttribute`, and this node can still serve its
- * subnet.
+ * Returns the name of the transient attribute that is set to "out" while only the default route is
+ * lost. It is separate from `carrierAttribute`, on which location rules may ban a node, because the
+ * node can still serve its subnet.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
 export const isConnectivityAttribute = (name: string): boolean => /^(cable|route)-/.test(name);
 
-/** The clients that a virtual IP can reach from a node, from best to worst. */
+/**
+ * The levels of a virtual IP's network connectivity on a node, from best to worst: all clients,
+ * only the local subnet, or none.
+ */
 export const CONNECTIVITIES = ["full", "subnet", "none"] as const;
 export type Connectivity = typeof CONNECTIVITIES[number];
 
@@ -60,7 +66,10 @@ export function connectivityOf(
   return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
 }
 
-/** The attribute writes that publish a connectivity. A null value deletes the attribute. */
+/**
+ * Returns the node attribute values that publish a virtual IP's connectivity level. A null value
+ * deletes the attribute.
+ */
 export const connectivityAttributes = (
   address: ResourceId,
   connectivity: Connectivity,
@@ -69,7 +78,7 @@ export const connectivityAttributes = (
   { name: carrierAttribute(address), value: connectivity === "none" ? "out" : null },
 ];
 
-/** Completes a sentence about the virtual IP's interface. */
+/** The message text for each kind of connectivity loss. It follows "the network interface …". */
 export const CONNECTIVITY_LOSSES = {
   subnet: "has lost its default route",
   none: "has no carrier or has lost the host's address",

@@ -57,7 +57,7 @@ interface WaitingReasons {
     /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
-  /** The next plan would undo the action. */
+  /** The action is withheld, because the next plan would undo it. */
   undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
   /** The resource runs on a node that accepts no orders. */
   outOfReach: { resource: string; node: string };
@@ -80,7 +80,10 @@ interface WaitingReasons {
   active: { resource: ResourceId; node: NodeName };
   /** The plans form a cycle that leads back to the current state. */
   cycle: { unit: UnitName; retryAfter: Millis };
-  /** The final check has rejected an action, because the resource may be active on `node`. */
+  /**
+   * The final safety check of the plan has rejected an action, because the resource may be active
+   * on `node`.
+   */
   unsafePlan: { action: string; node: NodeName };
 }
 
@@ -100,7 +103,7 @@ interface ExclusionReasons {
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
-    /** The last operation and its result, or null if unknown. `said` is the agent's exit reason. */
+    /** The last operation and its result, or null if unknown. */
     last: { readonly action: string; readonly meaning: string } | null;
     said: string;
   };

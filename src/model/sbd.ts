@@ -11,10 +11,13 @@ import { BOUNDED_TEXT, type Infer, nameSchema } from "./schema.ts";
 /** A node's check of its own sbd daemon against one fence device. */
 export const SBD_REPORT = v.object({
   device: nameSchema<FenceDeviceName>(),
-  /** The node's definition of the device, which can differ from the DC's during a reload. */
+  /**
+   * The SBD disks as this node has them configured, which can differ from the DC's configuration
+   * during a reload.
+   */
   disks: v.array(BOUNDED_TEXT),
   slot: BOUNDED_TEXT,
-  /** Null if a poison pill would reset the node. */
+  /** Why a poison pill would not reset the node, or null if it would. */
   problem: v.nullable(BOUNDED_TEXT),
 });
 export interface SbdReport extends Infer<typeof SBD_REPORT> {}

@@ -59,7 +59,7 @@ export const recordByName = <Value, Name extends string = string>(
  */
 export interface SchemaStrictness {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;
-  /** Human-readable text. */
+  /** The schema for human-readable text, such as an error message. */
   readonly sentence: v.GenericSchema<unknown, string>;
   readonly number: v.GenericSchema<unknown, number>;
   readonly duration: v.GenericSchema<unknown, number>;
@@ -80,7 +80,8 @@ export const WIRE_STRICTNESS: SchemaStrictness = {
 const finite = v.pipe(v.number(), v.finite());
 
 export const SAVED_STRICTNESS: SchemaStrictness = {
-  // These names are sent to peers, which use them as object keys.
+  // Reject names such as `__proto__`, because saved names are sent to peers, which use them as
+  // object keys.
   name: <Name extends string>() =>
     narrowSchema<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
   sentence: v.pipe(v.string(), v.transform((whole) => truncate(whole, MAX_REASON_LENGTH))),

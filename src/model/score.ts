@@ -2,7 +2,7 @@
 
 export type Score = number;
 
-/** Source: Pacemaker Explained, "Scores". */
+/** The score that stands for infinity. Source: Pacemaker Explained, "Scores". */
 export const INFINITY: Score = 1_000_000;
 
 /** The sum of two scores: −INFINITY beats INFINITY, INFINITY beats any finite number. */

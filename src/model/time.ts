@@ -70,7 +70,8 @@ export function formatLocalTime(wall: WallTime): string {
 }
 
 /**
- * The lease as a fraction of deadtime. A node without echoes for this long stops its resources. The
- * remainder of deadtime is the stop budget, after which another node may take over.
+ * The lease as a fraction of deadtime. A node whose heartbeats go unacknowledged for this long
+ * stops its resources. It has the rest of deadtime to do so, after which another node may take
+ * over.
  */
 export const LEASE_FRACTION = 0.75;

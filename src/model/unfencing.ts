@@ -16,14 +16,20 @@ export const unfencingDevicesOf = (
 export const isStorageFencing = ({ devices }: FencingConfig, attempt: FenceAttempt): boolean =>
   devices.some(({ name, unfencing }) => unfencing && name === attempt.device);
 
-/** The devices that end the node's processes, or confirm that they have ended. */
+/**
+ * Returns the node's fence devices that end its processes or confirm that they have ended, as
+ * opposed to those that only revoke storage access.
+ */
 export const powerDevicesOf = (
   { devices }: FencingConfig,
   node: NodeName,
 ): readonly FenceDeviceConfig[] =>
   devices.filter(({ unfencing, targets }) => !unfencing && Object.hasOwn(targets, node));
 
-/** Whether one of the node's fencing levels revokes only its storage access. */
+/**
+ * True if the node can be fenced and keep running, because one of its fencing levels revokes only
+ * its storage access.
+ */
 export const survivesFencing = (fencing: FencingConfig, node: NodeName): boolean =>
   unfencingDevicesOf(fencing, node).some(({ level }) =>
     powerDevicesOf(fencing, node).every((device) => device.level !== level)

@@ -13,7 +13,10 @@ export const RELEASE = v.object({
   /** The range of protocol levels that the node can read. */
   lowest: PROTOCOL_LEVEL,
   highest: PROTOCOL_LEVEL,
-  /** See `features.ts`. Absent in releases before feature set 1. */
+  /**
+   * The number that tells which optional features the release supports; see `features.ts`. Absent
+   * in releases before feature set 1.
+   */
   featureSet: v.optional(WHOLE_NUMBER),
 });
 export interface Release extends Infer<typeof RELEASE> {}

@@ -14,7 +14,7 @@ import type { Millis } from "../time.ts";
 
 const NETWORK_LINK = {
   name: nameSchema<LinkName>(),
-  /** The default for nodes that `interfaces` does not list; see `linkInterface`. */
+  /** The network interface for nodes that `interfaces` does not list; see `linkInterface`. */
   interface: NAME,
   interfaces: v.optional(recordByName(NAME, nameSchema<NodeName>())),
   port: wholeNumberUpTo(65535),
@@ -25,7 +25,7 @@ export const LINK_CONFIG = v.variant("kind", [
   v.object({
     kind: v.literal("mcast"),
     ...NETWORK_LINK,
-    /** An IPv4 or IPv6 address. */
+    /** The multicast group, as an IPv4 or IPv6 address. */
     group: v.string(),
     /** The multicast TTL. With 1, datagrams stay on the local network. */
     ttl: wholeNumberUpTo(255),
@@ -54,13 +54,16 @@ export type UcastLinkConfig = LinkOf<"ucast">;
 export type SerialLinkConfig = LinkOf<"serial">;
 export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
 
-/** A `ucast` link on this interface follows the routing table. */
+/**
+ * The name of the loopback interface. A `ucast` link that is configured with it follows the routing
+ * table instead of using one interface.
+ */
 export const LOOPBACK = "lo";
 
 export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
   getOwn(link.interfaces ?? {}, node) ?? link.interface;
 
-/** One start bit, eight data bits and one stop bit. */
+/** A serial line sends ten bits per byte: one start bit, eight data bits and one stop bit. */
 const BITS_PER_BYTE = 10;
 
 /** The time to transmit this many bytes over a serial link. */

@@ -5,17 +5,22 @@ export const NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const;
 export type NotifyState = typeof NOTIFY_STATES[number];
 
 export interface NotifyScript {
-  /** A resource or group that is not cloned. */
+  /** The resource or group whose state changes run the script. It must not be cloned. */
   readonly resource: string;
   readonly on: readonly NotifyState[];
   readonly command: readonly string[];
-  /** If true, the state and the node's priority follow the command's own arguments. */
+  /**
+   * If true, the new state and the node's VRRP priority are appended to the command's arguments.
+   */
   readonly appendState: boolean;
-  /** The priority of each node before location rules adjust it. */
+  /** The VRRP priority of each node, before location rules adjust it. */
   readonly priority: Readonly<Record<string, number>>;
-  /** Empty means all nodes. */
+  /** The nodes on which the script runs. Empty means all nodes. */
   readonly nodes: readonly string[];
-  /** Null means keepalived_script if that user exists, and otherwise the daemon's user. */
+  /**
+   * The user that runs the script. Null means keepalived_script if that user exists, and otherwise
+   * the daemon's user.
+   */
   readonly user: string | null;
   readonly group: string | null;
   readonly timeout: Millis;

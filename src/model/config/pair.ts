@@ -9,7 +9,10 @@ export const isTwoNodeCluster = (
   { nodes, arbiter }: Pick<QuorumConfig, "nodes" | "arbiter">,
 ): boolean => arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
-/** With a shorter deadtime, a healthy ping node could have less than 100 ms to reply. */
+/**
+ * The smallest `deadtime` with which a two-node cluster uses ping nodes to detect isolation. With
+ * less, a healthy ping node could have under 100 ms to reply.
+ */
 export const MIN_ISOLATION_DEADTIME: Millis = 500;
 
 /** True if a node that loses both its peer and its ping nodes gives up quorum. */
@@ -18,8 +21,8 @@ export const detectsIsolation = (config: ClusterConfig): boolean =>
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
 
 /**
- * The warning for an address hold (`engine/node/safeguards/address_hold.ts`), shared by the status
- * and the log.
+ * Formats the warning that a takeover is held back because a virtual IP still answers pings. The
+ * status and the log share it.
  */
 export const addressHoldText = ({ node, address }: { node: NodeName; address: string }): string =>
   `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +

@@ -9,13 +9,13 @@ import type { ResourceMeta } from "./resource_options.ts";
 
 export interface ConfigPart {
   readonly name: string;
-  /** The meta attributes that cluster.toml sets on this part itself. */
+  /** The meta attributes that cluster.toml sets directly on this resource, group or clone. */
   readonly meta: ResourceMeta;
-  /** The group and the clone that contain this part, innermost first. */
+  /** The group and the clone that contain this resource or group, innermost first. */
   readonly parents: readonly ConfigPart[];
   /** The names of all members. For a clone, this includes the cloned group. */
   readonly memberNames: readonly string[];
-  /** The part's primitive resources. A resource lists itself. */
+  /** The primitive resources in this group or clone. A primitive resource lists itself. */
   readonly resources: readonly ResourceId[];
 }
 
@@ -51,7 +51,10 @@ export function configPartsByName(
   return parts;
 }
 
-/** The part's effective meta attributes, including inherited ones and runtime overrides. */
+/**
+ * Returns the effective meta attributes of a resource, group or clone, including inherited ones and
+ * runtime overrides.
+ */
 export function effectiveMeta(
   part: ConfigPart,
   defaults: ResourceMeta,

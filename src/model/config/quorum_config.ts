@@ -38,8 +38,8 @@ export const ADVERTISED_QUORUM_CONFIG = v.object({
   /** The digest of the active quorum configuration. */
   inForce: NAME,
   /**
-   * The configuration's number, which increases with each change. 0 means that no majority has used
-   * the file yet.
+   * The version number of the quorum configuration, which increases with each change. 0 means that
+   * no majority has used the file yet.
    */
   number: wholeNumberUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
@@ -50,8 +50,8 @@ export const ADVERTISED_QUORUM_CONFIG = v.object({
 export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG> {}
 
 /**
- * The input of the quorum configuration's digest. For nodes and the arbiter, it has only the fields
- * that affect votes.
+ * Returns the data from which the digest of the quorum configuration is computed. For nodes and the
+ * arbiter, it has only the fields that affect votes.
  */
 export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
@@ -79,7 +79,10 @@ export const voteCountsUnder = (
   advertised === null || digest === null || advertised.inForce === digest ||
   advertised.next === digest;
 
-/** True if both use the same key in the same kind of store. The endpoints may differ. */
+/**
+ * True if two arbiter configurations use the same key in the same kind of store. Their endpoints
+ * may differ.
+ */
 export const isSameArbiter = (one: ArbiterConfig | null, other: ArbiterConfig | null): boolean =>
   JSON.stringify(storeOf(one)) === JSON.stringify(storeOf(other));
 
@@ -107,8 +110,8 @@ export function mergeLinks(
 }
 
 /**
- * The links whose port, kind or address differs in `other`, so that they cannot serve both
- * configurations at once.
+ * Returns the links whose port, kind or address differs between two configurations, so that they
+ * cannot serve both at once.
  */
 export function incompatibleLinks(
   one: readonly LinkConfig[],

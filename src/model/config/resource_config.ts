@@ -22,7 +22,8 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
 
 const { number, duration, addedLater } = SAVED_STRICTNESS;
 /**
- * Not validated here: the parser checks cluster.toml, and a later hb may have saved other values.
+ * The schema of `on_fail`. It accepts any string, because the parser already validates
+ * cluster.toml, and a later hb may have saved other values.
  */
 const ON_FAIL = narrowSchema<OnFail>(v.string());
 const META = narrowSchema<ResourceMeta>(recordByName(v.union([v.string(), v.boolean(), number])));
@@ -64,8 +65,8 @@ export const RESOURCE_CONFIG = v.object({
    */
   timeouts: byAction(duration),
   /**
-   * The policies that the resource or [defaults.operation] sets. `monitor` applies to the ordinary
-   * monitor.
+   * The `on_fail` policy for each action, as set by the resource or by [defaults.operation]. The
+   * key `monitor` applies to the ordinary monitor.
    */
   onFail: v.optional(byAction(ON_FAIL), {}),
   /**
@@ -82,7 +83,7 @@ export const RESOURCE_CONFIG = v.object({
   migrationThreshold: duration,
   /** The time after which failures expire, or 0 for never. */
   failureTimeout: duration,
-  /** The default is 0, or 1 for a cloned resource. */
+  /** The score for staying on the current node. The default is 0, or 1 for a cloned resource. */
   stickiness: number,
   /** If true, the resource may run on two nodes while it moves. */
   overlap: v.optional(v.boolean()),

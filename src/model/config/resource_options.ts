@@ -12,17 +12,23 @@ import type { Millis } from "../time.ts";
 export interface ResourceMeta {
   /** If not all resources can run, those with a lower priority stop first. Default: 0. */
   readonly priority?: Score;
-  /** The default of `influence` in colocations of this resource with others. Default: true. */
+  /**
+   * The default value of `influence` for colocation constraints that place this resource with
+   * another. Default: true.
+   */
   readonly critical?: boolean;
   readonly targetRole?: Exclude<Role, "unknown">;
   readonly managed?: boolean;
   readonly maintenance?: boolean;
-  /** Default: 0; 1 for instances of clones. */
+  /** The score for staying on the current node. Default: 0, or 1 for clone instances. */
   readonly stickiness?: Score;
   readonly requires?: "nothing" | "quorum" | "fencing" | "unfencing";
-  /** Default: INFINITY. 0 also means INFINITY. */
+  /**
+   * The fail count at which the resource must leave a node. Default: INFINITY. 0 also means
+   * INFINITY.
+   */
   readonly migrationThreshold?: number;
-  /** If 0, failures never expire. */
+  /** The time after which failures expire, or 0 for never. */
   readonly failureTimeout?: Millis;
   readonly multipleActive?: "stop_start" | "block" | "stop_only" | "stop_unexpected";
   /**

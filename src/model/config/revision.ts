@@ -12,11 +12,14 @@ import {
 } from "../schema.ts";
 
 export const REVISION = v.object({
-  /** Higher than the parent's number. The file of a node's first start is revision 1. */
+  /**
+   * The revision number, which is higher than that of the parent revision. The file that a node
+   * first starts with is revision 1.
+   */
   number: wholeNumberUpTo(MAX_SAVED_STAMP),
   /** A digest of the text, keyed with the cluster key of that time. */
   digest: NAME,
-  /** The parent's digest, or null for the first revision. */
+  /** The digest of the revision that this one was based on, or null for the first revision. */
   parent: v.nullable(NAME),
   /** The user who made the change, or null if unknown, as for a reload. */
   who: v.nullable(BOUNDED_TEXT),

@@ -21,8 +21,8 @@ export interface AttributeRule {
   readonly operation: "lt" | "gt" | "lte" | "gte" | "eq" | "ne" | "defined" | "not_defined";
   readonly value?: string;
   /**
-   * If absent, ordering operators such as `lt` compare numerically if both sides are numbers. All
-   * other comparisons use strings.
+   * The type as which the values are compared. If absent, operators such as `lt` compare
+   * numerically if both sides are numbers, and all other comparisons use strings.
    */
   readonly type?: "string" | "integer" | "number" | "version";
   /**

@@ -16,7 +16,10 @@ export const isSecretName = (name: string): boolean =>
 const isKeyName = (name: string): boolean =>
   /(^|[_-])key$|(api|access|private|account|auth|encryption|shared)key$/i.test(name);
 
-/** A shorter secret protects nothing, and redacting it would garble ordinary words. */
+/**
+ * Secrets shorter than this are not redacted. They protect nothing, and redacting them would garble
+ * ordinary words.
+ */
 const MIN_SECRET_LENGTH = 3;
 
 /**
@@ -42,8 +45,8 @@ export function secretsAmong(
 }
 
 /**
- * Matches an option and its value. It is anchored at the start of a word, because long words would
- * otherwise be very slow.
+ * Matches `name=value` or `--name value`. It is anchored at the start of a word, because matching a
+ * long word would otherwise be very slow.
  */
 const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
 
@@ -61,7 +64,10 @@ function secretsWithin(value: string): readonly string[] {
   return [...inUrls, ...options];
 }
 
-/** The secret itself, each of its lines, and both as escaped in a URL, in JSON and in a shell trace. */
+/**
+ * Returns the forms in which a secret may be printed: whole and line by line, each as plain text
+ * and escaped for a URL, for JSON and for a shell trace.
+ */
 const encodingsOf = (secret: string): readonly string[] => {
   const lines = secret.split(/[\r\n]+/);
   const whole = lines.length > 1 ? [...lines, secret] : lines;
@@ -73,7 +79,7 @@ const encodingsOf = (secret: string): readonly string[] => {
   ]);
 };
 
-/** Replaces a secret in all output. */
+/** The placeholder that replaces a secret in all output. */
 export const REDACTED = "****";
 
 /**

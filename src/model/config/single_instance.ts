@@ -1,9 +1,12 @@
-/** Selects the resources that hb checks for strays. */
+/** Selects the resources for which hb looks for copies that run outside of its control. */
 import { type ClusterConfig, isWitness } from "./cluster.ts";
 import type { NodeName, ResourceId } from "../names.ts";
 import { unitsOf } from "./unit.ts";
 
-/** The resources that can have strays on a node. A clone may run anywhere, and a witness runs nothing. */
+/**
+ * Returns the resources that must run on at most one node, that is, all except clones. Returns none
+ * for a witness, which runs nothing.
+ */
 export const singleInstanceResources = (
   config: ClusterConfig,
   node: NodeName,

@@ -53,8 +53,8 @@ export const isUniqueClone = ({ clone, members }: Unit): boolean =>
   members.every(({ agent }) => supportsUniqueClones(agent.class));
 
 /**
- * The score per rank in `prefer`. It exceeds any likely total stickiness, but is far below
- * INFINITY.
+ * The score difference between consecutive nodes in a `prefer` list. It exceeds any likely total
+ * stickiness, but is far below INFINITY.
  */
 const PREFER_STEP: Score = 1000;
 
@@ -68,8 +68,9 @@ export interface Preference {
 }
 
 /**
- * The location scores that the `prefer` keys stand for. As in Pacemaker, the key of a resource in an
- * anonymous clone applies to the clone. Any other key inside a group or clone has no effect.
+ * Converts the `prefer` lists of cluster.toml to location scores. As in Pacemaker, the list of a
+ * resource in an anonymous clone applies to the clone. Any other list inside a group or clone has
+ * no effect.
  */
 export function preferencesOf(config: ClusterConfig): readonly Preference[] {
   const units = unitsOf(config);
@@ -89,9 +90,9 @@ export function preferencesOf(config: ClusterConfig): readonly Preference[] {
 }
 
 /**
- * Returns the members that may run on two nodes while their unit moves. All other members must be
- * IP addresses, which these can start without. Returns none if a constraint or the placement
- * strategy restricts the unit's start.
+ * Returns the unit's resources that may run on two nodes while it moves (`overlap = true`). Returns
+ * none if another member is not an IP address, or if a constraint or the placement strategy
+ * restricts the unit's start.
  */
 export function overlappingMembersOf(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,

@@ -8,7 +8,7 @@ export interface WatchdogConfig {
   readonly device: string;
   /** The device resets the host if it is not fed for this long. A whole number of seconds. */
   readonly timeout: Millis;
-  /** If true, feeding stops while this node has lost a quorum that it had. */
+  /** If true, hb stops feeding the watchdog when this node loses quorum after having had it. */
   readonly requireQuorum: boolean;
 }
 
@@ -20,7 +20,7 @@ export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
 export const WATCHDOG_REPORT = v.object({
   armed: v.boolean(),
-  /** The timeout that the driver actually uses. */
+  /** The timeout that the kernel's watchdog driver actually uses. */
   timeout: v.number(),
   /** The configured timeout, if the driver has set a longer one. */
   requested: v.optional(v.number()),

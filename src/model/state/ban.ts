@@ -12,7 +12,10 @@ export const BAN_SCOPE = v.object({
   except: v.boolean(),
   /** If true, only the promoted role is banned. */
   promoted: v.boolean(),
-  /** The CIB spells the promoted role "Master". DRBD's handlers compare their constraint as text. */
+  /**
+   * If true, the CIB shows the promoted role as "Master". The spelling matters because DRBD's
+   * handlers compare their constraint as text.
+   */
   legacyRole: v.optional(v.boolean()),
   /** A node has announced that it will lift the ban. The ban is still in effect. */
   lifting: v.optional(v.boolean()),
@@ -23,7 +26,10 @@ export const RESOURCE_BAN = v.object({
   id: v.string(),
   /** A resource, group or clone. */
   resource: v.string(),
-  /** The names in the runtime settings, if the clone was renamed since. */
+  /**
+   * The ban's ID and resource name as stored in the runtime settings. Present only if the clone has
+   * been renamed since.
+   */
   storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
   ...BAN_SCOPE.entries,
 });
@@ -39,7 +45,10 @@ export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
 export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
 
-/** A node that a ban exempts must not rely on that ban after its lift is announced. */
+/**
+ * True if the ban's removal was announced and the ban does not apply to `node`. That node must then
+ * no longer rely on the ban to keep other nodes off.
+ */
 export const isLiftedFor = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !bansNode(ban, node);
 
@@ -78,7 +87,10 @@ export function whyBansUnsupported(
     : `a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`;
 }
 
-/** The constraints that Pacemaker's ban and move commands left in a converted CIB or a batch file. */
+/**
+ * Returns the IDs of the resource's `cli-ban-…` and `cli-prefer-…` constraints. Pacemaker's ban and
+ * move commands leave them in a converted CIB or a batch file.
+ */
 export const commandConstraints = (
   { locations }: Pick<ClusterConfig, "locations">,
   resource: string,

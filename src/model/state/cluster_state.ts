@@ -14,9 +14,9 @@ import type { Departure } from "./stop_evidence.ts";
 
 export interface ClusterState {
   readonly config: ClusterConfig;
-  /** The DC, or null if there is none. It is fenced after all other nodes. */
+  /** The DC, or null if there is none. If several nodes must be fenced, the DC is fenced last. */
   readonly coordinator: NodeName | null;
-  /** In the order of the configuration, which breaks ties. */
+  /** All nodes, in the order of the configuration, which breaks ties. */
   readonly nodes: readonly ClusterNodeState[];
   readonly quorum: boolean;
   /**
@@ -63,8 +63,8 @@ export interface ClusterNodeState {
   /** The node's configuration is older than the committed revision, so it must not start resources. */
   readonly outdated?: "installing" | "failed";
   /**
-   * The resources from its last report. Empty if the node is off, and null if no report can be
-   * trusted.
+   * The resource states from the node's last report. Empty if the node is off, and null if no
+   * report can be trusted.
    */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
   /** The evidence that resources are stopped, if the node no longer sends reports. */
@@ -75,15 +75,15 @@ export interface ClusterNodeState {
   readonly fenceProblem: string | null;
   /** The node is reachable but not unfenced, so it must not start resources. */
   readonly unfencing?: "pending" | "blocked";
-  /** Absent if the node's readiness is unknown. */
+  /** Whether the node could start each resource. Absent if that is unknown. */
   readonly readiness?: ReadinessReport;
   /**
-   * The number of ping nodes that it reaches. Null if none is configured, or if the nodes' counts
-   * are not comparable yet.
+   * The number of ping nodes that the node reaches. Null if none is configured, or if the nodes'
+   * counts are not comparable yet.
    */
   readonly reach: number | null;
   /** Permanent and transient attributes. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** The node's outstanding orders. */
+  /** The actions that the DC has ordered on the node and that have not finished yet. */
   readonly ordered: Readonly<Record<ResourceId, OrderAction>>;
 }

@@ -25,7 +25,10 @@ export const orderIdSchema = (strictness: SchemaStrictness) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER });
 export interface OrderId extends Infer<ReturnType<typeof orderIdSchema>> {}
 
-/** Negative if `one` is older. Compares the counter, then the generation, then the node name. */
+/**
+ * Compares two epochs by counter, then generation, then node name. The result is negative if `one`
+ * is older.
+ */
 export function compareEpochs(one: Epoch | null, other: Epoch | null): number {
   if (one === null || other === null) return Number(one !== null) - Number(other !== null);
   if (one.counter !== other.counter) return one.counter - other.counter;

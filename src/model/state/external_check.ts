@@ -3,17 +3,25 @@ import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
 import { BOUNDED_TEXT, type Infer, nameSchema, WHOLE_NUMBER } from "../schema.ts";
 
-/** A standby node's failed check. It causes no warning until the active node confirms it. */
+/**
+ * A health check of a virtual IP that failed from a standby node. It causes a warning only after
+ * the active node confirms that the check passes locally.
+ */
 const EXTERNAL_FAILURE = v.object({
   resource: nameSchema<ResourceId>(),
   active: nameSchema<NodeName>(),
   detail: BOUNDED_TEXT,
-  /** Consecutive failed attempts. The count stops after the confirmation, to avoid traffic. */
+  /**
+   * The number of consecutive failed attempts. It stops rising once the active node has confirmed
+   * the failure, to avoid report traffic.
+   */
   attempts: WHOLE_NUMBER,
 });
 export interface ExternalFailure extends Infer<typeof EXTERNAL_FAILURE> {}
 
-/** The active node's confirmation: the check passes locally, but fails on the node `from`. */
+/**
+ * A service whose health check passes on its active node, but fails from the standby node `from`.
+ */
 const UNREACHABLE_SERVICE = v.object({
   resource: nameSchema<ResourceId>(),
   check: BOUNDED_TEXT,

@@ -19,17 +19,20 @@ export const neverReplacer = (_key: string, value: unknown): unknown =>
   value === NEVER ? NEVER_IN_JSON : value;
 
 /**
- * The expiry times of the previous generation's leases. The successor inherits them and does not
- * extend them.
+ * The expiry times of the previous daemon process's leases. The next process inherits them and does
+ * not extend them.
  */
 export const INHERITED_LEASE = v.object({
-  /** The generation that wrote the lease. */
+  /** The generation of the daemon that saved the lease. */
   generation: GENERATION,
   /** The expiry of each peer's lease. A peer that is not listed granted none. */
   peers: recordByName(EXPIRY, nameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
-  /** The expiry of the arbiter's vote as lent by a peer, or null if none lent it. */
+  /**
+   * The expiry of the arbiter's vote that a peer held and shared with this node, or null if none
+   * did.
+   */
   lent: v.optional(v.nullable(EXPIRY), null),
   /** True if the peer's heartbeats were overdue in a two-node cluster. */
   isPeerFailing: v.optional(v.boolean()),

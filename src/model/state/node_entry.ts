@@ -1,9 +1,13 @@
-/** The part of the cluster record that describes one node. See docs/internals/safety.md, "Node entries". */
+/**
+ * The saved record of one peer: its last generation and how that ended. See
+ * docs/internals/safety.md, "Node entries".
+ */
 import * as v from "valibot";
 import { GENERATION, type Infer } from "../schema.ts";
 
 /**
- * The reason why a node's last generation acquires no resources, from the weakest to the strongest:
+ * The reason why a node is known not to start resources in its last generation, from the weakest
+ * evidence to the strongest:
  *
  * - `added`: the node was added to the configuration and has never joined.
  * - `left`: it shut down cleanly.
@@ -16,7 +20,9 @@ export type NodeEnding = Infer<typeof NODE_ENDING>;
 export const NODE_ENTRY = v.object({
   /** The node's last known generation, or 0 if none is known. */
   generation: GENERATION,
-  /** Absent if that generation may still run. */
+  /**
+   * How that generation ended, such as by shutdown or fencing. Absent if it may still be running.
+   */
   ending: v.optional(NODE_ENDING),
 });
 export interface NodeEntry extends Infer<typeof NODE_ENTRY> {}

@@ -9,7 +9,10 @@ export const TARGET_ROLE = v.picklist(["started", "stopped"]);
 export const OVERRIDES = v.object({
   targetRoles: recordByName(TARGET_ROLE),
   managed: recordByName(v.boolean()),
-  /** These must stop now, and start again as soon as they have stopped. */
+  /**
+   * The resources, groups and clones that must stop now, and start again as soon as they have
+   * stopped.
+   */
   restarting: v.array(v.string()),
   /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),

@@ -13,14 +13,23 @@ import {
 const REASONS = recordByName(BOUNDED_TEXT, nameSchema<ResourceId>());
 
 export const READINESS_REPORT = v.object({
-  /** starting: the daemon has no result yet. outdated: the result predates the configuration. */
+  /**
+   * The state of the verification: `starting` if the daemon has no result yet, and `outdated` if
+   * the result predates the active configuration.
+   */
   state: v.picklist(["starting", "outdated", "current"]),
   failed: REASONS,
-  /** Failures that prove nothing, for example because shared storage is not mounted. */
+  /**
+   * Problems that do not prove that a start would fail, such as a missing file on shared storage
+   * that is not mounted here.
+   */
   inconclusive: REASONS,
-  /** The node increments this number to request a new verification from all nodes. */
+  /** The node increments this number to ask all nodes to verify their readiness again. */
   request: WHOLE_NUMBER,
-  /** Each node's latest request that arrived before the verification began. */
+  /**
+   * For each node, its latest `request` number that had arrived before this readiness verification
+   * began.
+   */
   answered: recordByName(
     v.object({ generation: GENERATION, request: WHOLE_NUMBER }),
     nameSchema<NodeName>(),

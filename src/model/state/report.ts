@@ -81,7 +81,10 @@ export const historyEntrySchema = ({ sentence, number, duration, addedLater }: S
     took: number,
     /** The agent is missing or not executable, so `status` is not its own. */
     notExecuted: v.optional(v.boolean()),
-    /** A health check with this interval failed. `interval` is that of the monitor it counts for. */
+    /**
+     * Present if a health check failed: the check's interval. `interval` is then that of the
+     * monitor to which the failure is attributed.
+     */
     checkInterval: v.optional(duration),
   });
 export const HISTORY_ENTRY = historyEntrySchema(WIRE_STRICTNESS);
@@ -93,7 +96,7 @@ export const operationFailuresSchema = ({ duration, addedLater }: SchemaStrictne
     action: AGENT_ACTION,
     interval: duration,
     role: addedLater(OPERATION_ROLE),
-    /** INFINITY marks a failure that a retry cannot fix. */
+    /** The fail count. INFINITY marks a failure that a retry cannot fix. */
     count: WHOLE_NUMBER,
     /** The time of the last failure. */
     wall: WALL_TIME,
@@ -110,7 +113,10 @@ export const RESOURCE_REPORT = v.object({
   state: RESOURCE_STATE,
   /** True while the resource is, or may be, promoted. */
   promoted: v.boolean(),
-  /** Kept until the next start or stop on this node has finished. */
+  /**
+   * The resource's live migration, or null. It is kept until the next start or stop on this node
+   * has finished.
+   */
   migration: v.nullable(migrationSchema(WIRE_STRICTNESS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
@@ -136,11 +142,14 @@ export const RESOURCE_REPORT = v.object({
   startedFor: v.nullable(v.number()),
   /** A warning about a running resource, for example that another host answers for its address. */
   remark: v.nullable(BOUNDED_TEXT),
-  /** Absent unless a health check is active. */
+  /** The status of the resource's health check. Absent unless one is active. */
   check: v.optional(CHECK_STATUS),
-  /** Absent unless the resource has a failure that hb retries. */
+  /** The back-off before hb retries the failed resource. Absent if there is no such failure. */
   retry: v.optional(RETRY_STATUS),
-  /** Absent unless an administrator may have changed the state unnoticed (`engine/node/resources/manual_control.ts`). */
+  /**
+   * A token that is present if an administrator may have started or stopped the resource unnoticed
+   * (`engine/node/resources/manual_control.ts`).
+   */
   manualControl: v.optional(NAME),
 });
 export interface ResourceReport extends Infer<typeof RESOURCE_REPORT> {}
@@ -178,13 +187,15 @@ export const STOPPED_REPORT: ResourceReport = {
   remark: null,
 };
 
-/** The parts of a node's cluster record that are not on its disk. */
+/** The runtime settings and peer records that a node has not saved to its disk yet. */
 const UNSAVED = v.object({
-  /** The keys of runtime settings. Absent if the daemon has not saved any yet. */
+  /**
+   * The keys of the unsaved runtime settings. Absent if the daemon has not saved any settings yet.
+   */
   settings: v.optional(v.array(NAME)),
-  /** The nodes that have returned, while the disk may still have their endings. */
+  /** The nodes that have returned, but that the disk may still record as shut down or fenced. */
   returns: v.array(nameSchema<NodeName>()),
-  /** Null while the write is in progress. */
+  /** Why the write failed, or null while it is in progress. */
   problem: v.nullable(BOUNDED_TEXT),
 });
 export interface UnsavedRecord extends Infer<typeof UNSAVED> {}
@@ -192,7 +203,7 @@ export interface UnsavedRecord extends Infer<typeof UNSAVED> {}
 export const NODE_REPORT = v.object({
   node: nameSchema<NodeName>(),
   generation: GENERATION,
-  /** Increases with every change within one generation. */
+  /** The report's version, which increases with every change within one generation. */
   version: WHOLE_NUMBER,
   configDigest: NAME,
   /** The DC and epoch that the node followed when it wrote this report, or null. */
@@ -204,11 +215,14 @@ export const NODE_REPORT = v.object({
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
   attributes: recordByName(BOUNDED_TEXT),
-  /** The dampening of `attributes` in milliseconds. Absent if unchanged, or if there is none. */
+  /**
+   * The dampening delay of each transient attribute, in milliseconds. Absent if the delays are
+   * unchanged, or if there are none.
+   */
   delays: v.optional(recordByName(WHOLE_NUMBER)),
   /**
-   * Acknowledges each peer's writes to `attributes`: the writer's generation and the last serial
-   * applied.
+   * Acknowledges the attribute updates from each peer: the peer's generation, and the serial number
+   * of its last update that was applied.
    */
   written: recordByName(
     v.object({ generation: GENERATION, serial: WHOLE_NUMBER }),
@@ -226,19 +240,28 @@ export const NODE_REPORT = v.object({
   left: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
-  /** The sender's testimony on how those generations ended. Absent if there is none. */
+  /**
+   * For each unreachable node, how its last generation ended (such as by shutdown or fencing)
+   * according to the sender's records. Absent if there are none.
+   */
   endings: v.optional(recordByName(NODE_ENDING, nameSchema<NodeName>())),
-  /** Absent if everything is saved, or if the node runs an older hb. */
+  /**
+   * The state that the node has not saved to disk yet. Absent if everything is saved, or if the
+   * node runs an older hb.
+   */
   unsaved: v.optional(UNSAVED),
   /** Why the last write of the state failed. Absent if it succeeded, or if the node runs an older hb. */
   saveProblem: v.optional(BOUNDED_TEXT),
-  /** Null if no watchdog is configured. */
+  /** The state of the node's watchdog device. Null if none is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT)),
-  /** Absent if unchanged, or if the node runs an older hb. */
+  /**
+   * Whether the node could start each resource. Absent if that is unchanged, or if the node runs an
+   * older hb.
+   */
   readiness: v.optional(READINESS_REPORT),
-  /** Absent if no external health check fails. */
+  /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
   /**
    * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older

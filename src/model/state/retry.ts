@@ -7,16 +7,20 @@ import { type Infer, WALL_TIME } from "../schema.ts";
 
 export const RETRY_STATUS = v.object({
   /**
-   * `failures`: the fail count bans the node. `probe`: a probe has banned it, and the node repeats
-   * the probe by itself. `check`: the health check has failed and has not passed here since.
+   * Why the resource is kept off this node:
+   * - `failures`: its fail count is too high.
+   * - `probe`: a probe failed, and the node repeats the probe by itself.
+   * - `check`: its health check has failed and has not passed here since.
    */
   cause: v.picklist(["failures", "probe", "check"]),
   /**
-   * `waiting`: the back-off lasts. `due`: hb may try the node again. `overdue`: hb may also move
-   * running services for that attempt.
+   * The stage of the back-off:
+   * - `waiting`: hb must not retry yet.
+   * - `due`: hb may try the node again.
+   * - `overdue`: hb may also move running services for that attempt.
    */
   stage: v.picklist(["waiting", "due", "overdue"]),
-  /** When those stages begin, for display. Null if `retry_failed` is off. */
+  /** When the `due` and `overdue` stages begin, for display. Null if `retry_failed` is off. */
   dueAt: v.nullable(WALL_TIME),
   overdueAt: v.nullable(WALL_TIME),
 });

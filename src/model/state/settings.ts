@@ -29,13 +29,15 @@ export const settingSchema = (
     value: v.nullable(text),
     stamp: v.object({
       /**
-       * A hybrid logical clock: above every counter that the writer had seen, and at least its wall
-       * clock in seconds.
+       * A hybrid logical clock: above every counter that the writing node had seen, and at least
+       * that node's wall clock in seconds.
        */
       counter,
       by: narrowSchema<NodeName>(name),
     }),
-    /** The user who ran the command on the writer's host. Absent if unknown, or if no user did. */
+    /**
+     * The user who ran the command that wrote the setting. Absent if unknown, or if no user did.
+     */
     user: v.optional(name),
   });
 const SETTING = settingSchema(BOUNDED_TEXT, NAME, wholeNumberUpTo(MAX_STAMP));
@@ -61,7 +63,7 @@ export function mergeSettings(mine: Settings, theirs: Settings): Settings {
   return newer.length === 0 ? mine : { ...mine, ...Object.fromEntries(newer) };
 }
 
-/** Attributes to `user` every entry of `mine` that differs from `before`. */
+/** Records `user` as the author of every setting in `mine` that differs from `before`. */
 export function attributeSettingsTo(mine: Settings, before: Settings, user: string): Settings {
   if (mine === before) return mine;
   const signed = Object.entries(mine).map(([key, setting]) =>
@@ -70,7 +72,10 @@ export function attributeSettingsTo(mine: Settings, before: Settings, user: stri
   return Object.fromEntries(signed);
 }
 
-/** Returns `mine` with one entry written by the node `by`, with a stamp above all known ones. */
+/**
+ * Returns a copy of the settings in which the node `by` has set `key`, with a logical timestamp
+ * above all known ones.
+ */
 export function writeSetting(
   mine: Settings,
   key: string,

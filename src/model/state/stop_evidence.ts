@@ -21,7 +21,7 @@ export type StopEvidence =
    */
   | "assumed";
 
-/** The stop evidence for a node that no longer sends reports. */
+/** The evidence that a node which no longer sends reports has stopped its resources. */
 export interface Departure {
   readonly evidence: StopEvidence;
   /** The resources and clone instances that the evidence does not cover. */

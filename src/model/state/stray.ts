@@ -12,7 +12,7 @@ export const STRAY = v.object({
    * - `fstab`: the resource's mount unit starts at boot because of /etc/fstab.
    */
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
-  /** The unit, or the address with its prefix length. */
+  /** The name of the systemd unit, or the IP address with its prefix length. */
   name: BOUNDED_TEXT,
   /** The interface of an address. */
   interface: v.optional(BOUNDED_TEXT),
@@ -20,7 +20,7 @@ export const STRAY = v.object({
 export interface Stray extends Infer<typeof STRAY> {}
 
 /**
- * True if the stray starts at boot, which is a problem on every node. The other kinds are normal on
- * the active node.
+ * True if the systemd unit would start at boot, outside of hb's control. That is a problem on every
+ * node, whereas a running unit or address is normal on the active node.
  */
 export const startsAtBoot = ({ kind }: Stray): boolean => kind === "enabled" || kind === "fstab";

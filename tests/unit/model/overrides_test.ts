@@ -22,7 +22,7 @@ Deno.test("stopping a group stops its members, regardless of their own target ro
   assertEquals(withOverrides({}, ["db"], stopped), {});
 });
 
-Deno.test("starting a group overrides its configured target role, but not that of its members", () => {
+Deno.test("starting a group overrides the group's configured target role, but not its members' target roles", () => {
   const started = { targetRoles: { web: "started" } } as const;
   assertEquals(withOverrides({ targetRole: "stopped" }, ["web"], started), {
     targetRole: "started",
@@ -38,7 +38,7 @@ Deno.test("the members of a restarting group have the target role stopped", () =
   });
 });
 
-Deno.test("unmanaging a group applies to its members, but managing it does not override theirs", () => {
+Deno.test("unmanaging a group unmanages its members, but managing it leaves an unmanaged member unmanaged", () => {
   assertEquals(withOverrides({ managed: true }, ["nginx", "web"], { managed: { web: false } }), {
     managed: false,
   });

@@ -20,7 +20,8 @@ const settings: fc.Arbitrary<Settings> = fc.dictionary(
   Object.fromEntries(
     Object.entries(stamps).map(([key, stamp]) => [
       key,
-      // One writer never gives two values the same stamp.
+      // The value is derived from the timestamp, because a node never gives two values the same
+      // timestamp.
       { stamp, value: stamp.counter % 2 === 0 ? null : `${key} by ${stamp.by} ${stamp.counter}` },
     ]),
   )
@@ -36,7 +37,7 @@ Deno.test("mergeSettings is commutative, associative and idempotent", () => {
   }));
 });
 
-Deno.test("a new write wins over every setting that the writer has seen, in either merge order", () => {
+Deno.test("a newly written setting wins over every setting that its node has seen, in either merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = writeSetting(seen, key, "on", nodeName("n2"), wall);
@@ -46,7 +47,7 @@ Deno.test("a new write wins over every setting that the writer has seen, in eith
   }));
 });
 
-Deno.test("a later write wins by its wall clock even if the writer has lost its state", () => {
+Deno.test("a later setting wins by its wall-clock timestamp, even if its node has lost its saved state", () => {
   const before = writeSetting({}, "move/web", "n1", nodeName("n1"), 1000);
   const after = writeSetting({}, "move/web", null, nodeName("n1"), 2000);
   assertEquals(mergeSettings(before, after)["move/web"]?.value, null);
@@ -80,7 +81,7 @@ Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyo
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
-Deno.test("writeSetting caps its stamp at MAX_STAMP if an existing stamp is out of range", () => {
+Deno.test("writeSetting caps the new timestamp at MAX_STAMP if an existing timestamp is out of range", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
   assertEquals(stamp.counter, MAX_STAMP);
