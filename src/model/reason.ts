@@ -103,7 +103,10 @@ interface ExclusionReasons {
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
-    /** The last operation and its result, or null if unknown. */
+    /**
+     * `last` is the last operation and its result, or null if unknown. `said` is the exit reason
+     * that the agent gave.
+     */
     last: { readonly action: string; readonly meaning: string } | null;
     said: string;
   };
