@@ -31,7 +31,10 @@ const ALLOWED_CYCLES: readonly { readonly files: readonly string[]; readonly bec
   },
 ];
 
-/** Unseeded randomness and private seed variables. A random UUID is only a unique name. */
+/**
+ * Matches code that uses unseeded randomness or its own seed variable. Random UUIDs are allowed,
+ * because they only serve as unique names.
+ */
 const UNSEEDED =
   /\bMath\.random\(|\bgetRandomValues\(|\bos\.urandom\(|\benv\.get\("\w*SEED"|"(npm:fast-check|fast-check\/)/;
 /** Matches fast-check parameters that override the shared seed. */
@@ -56,7 +59,7 @@ Deno.test("modules import only from lower modules, and only through mod.ts", () 
     return imports.filter((target) => target.startsWith("src/")).flatMap((target) => {
       const to = moduleOf(target);
       if (to === from || to === "base/std") return [];
-      // The header of src/host/mod.ts explains the exception.
+      // The daemon may import host's files directly. The header of src/host/mod.ts explains why.
       const isDirect = from === "daemon" && to === "host";
       const fine = mayImport(from, to) && (isDirect || target === `src/${to}/mod.ts`);
       return fine ? [] : [`${path} imports ${target}`];
@@ -71,8 +74,8 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
     imports.map((to) => [folderOf(path), folderOf(to)])
   )
     .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
-  // Repeatedly remove the links to folders that import nothing. Only cycles, and links that lead to
-  // them, remain.
+  // Repeatedly remove the imports of folders that import nothing themselves. Only import cycles,
+  // and imports that lead to them, remain.
   for (let before = Infinity; links.length < before;) {
     before = links.length;
     links = links.filter(([, to]) => links.some(([from]) => from === to));
@@ -116,7 +119,8 @@ Deno.test("tests that use process-wide state run in their own process", () => {
 
 Deno.test("only the files that escape untrusted text write to the terminal, the log or HTTP responses", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
-    // The lab and the demo only forward output that hb has already escaped.
+    // The demo and its container lab may write to the terminal, because they only forward output
+    // that hb has already escaped.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
       /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
@@ -158,7 +162,7 @@ Deno.test("golden files are short enough to review", () => {
   assertEquals(goldens.map((file) => `${file.path}: ${lines(file)} lines`), []);
 });
 
-Deno.test("hb run loads the early heartbeat without loading the large modules", () => {
+Deno.test("hb run loads the code that sends its first heartbeats without loading the large modules", () => {
   const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
   const now = reach(["main.ts", "src/cli/run.ts"], ({ eagerImports }) => eagerImports);
   const heavy = [...now].filter((path) =>
@@ -173,7 +177,7 @@ Deno.test("every source file is reached from main.ts", () => {
   assertEquals(paths(dead), []);
 });
 
-Deno.test("the only import cycles are the listed ones", () => {
+Deno.test("the only import cycles are those in ALLOWED_CYCLES", () => {
   const known = ALLOWED_CYCLES.map(({ files }) => files.join(" "));
   assertEquals(importCycles().toSorted(), known.toSorted());
 });

@@ -15,7 +15,7 @@ Deno.test("every future-version patch matches the current sources exactly once",
   assertEquals(unmatched, []);
 });
 
-Deno.test("the imports that the patches add resolve to src/model/unknown_fields.ts", () => {
+Deno.test("the imports that the future-version patches add resolve to src/model/unknown_fields.ts", () => {
   const found = FUTURE_PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname

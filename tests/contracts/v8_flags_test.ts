@@ -2,7 +2,10 @@ import { assertMatch, assertStringIncludes } from "@std/assert";
 import { runCommand } from "../../tools/command.ts";
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
 
-/** Fills the old generation in small steps, and returns to the event loop after each. */
+/**
+ * A script that fills V8's old heap generation in small steps, and returns to the event loop after
+ * each.
+ */
 const ALLOCATE = `
   const kept = [];
   for (let step = 0; step < 300; step += 1) {

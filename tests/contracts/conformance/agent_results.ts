@@ -23,7 +23,10 @@ export type AgentResultStep = readonly [
   status: number,
 ];
 
-/** The resource `p` prefers n1, or n2 if it migrates. */
+/**
+ * One agent result to compare, with the results that precede it. The only resource, `p`, prefers
+ * node n1, or n2 in a migration case.
+ */
 export interface AgentResultCase {
   readonly kind: "primitive" | "promotable" | "migrating";
   readonly fencing: boolean;
@@ -36,7 +39,10 @@ const MIGRATION = { migrate_source: "n1", migrate_target: "n2" } as const;
 
 const preferredNode = ({ kind }: AgentResultCase): string => kind === "migrating" ? "n2" : "n1";
 
-/** hb plans the recovery after the fencing has succeeded, so only the fencing is compared. */
+/**
+ * Formats a plan for comparison. If the plan fences a node, only the fencing is included, because
+ * hb plans the recovery after the fencing has succeeded.
+ */
 function summarize(fenced: readonly string[], actions: readonly string[]): string {
   const steps = fenced.length > 0 ? fenced.map((node) => `fence ${node}`) : actions;
   return [...new Set(steps)].sort().join(", ") || "nothing";
@@ -113,8 +119,9 @@ export async function pacemakerPlan(test: AgentResultCase): Promise<string> {
 }
 
 /**
- * An injected operation expects status 0, and has neither migration attributes nor the parameter
- * digest without which a healthy resource is restarted. Such results are written into the CIB.
+ * Returns true if crm_simulate can inject the result with `-i`. Other results are written into the
+ * CIB's history, because an injected operation always expects status 0, has no migration
+ * attributes, and lacks the parameter digest that keeps a healthy resource from being restarted.
  */
 function isInjectable(test: AgentResultCase): boolean {
   const [, action, status] = test.result;
@@ -164,7 +171,8 @@ function nodeState(node: AgentResultStep[0], test: AgentResultCase): string {
   const steps = isInjectable(test) || test.result[1] === "notify"
     ? test.history
     : [...test.history, test.result];
-  // Pacemaker's controller sets this fail count; crm_simulate would only add one.
+  // After a failed start or stop, Pacemaker's controller sets the fail count to INFINITY.
+  // crm_simulate would only add one, so the fail count is set here.
   const isBanned = [...test.history, test.result].some(([on, action, status]) =>
     on === node && status !== 0 && (action === "start" || action === "stop")
   );

@@ -1,4 +1,7 @@
-/** Every action, exit status and prior state leads to Pacemaker's plan, except as listed here. */
+/**
+ * Checks that hb and Pacemaker make the same plan for every agent action, exit status and prior
+ * state, except for the cases in `DIFFERENCES`.
+ */
 import { assertEquals } from "@std/assert";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import {
@@ -18,7 +21,10 @@ const STARTED: readonly AgentResultStep[] = [...STOPPED, ["n1", "start", 0]];
 const UNPROMOTED: readonly AgentResultStep[] = [...STARTED, ["n2", "start", 0]];
 const PROMOTED: readonly AgentResultStep[] = [...UNPROMOTED, ["n1", "promote", 0]];
 
-/** Each prior state, with the actions that hb runs in it. */
+/**
+ * The states that a resource can be in before the tested action: its kind, its operation history,
+ * and the actions that hb runs in that state.
+ */
 const STATES: Readonly<
   Record<
     string,
@@ -44,7 +50,7 @@ const STATES: Readonly<
 interface Difference {
   readonly reason: string;
   readonly applies: (action: AgentAction, status: number, test: AgentResultCase) => boolean;
-  /** hb's plan is the plan that Pacemaker makes for this status. */
+  /** The exit status for which Pacemaker makes the plan that hb is expected to make. */
   readonly treatedAs: number;
 }
 
@@ -87,13 +93,17 @@ const DIFFERENCES: readonly Difference[] = [
 ];
 
 /**
- * One difference does not depend on the status. To start an instance on n1, Pacemaker 2.1.5 moves the
- * instance of n2 there and starts another one on n2. hb does not swap identical instances.
+ * Removes Pacemaker's swap of clone instances from a plan. To start an instance on n1, Pacemaker
+ * 2.1.5 moves the instance of n2 there and starts another one on n2. hb does not swap identical
+ * instances.
  */
 const withoutSwap = (plan: string): string =>
   plan === "promote n1, start n1, start n2, stop n2" ? "promote n1, start n1" : plan;
 
-/** Compares all statuses of one action. Returns the differences that changed a plan. */
+/**
+ * Compares the plans of hb and Pacemaker for every exit status of one action. Returns the entries
+ * of `DIFFERENCES` that were needed.
+ */
 async function compare(
   prior: Omit<AgentResultCase, "result">,
   action: AgentAction,
@@ -122,12 +132,15 @@ Deno.test(
     const unused = new Set(DIFFERENCES);
     for (const [state, [kind, history, actions]] of Object.entries(STATES)) {
       for (const action of actions) {
-        await t.step(`${action} in state '${state}'`, async () => {
-          const used = await Promise.all(
-            [false, true].map((fencing) => compare({ kind, history, fencing }, action)),
-          );
-          for (const difference of used.flat()) unused.delete(difference);
-        });
+        await t.step(
+          `hb plans like Pacemaker after ${action} of a resource in state '${state}'`,
+          async () => {
+            const used = await Promise.all(
+              [false, true].map((fencing) => compare({ kind, history, fencing }, action)),
+            );
+            for (const difference of used.flat()) unused.delete(difference);
+          },
+        );
       }
     }
     assertEquals([...unused].map(({ reason }) => reason), [], "no longer a difference");

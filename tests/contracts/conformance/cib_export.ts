@@ -66,7 +66,10 @@ export async function crmVerifyProblems(cib: string): Promise<readonly string[]>
   return code === 0 ? [] : lines;
 }
 
-/** The planned changes, without fence devices and the numbers of clone instances. */
+/**
+ * Extracts the planned resource changes from a simulation's output, omitting fence devices and the
+ * numbers of clone instances.
+ */
 function changesIn(simulation: string, config: ClusterConfig): readonly string[] {
   const summary = /Transition Summary:\n(.*?)\nExecuting/s.exec(simulation)?.[1] ?? "";
   return [...summary.matchAll(/^ +\* (\w+) +([^\s:]+)\S* +\( *(.*?) *\)(.*blocked)?/gm)]
@@ -74,7 +77,10 @@ function changesIn(simulation: string, config: ClusterConfig): readonly string[]
     .map(([, change, id, where = ""]) => `${change} ${id} ${where.replace(/ +/g, " ")}`).toSorted();
 }
 
-/** Returns null if the orders form a cycle, for which crm_simulate prints only part of a plan. */
+/**
+ * Returns the changes that crm_simulate plans for a cold start. Returns null if the order
+ * constraints form a cycle, because crm_simulate then prints only part of a plan.
+ */
 export async function plannedByPacemaker(config: ClusterConfig): Promise<readonly string[] | null> {
   const { code, output, errors } = await runPacemakerTool(
     "crm_simulate",
@@ -92,11 +98,14 @@ const inputOf = (config: ClusterConfig) =>
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);
 
-/** The scheduler's plan before the probes and the daemon's own rules. */
+/**
+ * Returns the changes that hb's scheduler alone plans for a cold start, without the probes and the
+ * rules that the daemon adds.
+ */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulate(currentSchedulerInput(inputOf(config)))).join("\n"), config);
 
-/** Runs `hb convert` on the CIB. */
+/** Exports the configuration as a CIB, and converts that CIB back as `hb convert` does. */
 export function convertExportedCib(config: ClusterConfig): ClusterConfig {
   const files = [{ name: "cib.xml", text: idleCib(config) }];
   const { config: text } = convertConfigFiles(files, (length) => new Uint8Array(length), null);
@@ -108,13 +117,17 @@ export function convertExportedCib(config: ClusterConfig): ClusterConfig {
 const byName = <Item extends object>(items: readonly Item[], key: keyof Item) =>
   Object.fromEntries(items.map((item) => [item[key], item]));
 
-/** hb treats these roles like no role in a location. */
+/**
+ * Returns null for every role but "promoted", because hb ignores the other roles in a location
+ * constraint.
+ */
 const promotedOnly = (role: Role | null): Role | null => role === "promoted" ? role : null;
 const unlessStarted = (role: Role | null): Role | null => role === "started" ? null : role;
 
 /**
- * The settings that a CIB can hold, in one spelling. For example, `prefer` equals location
- * constraints, and `auto_failback = false` equals an infinite stickiness.
+ * Returns the settings that a CIB can hold, normalized so that equivalent configurations compare
+ * equal. For example, `prefer` becomes location constraints, and `auto_failback = false` becomes an
+ * infinite stickiness.
  */
 export function normalizedSettingsOf(config: ClusterConfig): object {
   const { fencing, autoFailback } = config;
@@ -126,7 +139,8 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       role: null,
       discovery: "always",
     }));
-  // The members have the resulting values, which are compared below.
+  // Ignore the settings that a group or clone passes on to its members, because they are compared
+  // on the members.
   const container = <One extends { readonly meta: ResourceMeta }>(one: One) => ({
     ...one,
     prefer: null,
@@ -194,7 +208,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
           : device.agent,
         from: device.from.filter((node) => !(device.unfencing && isWitness(config, node)))
           .toSorted(),
-        // Without a monitor in the CIB, the converter uses hb's default.
+        // If the CIB has no monitor for a fence device, `hb convert` uses hb's default interval.
         monitor: device.monitor || 60_000,
         verify: null,
         allowSharedPlug: null,
@@ -204,11 +218,12 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
 }
 
 /**
- * Most generated configurations start nothing, so this removes the settings that stop everything.
- * It also removes the causes of ties that Pacemaker breaks differently.
+ * Adapts a generated configuration for comparison with Pacemaker. Removes the settings that keep
+ * resources stopped, which most generated configurations have, and the causes of ties that
+ * Pacemaker breaks differently.
  *
- * One difference is intended: hb keeps a clone away from every instance of a clone that it must
- * avoid, even if both are interleaved (see `comesToRest`). Such a clone is not interleaved here.
+ * Also turns off `interleave` for a clone with a negative colocation. Unlike Pacemaker, hb
+ * deliberately keeps such a clone away from every instance of the other clone (see `comesToRest`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
@@ -222,7 +237,7 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
     // Pacemaker breaks ties by node name, which the exported CIB documents.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
-    // Pacemaker counts a device as a resource when it breaks ties.
+    // Pacemaker counts a fence device as a resource when it breaks placement ties.
     fencing: NO_FENCING,
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),

@@ -34,11 +34,17 @@ const read = (name: string): string => Deno.readTextFileSync(new URL(name, FOLDE
 const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWith(".toml"))
   .map(({ name }) => [name, parsed(read(name))] as const);
 
-/** XML cannot hold most control characters. */
+/**
+ * Random configurations. Their control characters are made printable, because XML cannot hold most
+ * of them.
+ */
 const GENERATED = fc.sample(arbitraryConfig, fuzzRuns(40))
   .map((config, index) => [`configuration ${index}`, printableData(config)] as const);
 
-/** The generator combines settings at random. Pacemaker comments on these combinations. */
+/**
+ * Matches crm_verify's expected warnings about odd combinations of settings, which random
+ * configurations contain.
+ */
 const ABOUT_SETTINGS =
   /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
 
@@ -74,17 +80,21 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
   }
 });
 
-withPacemaker("crm_verify reads a batch file without a message", async () => {
-  const text = `${read("minimal.toml")}# -- --> -`;
-  const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
-  const { code, errors } = await runPacemakerTool("crm_verify", ["-V"], file);
-  assertEquals([code, errors], [0, ""]);
-});
+withPacemaker(
+  "crm_verify accepts the file that formatBatch writes, without a warning",
+  async () => {
+    const text = `${read("minimal.toml")}# -- --> -`;
+    const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
+    const { code, errors } = await runPacemakerTool("crm_verify", ["-V"], file);
+    assertEquals([code, errors], [0, ""]);
+  },
+);
 
 withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", async () => {
   for (const [name, config] of EXAMPLES) {
     assert(plannedByHb(config).length > 0, name);
-    // hb's forecast assumes that its own check agent succeeds and sets the attribute for this rule.
+    // Skip routed.toml: its location rule needs a node attribute that hb's simulation assumes its
+    // check agent will set, and crm_simulate does not.
     if (name === "routed.toml") continue;
     assertEquals(await plannedByPacemaker(config), plannedByHb(config), name);
   }
@@ -100,8 +110,10 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
   assert(withActions > GENERATED.length / 3, `only ${withActions} plans have actions`);
 });
 
-withPacemaker("min = 0 does not cancel require_all = false in the exported CIB", async () => {
-  const config = parsed(`${read("minimal.toml")}
+withPacemaker(
+  "a clone's min = 0 does not override an order's require_all = false in the exported CIB",
+  async () => {
+    const config = parsed(`${read("minimal.toml")}
 [[resource]]
 name = "a"
 agent = "ocf:heartbeat:Dummy"
@@ -121,8 +133,9 @@ first = "first"
 then = "b"
 require_all = false
 `);
-  assertEquals(await plannedByPacemaker(config), plannedByHb(config));
-});
+    assertEquals(await plannedByPacemaker(config), plannedByHb(config));
+  },
+);
 
 Deno.test("hb convert reads the exported CIB back to an equivalent configuration", () => {
   for (const [name, config] of [...EXAMPLES, ...GENERATED]) {
@@ -134,8 +147,10 @@ Deno.test("hb convert reads the exported CIB back to an equivalent configuration
   }
 });
 
-withPacemaker("the exported CIB has every address, and valid ids if names collide", async () => {
-  const cib = idleCib(parsed(`${read("minimal.toml")}
+withPacemaker(
+  "the exported CIB has every address of a virtual IP resource, and valid XML ids if names collide",
+  async () => {
+    const cib = idleCib(parsed(`${read("minimal.toml")}
 [[resource]]
 name = "2nd"
 agent = "hb:vip"
@@ -158,14 +173,15 @@ agent = "fence_x"
 nodes = ["node2"]
 level = 2
 `));
-  assertEquals(await crmVerifyProblems(cib), []);
-  for (
-    const part of [
-      'name="ip" value="10.0.0.9"',
-      'rsc="_2nd.address2" with-rsc="_2nd" score="INFINITY"',
-      '<rsc_location id="vip-1" rsc="_2nd"',
-      'name="pcmk_host_list" value="node1,node2"',
-      'index="2" target="node2" devices="nginx.fence"',
-    ]
-  ) assert(cib.includes(part), `${part}\n${cib}`);
-});
+    assertEquals(await crmVerifyProblems(cib), []);
+    for (
+      const part of [
+        'name="ip" value="10.0.0.9"',
+        'rsc="_2nd.address2" with-rsc="_2nd" score="INFINITY"',
+        '<rsc_location id="vip-1" rsc="_2nd"',
+        'name="pcmk_host_list" value="node1,node2"',
+        'index="2" target="node2" devices="nginx.fence"',
+      ]
+    ) assert(cib.includes(part), `${part}\n${cib}`);
+  },
+);

@@ -48,7 +48,10 @@ async function converted(name: string, text: string): Promise<string> {
   return config;
 }
 
-/** The two files may list resources and monitors in a different order. */
+/**
+ * Parses a cluster.toml into a form for comparison, in which the order of resources and monitors
+ * does not matter.
+ */
 function settingsOf(toml: string): unknown {
   const { config } = parseConfig(toml, "cluster.toml");
   assert(config !== null);
@@ -56,7 +59,8 @@ function settingsOf(toml: string): unknown {
     ...resource,
     monitors: resource.monitors.toSorted((one, other) => one.interval - other.interval),
   }]);
-  // Only the sequence of devices for each node matters, not the numbers of the levels.
+  // Compare only the order in which each node's fence devices are tried, not the numbers of the
+  // fencing levels.
   const devices = config.nodes.map(({ name: node }) => {
     const usable = config.fencing.devices.filter(({ targets }) => node in targets).toSorted((
       one,
@@ -76,7 +80,10 @@ function settingsOf(toml: string): unknown {
   };
 }
 
-/** Throws if the settings differ, or the plans for a cold start and for the loss of n1. */
+/**
+ * Runs a script with the real pcs and with hb. Throws if the resulting settings differ, or if the
+ * plans differ for a cold start or for the loss of node n1.
+ */
 export async function compareWithPcs(name: string): Promise<void> {
   const script = await Deno.readTextFile(new URL(name, FOLDER));
   const directory = await Deno.makeTempDir();

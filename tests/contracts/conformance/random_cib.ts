@@ -90,7 +90,10 @@ export const withProbability = <Value>(
   make: () => Value,
 ): Value | undefined => random.chance(odds) ? make() : undefined;
 
-/** The items in random order. `sort` with a random comparison differs from run to run. */
+/**
+ * Returns the items in a random order that depends only on the seed. `sort` with a random
+ * comparator would not be reproducible.
+ */
 export function shuffled<Item>(random: Random, items: readonly Item[]): readonly Item[] {
   const left = [...items];
   return items.map(() => left.splice(random.between(0, left.length - 1), 1)[0] as Item);

@@ -10,7 +10,7 @@ import {
 } from "./random_operations.ts";
 import { nvpairs, walkXmlTree, xmlElement, type XmlTree } from "./tree.ts";
 
-/** The kind of history that each instance has on one node, by instance name. */
+/** The kind of operation history that each resource instance has on one node, by instance name. */
 type HistoryKinds = Map<string, HistoryKind>;
 
 export function randomStatus(

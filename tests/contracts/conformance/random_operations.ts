@@ -77,8 +77,8 @@ export function randomFailCounts(
 }
 
 /**
- * Pacemaker's digests for an operation without parameters, for a recurring operation with a 20 s
- * timeout, and one that matches neither.
+ * Values for `op-digest`: Pacemaker's digest of an operation without parameters, its digest of a
+ * recurring operation with a 20 s timeout, and a digest that matches neither.
  */
 const DIGESTS = {
   once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",
@@ -157,7 +157,7 @@ export function randomOperationHistory(
   const begun = (operation: string) => [
     last(operation),
     ...monitors(operation === "promote"),
-    // A monitor that is no longer configured.
+    // Sometimes add the history of a monitor that is no longer configured.
     ...(random.chance(0.02) ? [entry("monitor_30000", "monitor", 30_000, 0, 0)] : []),
   ];
   const failure = (operation: string, interval: number, rc: number, expected: number) =>

@@ -82,7 +82,10 @@ export function diffSections(
   return lines;
 }
 
-/** Lines that `other` does not have, or has less often. */
+/**
+ * Returns the `lines` that remain after removing one occurrence for each line of `other` (a
+ * multiset difference).
+ */
 function without(lines: readonly string[], other: readonly string[]): readonly string[] {
   const left = [...other];
   return lines.filter((line) => {

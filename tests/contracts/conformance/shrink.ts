@@ -1,7 +1,9 @@
 /** Shrinks a CIB to a minimal one that still reproduces a mismatch. */
 import { walkXmlTree, type XmlTree } from "./tree.ts";
 
-/** @returns a CIB for which `isFailing` is true, and false after any further simplification. */
+/**
+ * Simplifies the CIB for as long as `isFailing` stays true, and returns the smallest failing CIB.
+ */
 export async function shrinkCib(
   cib: XmlTree,
   isFailing: (cib: XmlTree) => Promise<boolean>,
@@ -42,8 +44,8 @@ const REMOVABLE = new Set([
 ]);
 
 /**
- * Yields simplified CIBs: first without one element, the largest first, then without one attribute
- * or group.
+ * Yields simpler variants of the CIB: first those that lack one element, largest element first,
+ * then those that lack one optional attribute or have a group replaced by its first member.
  */
 function* smaller(cib: XmlTree): Iterable<XmlTree> {
   const parts = [...walkXmlTree(cib)].filter(({ name }) => REMOVABLE.has(name))

@@ -1,4 +1,7 @@
-/** Checks the paths, modules, tasks, simulator loads and packages that the developer documents name. */
+/**
+ * Checks that the paths, modules, tasks, simulator workloads and packages named in the developer
+ * documents exist.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { FALLBACK_DENO_VERSION } from "../../../tools/denort.ts";
 import { ALL_LOADS } from "../../sim/generate/config.ts";
@@ -14,7 +17,10 @@ const DOCUMENTS: readonly string[] = [
   "docs/internals/dependencies.md",
 ];
 
-/** A source file, a directory with a trailing slash, or a path under a top-level directory. */
+/**
+ * Matches a backquoted path in a document: a source file, a directory with a trailing slash, or a
+ * path under a top-level directory.
+ */
 const PATH = /`([\w./]+(?:\.tsx?|\/)|(?:src|tests|tools|docs|\.ci)\/[a-z\d_./-]+)`/g;
 
 const files = await readSources();
@@ -29,7 +35,10 @@ function textOf(path: string): string {
 const captures = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
-/** A path may be relative to `src`, or to any directory that contains the document. */
+/**
+ * Returns the paths that a document mentions but that do not exist. A path may be relative to
+ * `src`, or to any directory that contains the document.
+ */
 function missingPaths(document: string, text: string): string[] {
   const bases = document.split("/").map((_, depth, parts) => parts.slice(0, depth));
   bases.push(["src"]);
@@ -50,7 +59,7 @@ Deno.test("the paths in the module headers exist", () => {
   assertEquals(missing, []);
 });
 
-Deno.test("the architecture map lists every module below the modules that it imports", () => {
+Deno.test("src/README.md lists every module after the modules that it imports", () => {
   const listed = captures(textOf("src/README.md"), /^\| `([\w/]+)` +\|/gm);
   const rank = (path: string): number => listed.indexOf(moduleOf(path));
   const misplaced = files.filter(({ path, imports }) =>
@@ -59,7 +68,7 @@ Deno.test("the architecture map lists every module below the modules that it imp
   assertEquals(misplaced.map(({ path }) => path), []);
 });
 
-Deno.test("the tasks and simulator loads in the developer documents exist", () => {
+Deno.test("the deno tasks and simulator workloads named in the developer documents exist", () => {
   const text = DOCUMENTS.map(textOf).join("\n");
   assertEquals(captures(text, /deno task ([\w-]+)/g).filter((task) => !(task in tasks)), []);
   const loads = captures(captures(text, /\bloads?((?:,?\s+`\w+`)+)/g).join(), /(\w+)/g);
@@ -67,7 +76,7 @@ Deno.test("the tasks and simulator loads in the developer documents exist", () =
   assertEquals(new Set(loads).difference(new Set(ALL_LOADS)), new Set());
 });
 
-Deno.test("the dependency page names every package and the fallback runtime", () => {
+Deno.test("dependencies.md names every imported package and the fallback Deno version", () => {
   const page = textOf("docs/internals/dependencies.md");
   const packages = captures(Object.keys(imports).join("\n"), /^((?:@[\w-]+\/)?[\w-]+)/gm);
   assertEquals(packages.filter((name) => !page.includes(`| \`${name}\``)), []);

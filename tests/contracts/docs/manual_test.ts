@@ -34,7 +34,7 @@ Deno.test("relative links and anchors resolve", () => {
   assertEquals(broken, []);
 });
 
-Deno.test("the index links to every page in docs/", () => {
+Deno.test("docs/README.md links to every page in docs/", () => {
   const linked = linkTargets(readPage(INDEX)).map((target) => `docs/${target}`);
   assertEquals(DOCS.filter((page) => page !== INDEX && !linked.includes(page)), []);
 });

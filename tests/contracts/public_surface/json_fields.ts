@@ -6,7 +6,10 @@ const SOURCE = fileURLToPath(new URL("../../../src/", import.meta.url));
 /** The functions that print JSON, and the position of the printed value among their arguments. */
 const PRINTERS = new Map([["jsonLines", 0], ["answerJson", 1]]);
 
-/** Lines such as `json /api/v1/status snapshot.phase = "joined"`. */
+/**
+ * Returns one line for each JSON field or enumerated value that hb prints, such as `json
+ * /api/v1/status snapshot.phase = "joined"`.
+ */
 export function jsonFields(): string[] {
   const declarations = (name: string, from: RegExp, to: string) => [
     fileURLToPath(import.meta.resolve(name)).replace(from, to),

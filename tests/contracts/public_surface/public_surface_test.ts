@@ -1,6 +1,7 @@
 /**
- * Programs written against a release keep working. `public_surface.txt` lists what they may use.
- * `-- --rewrite` adds new entries to the list and never removes one.
+ * Checks that hb keeps its public commands, options, keys, routes, metrics and JSON fields, so that
+ * programs written against a release keep working. `public_surface.txt` lists them. Running the
+ * test with `-- --rewrite` adds new entries to that file, but never removes one.
  */
 import { assertEquals } from "@std/assert";
 import { ExitCode } from "../../../src/cli/exit_code.ts";
@@ -59,7 +60,7 @@ async function metrics(query: string) {
   });
 }
 
-Deno.test("nothing is removed from the public surface, and every addition is listed", async () => {
+Deno.test("no public command, option, key, route, metric or JSON field is removed, and new ones are in public_surface.txt", async () => {
   const current = new Set([
     ...await commands(),
     ...Object.entries(ExitCode).map(([name, code]) => `exit ${code} ${name}`),

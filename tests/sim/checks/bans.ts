@@ -1,4 +1,7 @@
-/** Generates bans, submits them as the control socket does, and checks their guarantees. */
+/**
+ * Generates `hb ban` commands, submits them as the control socket does, and checks that
+ * acknowledged bans are kept and enforced.
+ */
 import type { Random } from "../../../src/base/mod.ts";
 import {
   bansNode,
@@ -14,7 +17,10 @@ import { Violation } from "./violation.ts";
 
 type BanCommand = Request & { readonly kind: "ban" | "clear" };
 
-/** Each ban has its own ID, and is submitted close to one of the faults. */
+/**
+ * Generates ban commands, and sometimes the commands that clear them. Each ban has its own ID, and
+ * is submitted shortly before or after one of the faults.
+ */
 export const generateBans = (
   random: Random,
   names: readonly NodeName[],
@@ -42,12 +48,15 @@ export const generateBans = (
     ];
   });
 
-/** Keeps these requests apart from those of other parts of the simulator. */
+/**
+ * The first request ID for ban commands. It is high so that it cannot collide with the simulator's
+ * other requests.
+ */
 const FIRST_ID = 1_000_000_000;
 
 export class BanChecker {
   readonly #commands: { request: BanCommand; problem?: string | null }[] = [];
-  /** When each node logged its latest setting. */
+  /** When each node last logged a change of a runtime setting. */
   readonly #changedAt = new Map<NodeName, Instant>();
 
   constructor(private readonly cluster: SimulatedCluster) {
@@ -63,7 +72,7 @@ export class BanChecker {
     };
   }
 
-  /** Returns false if the fault is not a ban command. */
+  /** Submits a `ban` or `clear` command to its node. Returns false if `fault` is anything else. */
   submit(fault: Fault): boolean {
     if (fault.kind !== "ask") return false;
     const { node, request } = fault;
@@ -83,7 +92,10 @@ export class BanChecker {
     return true;
   }
 
-  /** An order that the DC dispatched before a ban may arrive up to one deadtime after it. */
+  /**
+   * Throws if a resource starts on a node from which it is banned. Starts within one deadtime of a
+   * changed runtime setting are allowed, because the DC may have sent them before the ban.
+   */
   checkStart(node: NodeName, resource: ResourceId): void {
     const { now, config } = this.cluster;
     if (this.#commands.length > 0 && now - (this.#changedAt.get(node) ?? 0) > config.deadtime) {
@@ -91,7 +103,10 @@ export class BanChecker {
     }
   }
 
-  /** In the recovered cluster, every reply must have been true and every ban must be enforced. */
+  /**
+   * Checks, after the cluster has recovered, that the existing bans match the replies to the
+   * commands and that every ban is enforced.
+   */
   checkOutcome(): void {
     if (this.#commands.length === 0) return;
     const { cluster } = this;

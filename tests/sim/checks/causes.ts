@@ -1,4 +1,4 @@
-/** The scope of each fault and command: the stops and the fencing that it can require. */
+/** Defines which resource stops and which fencing each simulated fault or command can justify. */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
@@ -18,19 +18,25 @@ export interface DisruptionCause {
   /** The arbiter's vote may be unavailable. */
   readonly arbiter?: true;
   /**
-   * The duration of the cause, zero if absent. Infinite if the fault or command postpones other
-   * actions indefinitely.
+   * How long the fault or command lasts; zero if absent. Infinite if it can postpone other actions
+   * indefinitely.
    */
   readonly for?: Millis;
 }
 
-/** The longest restart that the inherited lease covers. The lease file lags behind the last echo. */
+/**
+ * The longest daemon restart during which the previous daemon's lease stays valid. It has a margin,
+ * because the lease file lags behind the last acknowledged heartbeat.
+ */
 const maxCoveredRestart = (
   { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
 ): Millis =>
   Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
 
-/** Returns null if the fault requires nothing. A cause without a scope can only change scores. */
+/**
+ * Returns the stops and fencing that a fault can justify, or null if it justifies none. A result
+ * that names no node or resource can justify only moves due to changed scores.
+ */
 export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {
   const lasts = "for" in fault ? { for: fault.for } : {};
   switch (fault.kind) {

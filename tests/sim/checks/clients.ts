@@ -1,6 +1,7 @@
 /**
- * The availability rule during faults: if a host can serve the clients, one does within a bound.
- * It reads only the simulated hosts, and assumes that the running nodes have quorum.
+ * Checks availability during faults: if some host is able to serve the clients, a host must serve
+ * them within a time limit. The check reads only the simulated hosts, and assumes that the running
+ * nodes have quorum.
  */
 import {
   type Instant,
@@ -25,15 +26,23 @@ export interface ClientExpectation {
 }
 
 const SAMPLE_INTERVAL: Millis = 100;
-/** Covers the stops and starts of a failover, and fencing with its delay. */
+/**
+ * The time allowed for a failover after the failure is detected: the stops, the starts, and fencing
+ * with its delay.
+ */
 const RECOVERY: Millis = 3000;
-/** The check intervals that hb may need beyond `fall`. */
+/**
+ * The extra health check intervals that hb may take to detect a failure, beyond the `fall`
+ * consecutive failed checks.
+ */
 const SPARE_INTERVALS = 2;
 
 export class AvailabilityChecker {
   readonly #service: ResourceConfig;
   readonly #group: readonly ResourceId[];
-  /** The last sample at which each condition was met, or could not be met. */
+  /**
+   * For each availability condition, the last time at which it held or no host could have met it.
+   */
   readonly #metAt = new Map<string, Instant>();
   #startFailedAt = -Infinity;
   #startsDuringOutage = 0;
@@ -54,7 +63,8 @@ export class AvailabilityChecker {
     }
     if (action !== "start" || outcome === null) return;
     if (!host.running.has(id)) this.#startFailedAt = this.cluster.now;
-    // One try on each host shows that the check fails everywhere.
+    // If the health check fails on every host, hb may try one start per host, and must then stop
+    // trying.
     if (this.#failsEverywhere() && ++this.#startsDuringOutage > this.cluster.hosts.size) {
       throw new Violation(
         `unavailable: ${id} is started ${this.#startsDuringOutage} times while its check fails everywhere`,
@@ -80,7 +90,8 @@ export class AvailabilityChecker {
     const active = [...cluster.hosts.values()]
       .filter(({ running }) => this.#group.every((member) => running.has(member)));
     this.#expect(`${id} runs nowhere`, active.length > 0 || able.length === 0);
-    // A slow start ends by itself, so it counts as service.
+    // A host whose service is still starting slowly counts as serving, because it will become ready
+    // without hb's help.
     const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
     this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
     cluster.at(later(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));

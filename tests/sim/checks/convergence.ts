@@ -53,8 +53,8 @@ function unsavedState({ cluster }: RunContext): string | null {
 const SHORT_FAILURE_TIMEOUT: Millis = 10_000;
 
 /**
- * Reports a failure that will expire soon and may then allow a start. Returns null if there is
- * none.
+ * Reports a resource failure whose `failure_timeout` will expire soon, which may then allow a
+ * start. Returns null if there is none.
  */
 function expiringFailure({ config, nodes }: Plan["input"]): string | null {
   const brief = new Set<string>(
@@ -73,8 +73,8 @@ function expiringFailure({ config, nodes }: Plan["input"]): string | null {
 }
 
 /**
- * Reports a node on which the run's final configuration is not active. Returns null if there is
- * none.
+ * Reports a node on which the last configuration of the simulation run is not active. Returns null
+ * if there is none.
  */
 function outdatedConfig({ cluster, last }: RunContext): string | null {
   if (last === null) return null;

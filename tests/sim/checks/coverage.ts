@@ -63,13 +63,18 @@ export class CoverageCounts {
   }
 }
 
-/** Nodes are sampled once in this many events, because a snapshot costs more than a step. */
+/**
+ * The number of simulation events between two samples of a node's state. Taking a snapshot is
+ * slower than processing an event.
+ */
 const SAMPLE_PERIOD = 20;
 
 /** Observes one run and adds the situations that it reaches to the coverage counts. */
 export class CoverageObserver {
   readonly #runningAgents = new Map<string, number>();
-  /** The highest datagram number that has arrived, by path and kind. */
+  /**
+   * The highest datagram sequence number that has arrived, by sender, receiver and message kind.
+   */
   readonly #last = new Map<string, number>();
   readonly #epochs = new Map<NodeName, NonNullable<Snapshot["epoch"]>>();
   #voteOf: string | null = null;
@@ -214,8 +219,8 @@ export class CoverageObserver {
   }
 
   /**
-   * Counts daemons that start during joint consensus, or with a file that differs from their saved
-   * configuration.
+   * Counts daemons that start during joint consensus, or with a cluster.toml whose quorum
+   * configuration differs from the saved one.
    */
   #onStart(name: NodeName): void {
     const { disk: { config: kept }, file } = this.cluster.host(name);
@@ -243,8 +248,8 @@ type Order = {
 const ascii = new TextDecoder("latin1");
 
 /**
- * Extracts an order's epoch and target generation from a datagram. Returns null if they are in
- * another fragment.
+ * Extracts the DC's epoch and the target node's generation from a datagram that orders a resource
+ * action. Returns null if they are in another fragment of the message.
  */
 export function parseOrderHeader(bytes: Uint8Array): Order | null {
   const head = ascii.decode(bytes);

@@ -14,7 +14,8 @@ import type { RunContext } from "../generate/unscheduled_run.ts";
 import { findIncompleteGroup } from "./convergence.ts";
 
 /**
- * The time limit, in deadtimes. It is longer with fencing, which backs off after repeated failures.
+ * The time within which all groups must run again, in deadtimes. It is longer with fencing, which
+ * backs off after repeated failures.
  */
 const RECOVERY_LIMIT = 40;
 const RECOVERY_LIMIT_WITH_FENCING = 150;
@@ -22,7 +23,10 @@ const RECOVERY_LIMIT_WITH_FENCING = 150;
 /** All groups must run for this many deadtimes in a row, which is longer than a takeover. */
 const STEADY = 4;
 
-/** The number of times that a resource is then killed and must recover. */
+/**
+ * How many times the check kills a resource after the cluster has settled. The resource must
+ * recover each time.
+ */
 const DEATHS = 2;
 
 export function checkDegradedService(

@@ -7,8 +7,8 @@ export interface LinkedResources {
   /** The resource, and every resource, group and clone that a chain of constraints links to it. */
   readonly tied: ReadonlySet<string>;
   /**
-   * True if only stickiness places the resource, so no change of scores or nodes can require a
-   * move.
+   * True if only stickiness determines the resource's node, so that no change of scores or of other
+   * nodes can justify moving it.
    */
   readonly isPinned: boolean;
 }

@@ -55,8 +55,8 @@ export class ExclusionChecker {
   }
 
   /**
-   * Throws if the resource starts while it already runs on as many hosts as allowed. In a live
-   * migration, it leaves the source first.
+   * Throws if the resource starts while it already runs on as many hosts as allowed. A live
+   * migration is no exception, because the resource leaves the source host first.
    */
   atStart(id: ResourceId, at: NodeName): void {
     const limit = this.#limits.find((each) => each.id === id)?.hosts ?? Infinity;
@@ -121,8 +121,8 @@ export class StartOrderChecker {
   }
 
   /**
-   * Throws if a prerequisite of the resource has been down for over three deadtimes. The DC may not
-   * yet know of a more recent failure.
+   * Throws if the resource starts although a resource that must start before it has been down for
+   * over three deadtimes. The DC may not yet know of a more recent failure.
    */
   atStart(id: ResourceId, name: NodeName): void {
     const { cluster, config } = this.context;

@@ -1,10 +1,10 @@
 /**
- * The converse of availability: hb stops no healthy resource and fences no node without a cause.
+ * Checks that hb stops no healthy resource and fences no node without a cause.
  *
- * Each fault and command has a scope (`causes.ts`), and explains only what lies in that scope. The
- * failure of one resource does not explain the stop of an unrelated one, and the loss of a node does
- * not explain a stop on a node that keeps quorum. A quick restart of a daemon explains nothing.
- * Causes expire once the cluster has had time to react to the last of them.
+ * A cause is a fault or a command, and justifies only the stops and fencing that `causes.ts` lists
+ * for it. The failure of one resource does not justify stopping an unrelated one, and the loss of a
+ * node does not justify a stop on a node that keeps quorum. A quick restart of a daemon justifies
+ * nothing. All causes expire once the cluster has had time to react to the last of them.
  */
 import { baseResourceId, type Operation, type Outcome } from "../../../src/engine/executor/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
@@ -18,14 +18,14 @@ import { type DependencyGraph, dependencyGraphOf } from "./dependencies.ts";
 import { Violation } from "./violation.ts";
 
 /**
- * The time that the cluster may take to react to a cause, in deadtimes, in addition to `initdead`
- * and `failure_timeout`.
+ * The time that the cluster may take to react to a fault or command, in deadtimes, in addition to
+ * `initdead` and `failure_timeout`.
  */
 const REACTION = 6;
 
 /**
- * The check is disabled above this rate of lost and late datagrams, because a lease can then expire
- * at any time.
+ * The rate of lost and late datagrams above which needless stops are not reported, because a lease
+ * can then expire at any time.
  */
 const MAX_LOSS = 0.055;
 
@@ -35,9 +35,12 @@ export class HarmChecker {
   #isActive: boolean;
   #causes: DisruptionCause[] = [];
   #expiresAt = -Infinity;
-  /** Nodes without a daemon, except during a quick restart, and since when. */
+  /**
+   * The time since which each node has had no running daemon. A quick restart of the daemon does
+   * not count.
+   */
   readonly #absent = new Map<NodeName, number>();
-  /** Nodes that were absent at some time since the causes last expired. */
+  /** Nodes that had no running daemon at some time during the current period of faults. */
   readonly #missed = new Set<NodeName>();
   /** Nodes that were told to shut down, and have not returned. */
   readonly #leaving = new Set<NodeName>();
@@ -57,7 +60,8 @@ export class HarmChecker {
     const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
     this.#dependencies = dependencyGraphOf(config);
     this.#reaction = config.initdead + expiry + REACTION * config.deadtime;
-    // Mixed versions replace some messages, and their retransmissions, with unknown ones.
+    // Disable the check in mixed-version runs, which replace some messages and their
+    // retransmissions with messages of an unknown kind.
     this.#isActive = loss + late <= MAX_LOSS && spec.hardware.versions === undefined;
     for (const name of cluster.names) this.#absent.set(name, cluster.now);
     if (spec.permanentFaults === undefined) return;
@@ -70,17 +74,23 @@ export class HarmChecker {
     );
   }
 
-  /** The faults are over, and the simulator begins to repair the hosts. */
+  /** Stops checking, because the faults are over and the simulator begins to repair the hosts. */
   end(): void {
     this.#isActive = false;
   }
 
-  /** The cluster has finished reacting, so earlier causes explain nothing from now on. */
+  /**
+   * Declares that the cluster has finished reacting, so that earlier faults and commands justify no
+   * further stop or fencing.
+   */
   expireCauses(): void {
     this.#expiresAt = -Infinity;
   }
 
-  /** Must be called before the fault is injected. */
+  /**
+   * Records the stops and fencing that the fault justifies. Must be called before the fault is
+   * injected.
+   */
   onFault(fault: Fault): void {
     const cause = disruptionCauseOf(fault, this.cluster);
     if (cause !== null) this.#add(cause);
@@ -92,8 +102,9 @@ export class HarmChecker {
   }
 
   /**
-   * The inherited lease covers one restart. It does not cover a second one, or the failure of a peer,
-   * before the node has renewed its lease or has declared that peer dead.
+   * Records a quick daemon restart, which normally justifies no stop because the new daemon
+   * inherits the lease. The lease may still expire if the daemon restarts again before renewing it,
+   * or if a peer has just failed and is not yet declared dead.
    */
   #noteRestart(node: NodeName, length: Millis): void {
     const { now, config: { deadtime } } = this.cluster;
@@ -127,7 +138,10 @@ export class HarmChecker {
     }
   }
 
-  /** A failure of a resource on a host, as an agent or a health check has found it. */
+  /**
+   * Records that an agent or a health check found a resource failed on a host, which justifies its
+   * recovery.
+   */
   #noteFailure(node: NodeName, { resource, action }: Pick<Operation, "resource" | "action">): void {
     const policies = [...Object.values(resource.onFail), ...resource.monitors.map((m) => m.onFail)];
     const mayFence = action === "stop" || action === "demote" || policies.includes("fence");
@@ -160,7 +174,7 @@ export class HarmChecker {
     return outcome.status !== (action === "monitor" && role === "promoted" ? 8 : 0);
   }
 
-  /** A service has died or lost its address. */
+  /** Records that a service has died or lost its IP address, which justifies its recovery. */
   onLoss(name: NodeName, id: ResourceId): void {
     const resource = this.spec.config.resources.find((each) => each.id === baseResourceId(id));
     if (resource !== undefined) this.#noteFailure(name, { resource, action: "monitor" });
@@ -208,7 +222,10 @@ export class HarmChecker {
     return this.#absent.has(node) || this.#missed.has(node);
   }
 
-  /** A node that shut down cleanly is fenced only if another node has failed or left since. */
+  /**
+   * Returns true if fencing the node is justified. For a node that shut down cleanly, that requires
+   * another node to have failed or left since.
+   */
   #mayFence(node: NodeName): boolean {
     if (this.#mayLoseLease(node)) return true;
     if (!this.#absent.has(node) || !this.#leaving.has(node)) return this.#wasAbsent(node);
@@ -226,7 +243,8 @@ export class HarmChecker {
     const votesOf = (nodes: typeof config.nodes): number =>
       nodes.reduce((sum, { votes }) => sum + votes, 0);
     const arbiter = config.arbiter === null ? 0 : 1;
-    // A slow store loses requests, and an unreliable node can take the vote.
+    // The arbiter's vote may be missing if the arbiter is slow and loses requests, or if a faulty
+    // node holds the vote.
     const mayLackArbiter = hardware.slowestArbiter > 0 ||
       this.#any((cause) => cause.arbiter || (cause.unreliable ?? []).length > 0);
     const missing = votesOf(lost) + (mayLackArbiter ? arbiter : 0);
@@ -241,7 +259,10 @@ export class HarmChecker {
     return this.#leaving.has(node) || this.#mayLoseLease(node) || this.#isDuplicate(id, node);
   }
 
-  /** After a split brain, the DC may keep either copy of a group. */
+  /**
+   * Returns true if the resource's group also runs on another, faulty host. After such a split
+   * brain, the DC may stop either copy.
+   */
   #isDuplicate(id: ResourceId, node: NodeName): boolean {
     const { cluster } = this;
     const unit = unitsOf(cluster.config).find(({ members }) => members.some((m) => m.id === id));

@@ -36,7 +36,8 @@ export class InvariantChecker {
   }
 
   afterStep(name: NodeName, daemon: SimulatedDaemon): void {
-    // Check the epoch only every 20 events, because a snapshot costs more than a step.
+    // Check the epoch only every 20 events, because taking a snapshot is slower than processing an
+    // event.
     if (this.context.cluster.events % 20 === 0) this.#checkEpochMonotonic(name, daemon);
     this.#checkPlan(name, daemon);
     this.#startOrder.afterStep();
@@ -116,7 +117,8 @@ export function repairAllFaults({ cluster }: RunContext): void {
   cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
-    // Peers reject a daemon whose generation is older than its clone's, so restart it.
+    // Restart the daemon of a host whose virtual machine was cloned. Peers reject it, because they
+    // have seen the clone's newer generation.
     if (host.wasCloned) cluster.kill(name);
     host.wasCloned = false;
     host.powered = true;

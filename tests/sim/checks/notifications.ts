@@ -31,7 +31,8 @@ export class NotificationChecker {
       return;
     }
     if (!NOTIFIED_ACTIONS.some((one) => one === action)) return;
-    // A node sends no notifications for an operation that it starts without a DC's order.
+    // An operation that the node started itself, without an order from the DC, has no
+    // notifications.
     const ordered = Object.keys(meta).some((each) => each.startsWith("notify_"));
     if (outcome === null) {
       if (ordered && action !== "start" && !this.#pre.has(key(action))) {
@@ -51,8 +52,8 @@ export class NotificationChecker {
   }
 
   /**
-   * Lists the operations after `since` that lack a post-notification. A partly started group gets
-   * none, so it is skipped.
+   * Lists the operations after `since` that lack a post-notification. Members of a partly started
+   * group are skipped, because they are not notified.
    */
   missing(since: Instant, isWhole: (id: ResourceId, name: NodeName) => boolean): readonly string[] {
     return [...this.#awaitingPost].filter(([, { name, id, at }]) => at > since && isWhole(id, name))

@@ -21,7 +21,8 @@ const CONVERGENCE_LIMIT = 40;
 const CONVERGENCE_LIMIT_WITH_FENCING = 150;
 
 /**
- * Installs the file on all its nodes. A node that has another cluster's configuration is restarted.
+ * Installs a cluster.toml on every node that it lists. A daemon that runs with another cluster's
+ * configuration is killed, so that it restarts with this one.
  */
 function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => hasNode(file, each))) {
@@ -35,11 +36,11 @@ function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void
 
 /**
  * Updates nodes that missed a configuration change, as an administrator must, because a reload does
- * not distribute files.
+ * not distribute cluster.toml.
  *
- * An outdated node first gets the others' active file, and then their pending one. For each file,
- * nodes that become witnesses are put in standby, and nodes that it does not list are stopped
- * temporarily.
+ * An outdated node first gets the configuration that is active on the other nodes, and then their
+ * pending one. For each of these, nodes that become witnesses are put in standby, and nodes that it
+ * does not list are stopped temporarily.
  */
 function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
   const kept = cluster.names.flatMap((name) => cluster.host(name).disk.config ?? []);
@@ -75,7 +76,7 @@ function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
   cluster.run(RELOAD_TIME);
 }
 
-/** The time that nodes need to load a file and advertise it to their peers. */
+/** The time that nodes need to load a new cluster.toml and advertise it to their peers. */
 const RELOAD_TIME = 2000;
 
 /**

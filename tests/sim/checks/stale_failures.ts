@@ -1,8 +1,9 @@
 /**
- * The availability rule after the faults: no resource stays down because of an earlier failure.
+ * Checks that no resource stays down because of an old failure after all faults have been repaired.
  *
- * Constraints may keep a resource down for good reasons, and the plan's own explanation cannot be
- * trusted. So the simulator runs an experiment: a cleanup must not start anything that was down.
+ * Constraints may keep a resource down for good reasons, and the check cannot trust the reasons
+ * that hb itself gives. So the simulator runs an experiment: `hb cleanup` must not start anything
+ * that was down.
  */
 import { baseResourceId } from "../../../src/engine/executor/mod.ts";
 import type { InvariantChecker } from "./invariants.ts";
@@ -11,7 +12,10 @@ import { MAX_RETRY_WAIT } from "../generate/outages.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 import { Violation } from "./violation.ts";
 
-/** @param settle waits until the cluster is idle. */
+/**
+ * Throws if `hb cleanup` starts a resource that was down. `settle` must wait until the cluster is
+ * idle.
+ */
 export function checkStaleFailures(
   context: RunContext,
   checker: InvariantChecker,
@@ -34,12 +38,16 @@ export function checkStaleFailures(
   checker.operator.cleanUpAll();
   settle();
   const started = [...servicesOf(cluster).difference(before)];
-  // A retry that would move a running service has a much longer back-off.
+  // Accept a cleanup that also moved a running service, because hb deliberately waits much longer
+  // before such a disruptive retry.
   if (started.length === 0 || !instances.isSubsetOf(instancesOf(cluster))) return;
   throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
 }
 
-/** Returns true if any fail count is set. Without one, the experiment can be skipped. */
+/**
+ * Returns true if any resource has a fail count above zero, so that `hb cleanup` could have an
+ * effect.
+ */
 const hasFailures = ({ daemons }: SimulatedCluster): boolean =>
   daemons.values().some(({ node }) =>
     node.lastPlan?.input.nodes.some(({ resources }) =>
@@ -47,7 +55,10 @@ const hasFailures = ({ daemons }: SimulatedCluster): boolean =>
     )
   );
 
-/** The resources that run on any host, and the promoted roles. */
+/**
+ * Returns the IDs of the resources that run on any host, plus "ID as promoted" for each promoted
+ * one.
+ */
 const servicesOf = ({ hosts }: SimulatedCluster): ReadonlySet<string> =>
   new Set(
     hosts.values().flatMap(({ running, promoted }) => [

@@ -21,7 +21,7 @@ export class SimulatedAgents {
     }
     const { id } = operation.resource;
     const hangs = host.agentFaultOf(operation.action, id) === "hangs";
-    // Wait for an agent that an earlier generation of the daemon left running.
+    // Wait for any agent of this resource that the previous daemon process left running.
     const begins = Math.max(cluster.now, host.busyUntil.get(id) ?? 0);
     const took = begins - cluster.now + (hangs ? operation.timeout : host.duration(operation));
     host.busyUntil.set(id, later(cluster.now, took));

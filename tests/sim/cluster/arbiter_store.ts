@@ -1,11 +1,14 @@
-/** The simulated arbiter: one store for each key, and the faults that make it unreachable. */
+/**
+ * The simulated arbiter: one simulated etcd store for each vote key, and the faults that make the
+ * arbiter unreachable.
+ */
 import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
 import type { Instant, NodeName } from "../../../src/model/mod.ts";
 import { SimulatedStore } from "../../unit/engine/arbiter/simulated_store.ts";
 
 export class ArbiterStore {
   readonly unreachableFrom = new Set<NodeName>();
-  /** Nodes that cannot reach the store even after `repair`. */
+  /** Nodes that cannot reach the arbiter even after `repair`. */
   readonly permanentlyUnreachableFrom = new Set<NodeName>();
   isUp = true;
   readonly #votes = new Map<string, SimulatedStore>();
@@ -18,7 +21,10 @@ export class ArbiterStore {
     this.unreachableFrom.clear();
   }
 
-  /** The node that holds the vote of the first held key. Null if no key is held. */
+  /**
+   * The node that holds the arbiter's vote, or null if none does. With several vote keys, the first
+   * held key counts.
+   */
   get holder(): string | null {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;
   }
@@ -28,12 +34,12 @@ export class ArbiterStore {
       !this.permanentlyUnreachableFrom.has(name);
   }
 
-  /** Expires all leases early, as a rollback of the store would. */
+  /** Expires all etcd leases early, as restoring etcd from a backup would. */
   expireLeases(): void {
     for (const vote of this.#votes.values()) vote.endLeaseTooEarly();
   }
 
-  /** Executes a request. `now` is the time at which it arrives at the store. */
+  /** Executes a node's request to the arbiter. `now` is the time at which the request arrives. */
   answer(key: string, request: ArbiterRequest, now: Instant): ArbiterAnswer {
     const vote = this.#votes.get(key) ?? new SimulatedStore(null);
     this.#votes.set(key, vote);
