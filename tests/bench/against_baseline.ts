@@ -16,8 +16,8 @@ import {
 } from "./side_by_side.ts";
 
 /**
- * A round averages this many moves, because single moves vary more than two builds differ. The last
- * move ends on n2.
+ * Each round averages this many planned moves, because the downtime varies more between single
+ * moves than between two builds. The number is odd, so the last move ends on n2.
  */
 const MOVES = 7;
 

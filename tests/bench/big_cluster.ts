@@ -74,7 +74,7 @@ export function bigCluster(
   );
 }
 
-/** Builds the cluster of `bigCluster` as the input of the DC's planner. */
+/** Builds the same large cluster as `bigSchedulerInput`, as input for the DC's planner. */
 export function bigPlannerInput(
   nodes: number,
   resources: number,

@@ -21,7 +21,8 @@ const UNIT = "web";
 const PORT = 694;
 const TIMEOUT = 30_000;
 /**
- * The idle time before and after an event, so that only the event can cause the measured downtime.
+ * Milliseconds of idle time before and after a fault or move, so that nothing else can cause the
+ * measured downtime.
  */
 const QUIET = 1500;
 
@@ -156,8 +157,8 @@ END
 }
 
 /**
- * Times a daemon from its launch, including the shell, to its first heartbeat. A listener replaces
- * the peer's daemon.
+ * Measures the time from launching a daemon (including its shell) to its first heartbeat. A UDP
+ * listener replaces the peer's daemon to receive that heartbeat.
  */
 async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   await n2.killDaemon();
@@ -201,7 +202,10 @@ async function partitionAndRepair(
   return { healed, alone: labNow() };
 }
 
-/** Returns the client's longest downtime from `event` until the node `then` serves it. */
+/**
+ * Runs `event` and returns the client's longest downtime. The measurement ends when the node named
+ * by the `then` parameter serves the client.
+ */
 function gapOf(
   hb: HbCommand,
   cluster: Partial<LabCluster>,

@@ -184,7 +184,9 @@ export const virtualIpXml = (operations: string): string =>
     nvpairs("vip", { ip: ADDRESS, cidr_netmask: "24", nic: "eth0" })
   }</instance_attributes>${operations}</primitive>`;
 
-/** A CIB with the group `web`. `members` is XML. */
+/**
+ * Returns a Pacemaker CIB with one group, `web`. `members` is the XML of the group's primitives.
+ */
 export const webGroupCib = (
   properties: Readonly<Record<string, string>>,
   members: string,

@@ -1,6 +1,7 @@
 /**
- * `deno task bench engine`: the engine's processor time during an outage, in the simulator. The
- * repeats show what remains of that time once V8 has optimized the code and the caches hold it.
+ * `deno task bench engine` measures, in the simulator, the CPU time that hb's cluster logic (the
+ * engine) uses during a move or failover. Moves are repeated to show the time after V8 has
+ * optimized the code and the CPU caches are warm.
  */
 import { nodeName, unitName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
@@ -9,12 +10,15 @@ import { Rig, WEB } from "../unit/engine/node/rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
-/** Adds up the time of all engine steps between two points. */
+/** Adds up the time that all nodes spend in `node.step()` while `isRunning` is true. */
 class Stopwatch {
   isRunning = false;
   total = 0;
 
-  /** @param see receives the effects of each step, and may start the stopwatch with that step. */
+  /**
+   * @param see is called with the effects of each `node.step()` call. If it starts the stopwatch,
+   * the time of that call is included.
+   */
   constructor(rig: Rig, see: (effects: readonly Effect[], watch: Stopwatch) => void) {
     for (const { node } of rig.daemons.values()) {
       const step = node.step.bind(node);

@@ -142,7 +142,8 @@ const FAULTS = {
 async function downtime(lab: Lab, probe: HttpProbe, fault: keyof typeof FAULTS): Promise<number> {
   await awaitServingNode(probe);
   const node = await activeNode(lab);
-  // The fault must not have a fixed phase relative to the checks.
+  // Wait a random time, so that the fault does not always occur at the same point between two
+  // health checks.
   await pause(random.next() * 1000);
   const began = labNow();
   await FAULTS[fault](node);

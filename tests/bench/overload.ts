@@ -44,7 +44,9 @@ const TRIALS: readonly Trial[] = [
   },
 ];
 
-/** @param length If not null, replaces each trial's duration, in minutes. */
+/**
+ * @param length The duration of each load scenario in minutes, or null for the scenario's default.
+ */
 export async function measureOverload(hb: HbCommand, length: number | null): Promise<void> {
   for (const trial of TRIALS) {
     const { what, keepalive, deadtime } = trial;

@@ -18,7 +18,8 @@ import { formatMedianAndRange } from "./table.ts";
 
 const TIMEOUT = 60_000;
 /**
- * The idle time before and after an event, so that only the event can cause the measured downtime.
+ * Milliseconds of idle time before and after a fault or move, so that nothing else can cause the
+ * measured downtime.
  */
 const QUIET = 2000;
 

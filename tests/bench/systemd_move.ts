@@ -27,9 +27,15 @@ interface Variant {
 }
 
 const TIMEOUT = 60_000;
-/** The client continues after a move, so that it also sees a delayed outage. */
+/**
+ * The client keeps sending requests for this many milliseconds after a move, so that a delayed
+ * outage is also measured.
+ */
 const AFTER_MOVE = 500;
-/** The client's first requests are slow. */
+/**
+ * The number of responses to wait for before measuring, because the client's first requests are
+ * slow.
+ */
 const WARM_UP_REQUESTS = 30;
 
 const BARE: Variant = {
@@ -66,7 +72,10 @@ const PACEMAKER: Variant = {
   settle: `crm_resource --wait --timeout ${TIMEOUT}ms`,
 };
 
-/** The client runs only during its own turn, so that it does not slow down the other variants. */
+/**
+ * Moves nginx once and returns the client's downtime. The client runs only during this call, so
+ * that it does not slow down the other clusters under test.
+ */
 async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<number> {
   const [n1] = lab.hosts as [BootedHost];
   const probe = lab.probe(ADDRESS);

@@ -25,7 +25,10 @@ type Figures = Partial<Record<typeof COLUMNS[number], number>>;
 const addresses = (size: number): readonly string[] =>
   Array.from({ length: size }, (_, at) => `10.78.${Math.floor(at / 250)}.${1 + at % 250}/32`);
 
-/** Counts a node's virtual IPs without a process: each is one leaf of the kernel's routing trie. */
+/**
+ * Returns a function that counts a node's virtual IPs without spawning a process. Each address is
+ * one leaf in the kernel's local routing trie (/proc/net/fib_triestat).
+ */
 function counter(node: LabNode): () => number {
   const path = `/proc/${node.space.pid}/net/fib_triestat`;
   const leaves = (): number =>
@@ -45,7 +48,10 @@ async function when(what: string, isTrue: () => boolean): Promise<number> {
 interface Layout {
   readonly size: number;
   readonly deadtime: string;
-  /** One resource has all addresses, like keepalived's single VRRP instance. */
+  /**
+   * If true, one resource has all the virtual IPs, like keepalived's single VRRP instance.
+   * Otherwise each virtual IP is a separate resource.
+   */
   readonly isOneResource: boolean;
 }
 
@@ -124,7 +130,10 @@ async function hbPartition(lab: Lab, layout: Layout): Promise<Figures> {
   };
 }
 
-/** An advertisement holds at most 255 addresses, so the others are excluded from it. */
+/**
+ * Returns a keepalived.conf. A VRRP advertisement holds at most 255 addresses, so all addresses but
+ * the first are in `virtual_ipaddress_excluded`.
+ */
 const keepalivedFile = ([first, ...others]: readonly string[], priority: number): string => `
 global_defs {
   vrrp_version 3
@@ -220,7 +229,10 @@ export async function countFalseDeaths(
   );
 }
 
-/** Prints one row for each size and run. Times are in milliseconds. */
+/**
+ * Benchmarks hb and keepalived with each number of virtual IPs in `sizes`, and prints a Markdown
+ * table of times in milliseconds.
+ */
 export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[]): Promise<void> {
   const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
   const heads = ["Software", "Nodes", "Virtual IPs", "Resources", ...COLUMNS];

@@ -4,7 +4,7 @@ import { ADDRESS, COROSYNC_CONF, virtualIpXml, webGroupCib } from "../contenders
 import { startPacemaker } from "../pacemaker_host.ts";
 
 export interface ClusterManager {
-  /** The name on the command line. */
+  /** The name that selects this cluster manager with `--with`. */
   readonly name: string;
   readonly title: string;
   /** Programs that this machine must have. */
@@ -12,7 +12,7 @@ export interface ClusterManager {
   readonly checksHttp: boolean;
   /** Starts the cluster and enables it at boot. The hosts have SSH access to each other. */
   readonly setUp: (hosts: readonly BootedHost[]) => Promise<unknown>;
-  /** The shell command that stops the manager. `restart` is a shell command too. */
+  /** The shell commands that stop and restart the cluster manager. */
   readonly stop: string;
   readonly restart: string;
 }
@@ -35,7 +35,10 @@ const hb = (executable: string): ClusterManager => ({
   restart: "systemctl restart hb",
 });
 
-/** No timer is set: adverts and checks run every second, and one failed check is a fault. */
+/**
+ * Returns a keepalived.conf with default timers: VRRP advertisements and health checks run every
+ * second, and one failed check causes a failover.
+ */
 const keepalivedConf = (priority: number): string =>
   `global_defs {
   script_user root

@@ -14,7 +14,10 @@ import { CLIENT_START_TIME, measureDowntime, setUpPair } from "./trial.ts";
 const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MANAGER,...] " +
   "[--hb EXECUTABLE] [--rounds N] [--limit SECONDS] [--journals DIRECTORY]";
 
-/** Other incidents run during an outage of this length. */
+/**
+ * If an incident's outage lasts at least this many milliseconds, the benchmark runs other incidents
+ * while it waits.
+ */
 const LONG_OUTAGE = 60_000;
 
 interface Options {
@@ -66,14 +69,20 @@ const applies = (incident: Incident, manager: ClusterManager): boolean =>
 
 let lastTurn: Promise<unknown> = Promise.resolve();
 
-/** Booting hosts occupy every processor, so they must not overlap another incident's measurement. */
+/**
+ * Runs `work` after all earlier calls have finished. Booting hosts uses every processor, so it must
+ * not overlap another incident's measurement.
+ */
 function exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
   const turn = lastTurn.then(work);
   lastTurn = turn.catch(() => {});
   return turn;
 }
 
-/** All managers go through each step together, so that the machine's load affects them equally. */
+/**
+ * Runs one incident against all cluster managers concurrently, so that the machine's load affects
+ * them equally.
+ */
 async function runIncident(
   incident: Incident,
   round: number,

@@ -1,22 +1,34 @@
 /** Derives a client's downtime from the times of its successful responses. */
 import type { ProbeResponse } from "../../../src/cli/demo/lab/probe.ts";
 
-/** A shorter pause between two responses is jitter. The client sends a request every 10 ms. */
+/**
+ * The shortest gap between two responses, in milliseconds, that counts as downtime. Shorter gaps
+ * are jitter; the client sends a request every 10 ms.
+ */
 const MIN_GAP = 100;
-/** A busy machine causes shorter gaps continually. They count, but do not postpone the recovery. */
+/**
+ * The shortest gap between two responses, in milliseconds, that counts as an outage. A busy machine
+ * causes shorter gaps continually; they add to the downtime but do not postpone the recovery time.
+ */
 const MIN_OUTAGE = 1000;
 
 export interface Downtime {
-  /** The sum of all gaps, so that a service that moves twice is charged twice. */
+  /**
+   * The sum of all gaps between responses, so that both interruptions count if a service moves
+   * twice.
+   */
   readonly total: number;
   /**
-   * The end of the last outage, or `from` if there was none. It equals `now` while the service is
-   * down.
+   * The time at which the last outage ended, or the start of the measurement if there was no
+   * outage. It is the current time while the service is down.
    */
   readonly servedSince: number;
 }
 
-/** Measures from `from` to `now`. Time in which the client itself was stalled does not count. */
+/**
+ * Returns the client's downtime between the times `from` and `now`. Time in which the client itself
+ * was stalled does not count.
+ */
 export function downtimeOf(answers: readonly ProbeResponse[], from: number, now: number): Downtime {
   let previous = { at: from, stood: answers.findLast(({ at }) => at < from)?.stood ?? 0 };
   let total = 0;

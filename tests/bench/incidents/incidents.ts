@@ -16,7 +16,7 @@ export interface RunningPair {
 }
 
 export interface Incident {
-  /** The name on the command line. */
+  /** The name that selects this incident with `--only`. */
   readonly name: string;
   readonly title: string;
   /** Only an HTTP check can detect the fault. */

@@ -14,13 +14,25 @@ import { seededRandom } from "../../support/seed.ts";
 const random = seededRandom();
 
 const SET_UP_LIMIT = 120_000;
-/** A new cluster is ready after one node has served for this long. */
+/**
+ * A new cluster counts as ready after the same node has served the client for this many
+ * milliseconds.
+ */
 const SETTLED_AFTER = 3000;
-/** The client continues after a recovery, so that it also sees a delayed or second outage. */
+/**
+ * The service counts as recovered after it has responded for this many milliseconds, so that a
+ * delayed or second outage is also measured.
+ */
 const RECOVERED_AFTER = 10_000;
-/** The time that the client needs to start. It is part of an outage. */
+/**
+ * Milliseconds allowed for the HTTP client to start. The wait during an incident's outage is
+ * shortened by this time.
+ */
 export const CLIENT_START_TIME = 2000;
-/** The fault occurs at a random time in this period, which spans every heartbeat and check interval. */
+/**
+ * The fault is delayed by a random time of up to this many milliseconds, so that it falls anywhere
+ * between two heartbeats or health checks.
+ */
 const PHASES = 1000;
 
 /** Builds the cluster and waits until it serves the client. */

@@ -1,14 +1,23 @@
-/** Checks the kernel's state against the guarantees, and `hb status` against the kernel's state. */
+/**
+ * Checks the resources that really run on the hosts against hb's safety guarantees, and checks that
+ * `hb status` reports them correctly.
+ */
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import type { MutualExclusion } from "./guarantees.ts";
 import { duplicatedResources, type ObservedPlacement } from "./kernel.ts";
 import { WORKLOAD_RESOURCES } from "./plan.ts";
 
-/** The stops need 0.3 s. An overlap that lasts this long is not a slow stop, even under load. */
+/**
+ * The milliseconds for which a resource may run on two nodes while one of them is still stopping
+ * it. A stop takes 0.3 s, so a longer overlap is a split brain even under load.
+ */
 export const SLOW_STOP = 8000;
 
 export class SafetyChecker {
-  /** When each current anomaly was first sampled. */
+  /**
+   * The time at which each ongoing split brain or ordering violation was first observed, keyed by
+   * its message.
+   */
   #since: ReadonlyMap<string, number> = new Map();
 
   /**

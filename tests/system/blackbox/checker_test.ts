@@ -1,4 +1,7 @@
-/** The checker reports each kind of violation, and tolerates only what the guarantees permit. */
+/**
+ * Tests that `SafetyChecker` reports split brains and ordering violations, and tolerates only what
+ * hb's guarantees permit.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { SafetyChecker, SLOW_STOP, statusMismatch } from "./checker.ts";
@@ -19,7 +22,7 @@ function verdict(
   return checker.check({ ...HEALTHY, ...change }, exclusion, lasts) ?? "safe";
 }
 
-Deno.test("a second instance is a violation unless the guarantee permits it", () => {
+Deno.test("a resource that runs on two nodes is a violation unless the mutual exclusion guarantee permits it", () => {
   assertEquals(verdict({}, "strict", 50), "safe");
   assertMatch(verdict({ disk: BOTH }, "strict", 50), /Split brain: disk/);
   assertEquals(verdict({ disk: BOTH }, "slowStop", 50), "safe");

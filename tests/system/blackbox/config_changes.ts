@@ -1,4 +1,7 @@
-/** Changes the configuration, injects the faults that endanger a change, and checks the files. */
+/**
+ * Changes cluster.toml on the test hosts, injects faults during the changes, and checks that all
+ * hosts end with the same file.
+ */
 import { editToml } from "../../../src/config/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -20,12 +23,13 @@ export class ConfigChanges {
     private readonly record: (line: string) => void,
   ) {}
 
-  /** Each action begins when the nodes have converged after the previous action. */
+  /** Performs a configuration change, after waiting until all hosts have the same cluster.toml. */
   async perform(action: ConfigChangeAction, host: BootedHost): Promise<void> {
     await this.#converge();
     switch (action.kind) {
       case "concurrentSet":
-        // The commands continue during the next step, which may be a fault.
+        // Do not await the `hb set` commands, so that they overlap the test's next action, which
+        // may be a fault.
         this.#commands = this.#setOnAllHosts();
         return;
       case "writeFailure":
@@ -98,7 +102,10 @@ export class ConfigChanges {
     this.#ledger.finish(marker, "acknowledged");
   }
 
-  /** The host loses its state. If `stale` is set, its file also lacks the latest change. */
+  /**
+   * Simulates reinstalling a host by deleting hb's state. If `stale` is set, the restored
+   * cluster.toml also lacks the latest change.
+   */
   async #reinstall(host: BootedHost, stale: boolean): Promise<void> {
     const installed = await fileOf(host);
     if (stale) await this.#setUntilAccepted(host);

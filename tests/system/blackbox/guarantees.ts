@@ -1,4 +1,7 @@
-/** The README's guarantee table, applied to a round. Deliberately independent of hb's own table. */
+/**
+ * Derives from the README's guarantee table what hb must guarantee during a round of random faults.
+ * It deliberately shares no code with hb's own implementation of that table.
+ */
 import type { ClusterShape, NemesisRound, NemesisStep } from "./plan.ts";
 
 /**
@@ -33,8 +36,8 @@ function exclusionOf({ nodes, fencing }: ClusterShape, round: NemesisRound): Mut
 }
 
 /**
- * True if the table allows a split brain of two nodes: they have no working link, or they start
- * without contact.
+ * True if the README's guarantees allow a split brain in a two-node cluster during these faults:
+ * the nodes have no working link, or they start without contact.
  */
 function pairCannotDecide(round: NemesisRound): boolean {
   const faults = round.filter(isFault);
@@ -54,7 +57,8 @@ function pairCannotDecide(round: NemesisRound): boolean {
 function isAvailable({ nodes }: ClusterShape, round: NemesisRound): boolean {
   const faults = round.filter(isFault);
   if (round.some(suspends) || targetsOf(faults) > 1) return false;
-  // A partition affects both of two nodes, so a further fault may hit the only survivor.
+  // In a two-node cluster a partition affects both nodes, so a further fault may hit the only node
+  // that still runs the service.
   return nodes > 2 || faults.length === 1 || !faults.some(isPartition);
 }
 

@@ -19,7 +19,7 @@ const RUNS: Readonly<Record<WorkloadResource, (init: string) => boolean>> = {
   vip: (init) => Deno.readTextFileSync(`${init}/net/fib_trie`).includes(`-- ${VIRTUAL_IP}\n`),
 };
 
-/** A zombie has no `exe` link. */
+/** True if the process is the test database. It throws for a zombie, which has no `exe` link. */
 const isDatabase = (process: string): boolean =>
   Deno.readLinkSync(`${process}/exe`).endsWith(`/${PROCESS_NAME}`);
 

@@ -1,4 +1,7 @@
-/** Performs a plan's random actions on the hosts, and repairs the faults afterwards. */
+/**
+ * Performs the randomly generated administrator actions and faults on the hosts, and repairs the
+ * faults afterwards.
+ */
 import { type CommandResult, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
@@ -9,7 +12,10 @@ const TYPO = "[[resuorce]]";
 const ADD_TYPO = `echo '${TYPO}' >>${CONFIG_PATH}; `;
 const REMOVE_TYPO = `sed -i '/resuorce/d' ${CONFIG_PATH}`;
 
-/** After this time the administrator leaves a command running and continues with the next step. */
+/**
+ * If a command takes more than this many milliseconds, the test leaves it running and continues
+ * with the next action.
+ */
 const PATIENCE = 10_000;
 
 const signal = (name: string, unit: string): string =>

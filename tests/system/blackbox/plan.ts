@@ -23,7 +23,10 @@ export type ConfigChangeAction =
 
 export type NemesisAction =
   | ConfigChangeAction
-  /** Runs the verbs without a pause. If `typo` is set, it first adds an error to cluster.toml. */
+  /**
+   * Runs `systemctl VERB hb` for each verb, without a pause. If `typo` is set, it first adds an
+   * error to cluster.toml.
+   */
   | { readonly kind: "systemctl"; readonly verbs: readonly Verb[]; readonly typo: boolean }
   | { readonly kind: "killDaemon"; readonly typo: boolean }
   | { readonly kind: "partition"; readonly drops: "all" | "incoming" | "outgoing" }
@@ -47,7 +50,10 @@ export type NemesisStep = NemesisAction & {
   readonly delay: number;
 };
 
-/** A round begins in a healthy cluster, and all of its faults are repaired at its end. */
+/**
+ * A sequence of administrator actions and faults. It begins in a healthy cluster, and all of its
+ * faults are repaired at its end.
+ */
 export type NemesisRound = readonly NemesisStep[];
 
 export interface BlackboxPlan {
@@ -57,7 +63,7 @@ export interface BlackboxPlan {
 
 export const ROUNDS = 7;
 
-/** The seed that CI runs. plan_test.ts checks which cases it covers. */
+/** The random seed that CI runs. plan_test.ts checks that it generates the important faults. */
 export const FIXED_SEED = 496117;
 
 /**
@@ -75,7 +81,8 @@ export function generatePlan(seed: number): BlackboxPlan {
     monitorSeconds: random.pick([0, 0.2, 1]),
   };
   const rounds = Array.from({ length: ROUNDS - 1 }, () => drawRound(random.fork(), shape));
-  // This round is last because `apply` replaces the whole file, including the recorded changes.
+  // The round of configuration changes comes last, because `hb apply` in another round would
+  // replace cluster.toml and erase the changes that the test tracks.
   return { shape, rounds: [...rounds, drawChangeRound(random.fork(), shape)] };
 }
 
@@ -126,7 +133,8 @@ function drawRound(random: Random, { nodes }: ClusterShape): NemesisRound {
     }
   }
   if (random.chance(0.2)) {
-    // Always the first step: only a healthy cluster must accept the file.
+    // `hb apply` is always the round's first action, because only a healthy cluster is required to
+    // accept the new file.
     const megabytes = random.between(2, 64);
     steps.unshift(step({ kind: "apply", megabytes, typo: random.chance(0.3) }, anyNode()));
   }

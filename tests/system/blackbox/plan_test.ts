@@ -7,7 +7,7 @@ function nameOf(step: NemesisStep): string {
   return step.kind === "partition" ? `drop-${step.drops}` : step.kind;
 }
 
-Deno.test("the fixed seed covers a stop during probes, a partition, and a partition in maintenance mode", () => {
+Deno.test("CI's fixed random seed generates a daemon stop during probes, a partition, and a partition in maintenance mode", () => {
   const { shape, rounds } = generatePlan(FIXED_SEED);
   assertEquals([shape.nodes, shape.fencing, shape.monitorSeconds], [3, false, 1]);
   const text = rounds
@@ -17,7 +17,7 @@ Deno.test("the fixed seed covers a stop during probes, a partition, and a partit
   assertMatch(text, /^suspend@\d drop-all@0 resume@[12]$/m);
 });
 
-Deno.test("the fixed seed covers concurrent changes, write failures and a reinstalled node", () => {
+Deno.test("CI's fixed random seed generates concurrent configuration changes, write failures and a reinstalled node", () => {
   const kinds: readonly string[] = generatePlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
   const wanted = ["concurrentSet", "writeFailure", "copyFile", "reinstall"];
   assertEquals(wanted.filter((kind) => !kinds.includes(kind)), []);

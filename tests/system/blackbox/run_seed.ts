@@ -15,7 +15,7 @@ export interface SeedOptions {
   readonly executable: string;
   /** If set, only this round runs. Rounds are counted from 1. */
   readonly round?: number;
-  /** If true, each line of the history is printed immediately. */
+  /** If true, each action and observation is printed as it happens, not only after a failure. */
   readonly verbose?: boolean;
 }
 

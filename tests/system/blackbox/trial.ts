@@ -1,6 +1,6 @@
 /**
- * Runs rounds on a cluster while it samples the hosts' kernel state. It throws if a guarantee is
- * violated.
+ * Runs rounds of random faults on a cluster while it samples from /proc where the resources run. It
+ * throws if one of hb's guarantees is violated.
  */
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
@@ -63,7 +63,8 @@ export class RoundRunner implements Disposable {
     if (available) {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
-    // A repair must not hide an overlap that the checker still tolerates as a slow stop.
+    // Before repairing the faults, wait until no resource runs on two nodes. Otherwise the repair
+    // could hide a split brain that the checker still tolerates as a slow stop.
     while (exclusion !== "none" && duplicatedResources(this.#placement).length > 0) {
       await this.#wait(POLL_INTERVAL);
     }

@@ -24,8 +24,8 @@ const HOUR = 3_600_000;
 const ago = (hours: number) => FIXTURE_TIME - hours * HOUR;
 
 /**
- * Returns the longest heartbeat gap for each minute of an hour. The gaps are about 1 s, except in
- * the `late` minutes.
+ * Returns the longest heartbeat gap for each minute of an hour. The gaps are about 1 s, except for
+ * the minutes listed in `late`.
  */
 const heartbeatGaps = (...late: readonly (readonly [minute: number, silent: number])[]) =>
   Array.from(

@@ -40,8 +40,8 @@ const THRESHOLD = 2;
 const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
 
 /**
- * The path is unique to the lab, because the agent stops every nginx that has it on its command
- * line.
+ * Returns the path of nginx.conf. It differs for each test cluster, because the nginx agent stops
+ * every nginx that has this path on its command line.
  */
 const configOf = (lab: Lab): string => `${lab.room}/nginx.conf`;
 

@@ -69,7 +69,10 @@ class Stage {
     return await this.etcd.valueOf("/hb/lab");
   }
 
-  /** Waits until only the node `by` has the address, or until no node has it if `by` is null. */
+  /**
+   * Waits until only the given node has the virtual IP. If `by` is null, waits until no node has
+   * it.
+   */
   async held(by: string | null, bound: number): Promise<void> {
     if (by !== null) return await awaitSoleActiveNode(this.holding, by, bound);
     await until(
@@ -96,14 +99,18 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
     await stage.held("n1", EVENTUALLY);
-    // A missing key may have been deleted, so the nodes treat the vote as free only after ttl.
+    // Wait longer than the arbiter's ttl. The vote's key may be missing from etcd because it was
+    // deleted, so the nodes treat the vote as free only after ttl.
     await until("both have looked for ttl", EVENTUALLY, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
   });
 }
 
-/** Waits until the node `by` has taken over, and returns the milliseconds since `from`. */
+/**
+ * Waits until the node named by the `by` parameter has taken over, and returns the milliseconds
+ * since the time `from`.
+ */
 async function took(stage: Stage, by: string, from: number, bound: number): Promise<number> {
   await stage.held(by, bound);
   return Math.round(labNow() - from);

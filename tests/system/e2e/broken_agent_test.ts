@@ -1,7 +1,7 @@
 /**
- * An agent that cannot be executed on one of two hosts proves nothing about its service. The
- * service starts on the host with the working agent, keeps running if it already ran, and no node
- * is fenced.
+ * Tests an agent that cannot be executed on one of two hosts, which leaves the service's state
+ * there unknown. The service starts on the host with the working agent, keeps running if it already
+ * ran, and no node is fenced.
  *
  * Monitors run every 500 ms, so each node checks several times within a few seconds.
  */

@@ -1,6 +1,6 @@
 /**
  * Injects random, possibly overlapping faults into a cluster that guarantees no split brain, while
- * it samples the kernels for the address.
+ * it samples which nodes have the virtual IP.
  */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -8,7 +8,10 @@ import { ChangeLedger } from "../../support/lab/change_ledger.ts";
 import { awaitAllReportActive, EVENTUALLY, scenario } from "./scenario.ts";
 
 const PAIRS = Number(Deno.env.get("PAIRS") ?? 12);
-/** Milliseconds between the two commands, so that the second meets each phase of the first. */
+/**
+ * The delays between two concurrent `hb set` commands, in milliseconds. They vary so that the
+ * second command arrives during each phase of the first.
+ */
 const OFFSETS = [0, 0, 10, 30, 60, 100, 200];
 
 const fileOf = (node: LabNode): Promise<string> => Deno.readTextFile(`${node.room}/cluster.toml`);
@@ -40,7 +43,8 @@ scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
   }
   console.log(`${ledger.markers("acknowledged").length} of ${2 * PAIRS} changes acknowledged`);
 
-  // A conflict is retried, so only a node that cannot write makes a refusal certain.
+  // Make one node's directory read-only to force a refusal. Conflicting changes would not do,
+  // because hb retries them.
   const n3 = lab.node(3);
   await n3.shell(`mount --bind ${n3.room} ${n3.room} && mount -o remount,bind,ro ${n3.room}`);
   for (const { code, output } of await Promise.all(lab.nodes.map((node) => ledger.set(node)))) {
