@@ -4,12 +4,15 @@ import { ToolExit } from "./tool.ts";
 /** The query string that marks a control request as coming from a resource agent. */
 export const AGENT_QUERY = "?agent";
 
-/** The control path to which `hb tool` reports a refused call, so that the daemon logs it. */
+/**
+ * The control socket path to which `hb tool` reports that an agent's tool call failed, so that the
+ * daemon logs it.
+ */
 export const REFUSAL_PATH = "/tool/refused";
 
 /**
- * Returns true if a call failed with an error message. "No such object" does not count, because it
- * is the normal answer to a query for an unset attribute.
+ * Returns true if a tool call failed with an error message. "No such object" does not count,
+ * because it is the normal answer to a query for an unset attribute.
  */
 export const isRefusal = (status: number, errors: readonly string[]): boolean =>
   status !== ToolExit.ok && status !== ToolExit.noSuch && errors.length > 0;

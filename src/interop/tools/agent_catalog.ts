@@ -22,7 +22,7 @@ export const AGENT_STANDARDS: readonly string[] = ["lsb", "ocf", "service", "sys
 
 /**
  * Lists the OCF providers.
- * @param type restricts the list to the providers of that agent.
+ * @param type if given, only providers that have an agent of this name are listed.
  */
 export async function listOcfProviders(call: ToolCall, type?: string): Promise<readonly string[]> {
   const names = (await requirePcsHost(call).listAgents()).filter((name) =>

@@ -30,7 +30,7 @@ const SPELLINGS: OptionSpellings = {
 
 export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
-  // `--refresh` does nothing, because hb has no CIB that could be out of date.
+  // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
   if (command === "refresh") return ToolExit.ok;
   const name = optionValue(options, "name");
   if (name === undefined) return failTool(call, ToolExit.usage, "Command requires --name argument");

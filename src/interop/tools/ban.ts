@@ -1,4 +1,7 @@
-/** Creates and clears bans. `crm_resource` never waits for a transition, because agents call it. */
+/**
+ * Creates and clears bans. `crm_resource` returns without waiting for resources to move, because
+ * resource agents call it.
+ */
 import { removeObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import { commandConstraints } from "../../model/mod.ts";
@@ -55,14 +58,15 @@ export function clearResource(
   const [node, promoted] = [optionValue(options, "node"), hasOption(options, "promoted")];
   const lift = () =>
     sendChangeRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
-  // An agent's call runs inside the daemon, which must not parse the configuration.
+  // `call.config` is null if the tool runs inside the daemon for an agent. The daemon must not
+  // parse the configuration there, so only the runtime ban is lifted.
   return call.config === null ? lift() : clearMovesAndBans(resource, node, promoted, call, lift);
 }
 
 /**
  * Runs `hb clear`, and also removes the location constraints that Pacemaker's move and ban commands
  * left in the configuration.
- * @param lift runs instead of `hb clear` if there is no such constraint.
+ * @param lift a callback that replaces `hb clear` if the configuration has no such constraint.
  */
 export const clearMovesAndBans = (
   resource: string,

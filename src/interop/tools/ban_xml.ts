@@ -1,4 +1,4 @@
-/** Bans in the XML formats of cibadmin and crm_mon. */
+/** Formats resource bans as the XML that cibadmin and crm_mon print. */
 import type { Element } from "../../base/xml/mod.ts";
 import { hasDefaultId, isLiftedFor, type ResourceBan } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
@@ -8,8 +8,8 @@ import { element, elementUnlessEmpty } from "./xml.ts";
 const score = "-INFINITY";
 
 /**
- * Returns the bans to show in the CIB. DRBD resumes writing once it finds its constraint there, so
- * a ban that could still be lost is hidden.
+ * Returns the bans to show in the CIB. DRBD resumes writing once it finds its fencing constraint in
+ * the CIB, so such a ban is hidden while it is unconfirmed and could still be lost.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
   bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));

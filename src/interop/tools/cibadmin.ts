@@ -111,8 +111,8 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
 }
 
 /**
- * Without --force, refuses as Pacemaker does, because scripts expect that. With --force, succeeds
- * without changing anything.
+ * Implements `cibadmin --upgrade`. Without --force, it refuses as Pacemaker does, because scripts
+ * expect that. With --force, it succeeds without changing anything.
  */
 function upgrade(call: ToolCall, force: boolean): number {
   if (!force) {

@@ -161,7 +161,9 @@ const formatLinkState = (up: boolean): string => up ? "up" : "dead";
 const nodeOf = (name: string, { nodes }: Snapshot): NodeView | undefined =>
   nodes.find((node) => node.name as string === name);
 
-/** The ping nodes, and whether this node reaches them. */
+/**
+ * Maps each ping node (an external host that tests connectivity) to whether this node reaches it.
+ */
 const pingsOf = (snapshot: Snapshot): Readonly<Record<string, boolean>> =>
   nodeOf(snapshot.node, snapshot)?.pings ?? {};
 
@@ -190,7 +192,7 @@ interface Link {
   readonly up: boolean;
 }
 
-/** Returns null if there is no such node. */
+/** Returns the state of the heartbeat links to the named node, or null if there is no such node. */
 function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
   const reached = getOwn(pingsOf(snapshot), name);
   if (reached !== undefined) return [{ link: name, up: reached }];

@@ -27,7 +27,10 @@ interface CrmSubcommand {
   /** The syntax of the operands. Null if hb does not support the subcommand. */
   readonly usage: string | null;
   readonly minOperands: number;
-  /** @param words the operands after the subcommand. */
+  /**
+   * Runs the subcommand.
+   * @param words the operands after the subcommand.
+   */
   readonly run: (words: readonly string[], call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
 }
 
@@ -37,20 +40,20 @@ const subcommand = (usage: string, run: CrmSubcommand["run"]): CrmSubcommand => 
   run,
 });
 
-/** Builds a subcommand that runs an hb command. */
+/** Builds a crm subcommand that runs an hb command. */
 const byHb = (
   usage: string,
   words: (given: readonly string[]) => readonly string[],
 ): CrmSubcommand => subcommand(usage, (given) => ({ hb: [words(given)] }));
 
-/** Builds a subcommand that runs another tool, such as crm_resource. */
+/** Builds a crm subcommand that runs another tool, such as crm_resource. */
 const byTool = (
   usage: string,
   tool: Tool,
   args: (given: readonly string[]) => readonly string[],
 ): CrmSubcommand => subcommand(usage, (given, call) => tool({ ...call, args: args(given) }));
 
-/** Builds a subcommand that runs an hb command once for each resource. */
+/** Builds a crm subcommand that runs an hb command once for each resource. */
 const forEachResource = (command: string): CrmSubcommand =>
   subcommand("RESOURCE…", (names) => ({ hb: names.map((name) => [command, name]) }));
 
@@ -63,7 +66,10 @@ const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
   ];
 });
 
-/** Returns the underlying tool's options for each of the actions `set`, `delete` and `show`. */
+/**
+ * Maps the actions `set`, `delete` and `show` to the options that crm_resource or crm_attribute
+ * needs for the given attribute.
+ */
 type ActionOptions = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
 
 const attribute = (
@@ -114,7 +120,10 @@ const configuring = (
     ]),
   );
 
-/** crm accepts a global option, and for a move or ban also the word `force`. */
+/**
+ * Returns `["--force"]` if the user passed crm's -F or --force option, or the operand `force` of a
+ * move or ban.
+ */
 const forceOption = ({ args }: ToolCall, words: readonly string[] = []): readonly string[] =>
   args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];
 
@@ -143,8 +152,8 @@ const byPcs = (verb: string): CrmSubcommand =>
   byHb("[--all|NODE…]", (words) => ["tool", "pcs", "cluster", verb, ...words]);
 
 /**
- * Imports crm_ra.ts on demand. The daemon loads crm.ts, but does not need the converter that
- * crm_ra.ts imports.
+ * Builds a `crm ra` subcommand. crm_ra.ts is imported on demand, so that the daemon, which loads
+ * this file, does not also load the configuration converter.
  */
 const agentSubcommand = (query: AgentQuery, usage: string): CrmSubcommand =>
   subcommand(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
@@ -346,7 +355,7 @@ const GLOBAL_OPTIONS = [
   "--regression-tests",
 ];
 
-/** As with crm, the exit status of every failure is 1. */
+/** Runs a crm command. As in crmsh, the exit status of every failure is 1. */
 export async function crm(call: ToolCall): Promise<ToolOutcome> {
   const typed = call.args.slice(call.args.findIndex((word) => !GLOBAL_OPTIONS.includes(word)));
   const words = call.args.every((word) => GLOBAL_OPTIONS.includes(word)) ? [] : typed;
@@ -355,7 +364,10 @@ export async function crm(call: ToolCall): Promise<ToolOutcome> {
   return outcome === ToolExit.ok ? ToolExit.ok : ToolExit.error;
 }
 
-/** As in crmsh, a unique prefix selects a level or a command: `crm conf prim`. */
+/**
+ * Expands abbreviated subcommands. As in crmsh, any unique prefix works: `crm conf prim` means `crm
+ * configure primitive`.
+ */
 function unabbreviated(words: readonly string[]): readonly string[] {
   const subcommands = Object.keys({ ...SUBCOMMANDS, ...ALIASES }).map((name) => name.split(" "));
   const complete = (word: string, names: readonly (string | undefined)[]): string => {

@@ -56,7 +56,7 @@ type Scope = "nodes" | "status" | "crm_config";
 interface Target {
   readonly scope: Scope;
   readonly utilization: boolean;
-  /** Null for the local node. */
+  /** The node that has the attribute. Null for the local node. */
   readonly node: string | null;
   readonly name: string;
 }
@@ -99,7 +99,8 @@ function promotionOf(options: Options, instance: string | undefined): string | n
 }
 
 /**
- * Returns null for an unknown lifetime or type. Source: crm_attribute(8).
+ * Returns the CIB section that --lifetime or --type selects, or null for an unknown value. Source:
+ * crm_attribute(8).
  * @param node true if the default is a node attribute rather than a cluster property.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
@@ -135,8 +136,8 @@ async function write(target: Target, value: string | null, call: ToolCall): Prom
 }
 
 /**
- * Pacemaker's own cluster options are written to cluster.toml. Other properties, which agents use
- * to store data, are runtime settings.
+ * Sets or deletes a cluster property. Pacemaker's built-in options are written to cluster.toml,
+ * except maintenance-mode. That and the properties in which agents store data are runtime settings.
  */
 async function writeProperty(
   name: string,
@@ -182,7 +183,10 @@ async function writeNodeAttribute(
   });
 }
 
-/** Marks a request from a resource agent, which may store permanent values without quorum. */
+/**
+ * Returns `{ fromAgent: true }` if the caller is a resource agent. The daemon lets agents store
+ * permanent attributes and properties without quorum.
+ */
 const origin = (call: ToolCall): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
 
@@ -210,7 +214,10 @@ function query(
   return found.length === 0 ? failNoSuchObject(call) : ToolExit.ok;
 }
 
-/** Returns null if there is no such node. */
+/**
+ * Returns the attributes or cluster properties in the target's scope, or null if the target's node
+ * does not exist.
+ */
 function valuesOf(
   { scope, utilization, node, name: attribute }: Target,
   { snapshot }: StatusDocument,
@@ -228,7 +235,10 @@ function valuesOf(
 
 const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resource resource-id" };
 
-/** Sets the permanent score by default, unlike `crm_attribute --promotion`. */
+/**
+ * crm_master: reads or writes a promotion score. Unlike with `crm_attribute --promotion`, the score
+ * survives a reboot by default.
+ */
 export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
   const read = readOptions(call.args, RESOURCE_SPELLINGS);
   if (!read.ok) return failTool(call, ToolExit.error, read.problem);

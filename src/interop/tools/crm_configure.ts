@@ -67,7 +67,10 @@ export const crmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =
 
 type Part = readonly [word: string, values: NameValuePairs];
 
-/** Formats an object as a heading and one continuation line for each non-empty part. */
+/**
+ * Formats a crm configuration object as a first line, plus one continuation line for each non-empty
+ * section such as `params` or `meta`.
+ */
 function object(name: string, head: string, parts: readonly Part[] = []): CrmObject {
   const more = parts.flatMap(([word, values]) =>
     values.length === 0 ? [] : [`        ${[word, ...values.map(pair)].join(" ").trim()}`]
@@ -79,7 +82,7 @@ function object(name: string, head: string, parts: readonly Part[] = []): CrmObj
 const pair = ([name, value]: NameValuePairs[number]): string =>
   `${name}=${/^[^\s"'\\;#]+$/.test(value) ? value : JSON.stringify(value)}`;
 
-/** crmsh prints six asterisks for a hidden value. */
+/** Returns the parameters as pairs, with redacted values shown as six asterisks, as in crmsh. */
 const paramPairs = (params: ResourceConfig["params"]): NameValuePairs =>
   Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
 

@@ -16,6 +16,7 @@ import {
 } from "./tool.ts";
 
 /**
+ * Runs a `crm configure` command that changes the configuration.
  * @param words the arguments after `crm configure`. If there are none, the commands are read from
  * standard input.
  */

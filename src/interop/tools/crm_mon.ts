@@ -66,7 +66,8 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Tool
   }
   const document = await call.status(NOT_RUNNING_ERROR);
   if (!document.ok) return disconnected(document.problem, format, call);
-  // Tabs in the data are escaped first, so that only the tabs of the layout remain.
+  // Escape control characters in the status data first, because `tabulate` prints tabs unchanged
+  // and only crm_mon's column separators may remain tabs.
   const data = format === "text" ? printableData(document.value) : document.value;
   call.tabulate(show(data, format, options, sections.value, call));
   return ToolExit.ok;
@@ -77,8 +78,8 @@ export const NOT_RUNNING_ERROR = "Could not connect to launcher: Connection refu
 const NO_CONNECTION = "Connection to cluster failed: Connection refused";
 
 /**
- * The error lines for a failed connection. The first gives the cause, and monitoring plugins match
- * the second.
+ * Returns crm_mon's two error lines for a failed connection. The first gives the cause; the second
+ * is the fixed text that monitoring plugins search for.
  */
 export const connectionErrors = (cause: string): readonly string[] => [
   `error: ${cause}`,

@@ -39,7 +39,10 @@ export const crmNode = withOptions(SPELLINGS, async (options, call): Promise<num
   });
 });
 
-/** Nodes are numbered in the order of the configuration, from 1. */
+/**
+ * Returns the output of a crm_node command, or null for an unknown node ID. Node IDs count from 1,
+ * in the order of the configuration.
+ */
 function answerOf(
   command: typeof COMMANDS[number],
   { snapshot }: StatusDocument,

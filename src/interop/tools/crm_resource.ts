@@ -155,7 +155,7 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
       );
     case "ban":
     case "clear":
-      // hb removes expired bans automatically.
+      // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
       if (command === "clear" && hasOption(options, "expired")) return ToolExit.ok;
       if (resource === null) {
         return failTool(call, ToolExit.usage, "Must supply a resource id with -r");
@@ -261,8 +261,8 @@ async function set(
 }
 
 /**
- * Returns the control path that sets a meta attribute as a runtime setting, or null if there is
- * none.
+ * Returns the control socket path that applies a meta attribute as a runtime setting, or null if
+ * this name and value have no runtime setting.
  * @param value null restores the default.
  */
 function controlPathForMeta(name: string | undefined, value: string | null): string | null {

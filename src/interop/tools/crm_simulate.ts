@@ -70,7 +70,8 @@ export const crmVerify = withOptions(VERIFY, (options, call): ToolOutcome => {
 });
 
 /**
- * Returns the operands for `hb simulate`, or null if no option specifies a configuration source.
+ * Returns the `hb simulate` arguments that select the configuration (a file, standard input or the
+ * running cluster), or null if no option selects one.
  */
 function sourceOf(options: Options): readonly string[] | null {
   const file = optionValue(options, "file");

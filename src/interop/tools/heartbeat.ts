@@ -13,8 +13,8 @@ import {
 } from "./tool.ts";
 
 /**
- * Heartbeat's classification of an active unit: `local` if it runs on the node that haresources
- * assigns it to, and `foreign` if it runs on the other node. A unit that prefers no node is local.
+ * Heartbeat's classification of a running resource or group: `local` if it runs on its preferred
+ * node (from haresources) or prefers none, and `foreign` if it runs on the other node.
  */
 type Locality = "local" | "foreign";
 
@@ -24,7 +24,10 @@ export interface UnitPlacement {
   readonly locality: Locality;
 }
 
-/** Returns the active units with their nodes. Clones are omitted, because Heartbeat has none. */
+/**
+ * Returns the running resources and groups with their nodes. Clones are omitted, because Heartbeat
+ * has none.
+ */
 export function unitPlacementsOf(
   snapshot: Snapshot,
   config: ClusterConfig,
@@ -38,11 +41,14 @@ export function unitPlacementsOf(
   });
 }
 
-/** Moves units away from this node once. Unlike `hb standby`, it does not prevent their return. */
+/**
+ * hb_standby: moves resources away from this node once. Unlike `hb standby`, it does not prevent
+ * their return.
+ */
 export const hbStandby = (call: ToolCall): Promise<ToolOutcome> =>
   handOver(call, (holder, self) => holder === self, () => []);
 
-/** Moves units from the other node to this one. */
+/** hb_takeover: moves resources from the other node to this one. */
 export const hbTakeover = (call: ToolCall): Promise<ToolOutcome> =>
   handOver(call, (holder, self) => holder !== self, (self) => [self]);
 

@@ -10,7 +10,7 @@ import {
 export interface OperationFilter {
   readonly resource: string | null;
   readonly node: string | null;
-  /** Includes the nodes on which the resource is stopped. */
+  /** If true, also lists the operations on nodes where the resource is stopped. */
   readonly all: boolean;
 }
 
@@ -34,7 +34,9 @@ export function operationLines(
   });
 }
 
-/** Always prints `call=0`, because hb does not number operations. */
+/**
+ * Formats one completed operation. The call ID is always 0, because hb does not number operations.
+ */
 function formatOperation(id: string, node: string, entry: HistoryEntry): string {
   const { status, wall, took, meaning } = entry;
   const done = status === null ? meaning : "complete";

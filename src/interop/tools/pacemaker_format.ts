@@ -27,8 +27,8 @@ interface PacemakerOperation {
 }
 
 /**
- * Returns the meta attributes with [defaults] applied, omitting those that equal Pacemaker's
- * defaults.
+ * Returns a resource's meta attributes in Pacemaker's spelling, including those inherited from
+ * `[defaults]` in cluster.toml. Values that equal Pacemaker's defaults are omitted.
  */
 export function metaOfResource(resource: ResourceConfig): NameValuePairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;

@@ -13,6 +13,8 @@ import {
 } from "./tool.ts";
 
 /**
+ * Validates CIB changes against the active configuration, and returns the request that applies
+ * them.
  * @param what describes the change. It follows "Cannot" in error messages and is saved in the
  * history, so it must contain no parameter values.
  */
@@ -78,7 +80,10 @@ export function overrideSyncCommands(
   return [...commands.values()];
 }
 
-/** Replacing a resource also sets its meta attributes. */
+/**
+ * Converts a change that adds or replaces a resource into the change of meta attributes that it
+ * implies. Other changes are returned as they are.
+ */
 function withImpliedMeta(change: CibChange): CibChange {
   if (change.kind !== "add") return change;
   const { attributes: { id = "" }, children } = change.element;

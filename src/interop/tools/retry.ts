@@ -7,7 +7,10 @@ import { failTool, rerunOutsideDaemon, type ToolCall, ToolExit, type ToolOutcome
 const DEFAULT_TIMEOUT: Millis = 30_000;
 const PAUSE: Millis = 200;
 
-/** Returns the outcome, or a string that explains why another attempt is needed. */
+/**
+ * One attempt of a retried request. Returns the tool's result, or a string that explains why
+ * another attempt is needed.
+ */
 type Attempt = (elapsed: Millis) => Promise<ToolOutcome | string>;
 
 /**

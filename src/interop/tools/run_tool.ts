@@ -1,4 +1,4 @@
-/** The table of all tools, by name. */
+/** Looks up and runs the imitated Pacemaker and Heartbeat tools by name. */
 import { getOwn, printable, printableLines } from "../../base/mod.ts";
 import { attrdUpdater } from "./attrd_updater.ts";
 import { cibadmin } from "./cibadmin.ts";
@@ -43,8 +43,8 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   hb_standby: hbStandby,
   hb_takeover: hbTakeover,
   heartbeat: heartbeatTool,
-  // Imported on demand, because the daemon loads this table but does not need the converter that
-  // pcs imports.
+  // pcs is imported on demand, so that the daemon, which loads this file, does not also load the
+  // configuration converter.
   pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
 };
 

@@ -3,15 +3,19 @@ import { redactConfig } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { ToolCall } from "./tool.ts";
 
-/** hb sets the first variable for resource agents, and DRBD sets the second for its handlers. */
+/**
+ * Environment variables that identify an automated caller. hb sets the first for resource agents,
+ * and DRBD sets the second for its handlers.
+ */
 const CALLER_VARIABLES: readonly string[] = ["OCF_RESOURCE_INSTANCE", "DRBD_RESOURCE"];
 
 export const isAgentCall = (call: ToolCall): boolean =>
   CALLER_VARIABLES.some((name) => call.environment(name));
 
 /**
- * Redacts the secrets unless the user passed `--show-secrets`. Agents and handlers receive the real
- * values, because they act on them and must not wait for the meta-data of other agents.
+ * Redacts the configuration's secrets unless the user passed `--show-secrets`. Resource agents and
+ * DRBD handlers receive the real values, because they need them and must not wait while redaction
+ * reads the agents' meta-data.
  */
 export async function configForDisplay(
   call: ToolCall,

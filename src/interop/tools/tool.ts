@@ -51,7 +51,7 @@ export interface ToolWorld {
 /** The facilities that `pcs` needs beyond those of the other tools. */
 export interface PcsHost {
   readonly readFile: (path: string) => Promise<Result<string, string>>;
-  /** Replaces the file atomically, with mode 0600. Returns the reason for a failure. */
+  /** Replaces the file atomically, with mode 0600. Returns an error message, or null on success. */
   readonly writeFile: (path: string, text: string) => Promise<string | null>;
   readonly findAgents: (names: readonly string[]) => Promise<PcsAgents>;
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
@@ -70,13 +70,19 @@ export interface PcsHost {
 /** hb commands to run in place of the tool. They run in order until one fails. */
 export interface HbCommands {
   readonly hb: readonly (readonly string[])[];
-  /** The exit status for any failure. If absent, the failure maps to a Pacemaker exit status. */
+  /**
+   * The exit status to use if a command fails. If absent, hb's exit status is translated to
+   * Pacemaker's.
+   */
   readonly failed?: number;
 }
 
 /** An edit of cluster.toml that hb applies to all nodes. */
 export interface EditRequest extends Pick<HbCommands, "failed"> {
-  /** Describes the edit, and follows "Cannot" in error messages. It contains no secret. */
+  /**
+   * Describes the edit, such as "clear web". Error messages print it after "Cannot", so it must
+   * contain no secret.
+   */
   readonly what: string;
   readonly edit: ConfigEdit;
   /** hb commands to run once the edit is active. */
@@ -97,8 +103,8 @@ export interface ToolCall extends ToolWorld {
 }
 
 /**
- * A tool's result: an exit status, or hb commands or an edit that the caller must run. A tool
- * returns the latter two before it has printed or changed anything.
+ * A tool's result: an exit status, or a request that the caller run hb commands or edit the
+ * configuration. A tool returns such a request before it has printed or changed anything.
  */
 export type ToolOutcome = number | HbCommands | EditRequest;
 export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
@@ -180,7 +186,7 @@ export async function sendChangeRequest(
   return ToolExit.ok;
 }
 
-/** A node without quorum accepts these requests if they concern only itself. */
+/** The control requests that a node without quorum still accepts if they concern only that node. */
 const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
   "/control/standby",
   "/control/online",

@@ -47,7 +47,8 @@ export function printXml(
 }
 
 /**
- * Tabs and line breaks become character references, because XML parsers normalize them to spaces.
+ * Escapes text for XML. Tabs and line breaks become character references, because XML parsers
+ * normalize them to spaces.
  */
 const escape = (text: string): string =>
   printable(

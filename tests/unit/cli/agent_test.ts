@@ -5,8 +5,8 @@ import { ok } from "../../../src/base/mod.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 /**
- * A fake LSB-compliant init script. `broken` makes a second stop fail, or starts with the service
- * running.
+ * A fake LSB-compliant init script. `broken.stopTwice` is the exit status for stopping an already
+ * stopped service, and `broken.running` makes the service run from the outset.
  */
 function service(broken: { readonly stopTwice?: number; readonly running?: boolean } = {}) {
   let running = broken.running ?? false;
@@ -73,7 +73,7 @@ Deno.test("hb agent meta lists the parameters of hb:vip within 80 columns", asyn
   assertEquals(lines.filter((line) => line.length > 80), []);
 });
 
-Deno.test("hb agent test skips the cycle if the resource is already running", async () => {
+Deno.test("hb agent test --cycle does not start or stop a resource that is already running", async () => {
   const { steps, runOperation } = service({ running: true });
   const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals([code, steps], [1, ["probe"]]);

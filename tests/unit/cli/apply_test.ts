@@ -1,6 +1,6 @@
 /**
- * The local part of `hb apply` and `hb set`. `e2e/config_change_test` covers the distribution to
- * the nodes.
+ * Tests the local part of `hb apply` and `hb set`. `e2e/config_change_test` covers the distribution
+ * to the nodes.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";

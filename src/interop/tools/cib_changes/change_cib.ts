@@ -78,8 +78,8 @@ function sourceOf(options: Options): XmlSource | null {
 }
 
 /**
- * Returns an error status if the constraint exists and must not, or is missing and must exist.
- * Otherwise returns null.
+ * Checks whether the cibadmin command fits the constraint's existence. Returns an error status for
+ * creating an existing constraint or changing a missing one, and otherwise null.
  */
 function checkExistence(
   exists: boolean,

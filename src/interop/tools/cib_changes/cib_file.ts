@@ -12,8 +12,8 @@ import {
 export type XmlSource = { readonly file: string } | { readonly text: string };
 
 /**
- * Parses the source and calls `next` with the root element, or reports why the source cannot be
- * read.
+ * Parses an XML file or string and calls `next` with the root element, or reports why the XML
+ * cannot be read.
  */
 export async function withParsedXml(
   source: XmlSource,

@@ -52,12 +52,15 @@ function printPatch(before: Element, after: Element, call: ToolCall): number {
 }
 
 export interface ConstraintPatch {
-  /** Null if the patch creates the constraint. */
+  /** The constraint before the patch. Null if the patch creates the constraint. */
   readonly before: Element | null;
   readonly after: Element;
 }
 
-/** Returns null unless the patch creates or replaces exactly one constraint. */
+/**
+ * Extracts the old and new constraint from a crm_diff patch. Returns null unless the patch creates
+ * or replaces exactly one constraint.
+ */
 export function readConstraintPatch(diff: Element): ConstraintPatch | null {
   const changes = childrenOf(diff, "change");
   const contents = changes.flatMap(({ attributes: { path }, children }) =>

@@ -1,4 +1,4 @@
-/** Reads a location constraint as a ban. */
+/** Converts a CIB `<rsc_location>` element with the score -INFINITY to an hb resource ban. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { nodeName, type ResourceBan } from "../../../model/mod.ts";
 import type { Element } from "../../../base/xml/mod.ts";
@@ -49,7 +49,10 @@ function selectionOf(location: Element): Selection | null {
     : null;
 }
 
-/** Accepts `#uname ne A and #uname ne B`, or `#uname eq A or #uname eq B`. */
+/**
+ * Reads the nodes that a location rule selects. Accepts only `#uname ne A and #uname ne B`, or
+ * `#uname eq A or #uname eq B`.
+ */
 function readRule(rule: Element): Selection | null {
   const { name, attributes: { "boolean-op": operator = "and" }, children } = rule;
   if (name !== "rule" || !hasOnly(rule, ATTRIBUTES.rule) || children.length === 0) return null;

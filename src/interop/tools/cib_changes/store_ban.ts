@@ -1,4 +1,7 @@
-/** Stores and lifts bans. The daemon refuses both during a DC election, so they are retried. */
+/**
+ * Stores and lifts resource bans for cibadmin. The daemon refuses these requests during a DC
+ * election, so they are retried.
+ */
 import {
   type BanScope,
   clearCommand,
@@ -12,7 +15,7 @@ import { failTool, type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts"
 
 export interface BanChange {
   readonly ban: ResourceBan;
-  /** The ban that this change replaces. Null if the ID must be unused. */
+  /** The existing ban that this change replaces. Null if no ban with this ID may exist yet. */
   readonly before: BanScope | null;
   /** The exit status if another request changes the ban first. */
   readonly conflict: number;
@@ -36,8 +39,8 @@ export async function storeBan(
 }
 
 /**
- * The time limit for lifting a DRBD fencing ban. The unfence handler checks the disks only once, so
- * a later lift could remove a ban that is needed again.
+ * The time limit for lifting a DRBD fencing ban. DRBD's unfence handler checks only once that the
+ * disks are up to date, so after a long delay the ban might be needed again.
  */
 const LIFT_TIMEOUT: Millis = 5000;
 
@@ -52,7 +55,8 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
   return retryUntilTimeout(options, call, async (elapsed) => {
     const current = await currentScope(ban, call);
     if (current === undefined) return "the daemon does not respond";
-    // An earlier attempt lifted the ban on this node, but the peers did not confirm it.
+    // The ban is gone on this node, for example after an earlier attempt. The peers must still
+    // confirm its removal.
     if (current === null) return await confirm();
     if (!sameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
       return failTool(call, ToolExit.outdated, `Another request has changed the constraint ${id}`);
@@ -73,7 +77,10 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
   });
 }
 
-/** Returns null if the ban does not exist, and undefined if the daemon does not respond. */
+/**
+ * Fetches the current state of the ban from the daemon. Returns null if the ban does not exist, and
+ * undefined if the daemon does not respond.
+ */
 async function currentScope(
   { id }: ResourceBan,
   call: ToolCall,

@@ -1,4 +1,4 @@
-/** Constraints and their rules as CIB elements. */
+/** Converts the configured constraints and their rules to CIB elements. */
 import type { Element } from "../../../base/xml/mod.ts";
 import {
   type ClusterConfig,
@@ -65,7 +65,7 @@ function expression(id: string, condition: Rule): Element {
     const attributes = { id, attribute, operation, value, type, "value-source": source };
     return element("expression", definedAttributes(attributes));
   }
-  // The schema requires a score on a nested rule, and Pacemaker ignores it.
+  // The CIB schema requires a score on a nested rule, although Pacemaker ignores that score.
   if (condition.kind !== "date") return rule(id, condition, { score: 0 });
   const { operation, start, end, spec } = condition;
   return element(

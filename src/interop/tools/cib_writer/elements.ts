@@ -10,7 +10,7 @@ import { elementUnlessEmpty, nvpairs, type XmlAttributeValues } from "../xml.ts"
 export const nvpairSet = (kind: string, owner: string, pairs: NameValuePairs): readonly Element[] =>
   elementUnlessEmpty(kind, { id: `${owner}-${kind}` }, nvpairs(`${owner}-${kind}`, pairs));
 
-/** Omits the entries that are null or undefined. */
+/** Converts an object to name-value pairs, omitting the values that are null or undefined. */
 export const definedPairs = (
   values: Readonly<Record<string, string | number | boolean | null | undefined>>,
 ): NameValuePairs =>
@@ -21,6 +21,9 @@ export const definedPairs = (
 export const definedAttributes = (values: Parameters<typeof definedPairs>[0]): XmlAttributeValues =>
   Object.fromEntries(definedPairs(values));
 
-/** Returns null for a default value, so that `definedPairs` omits it. */
+/**
+ * Returns the value, or null if it equals the default, so that `toNameValuePairs` omits it from the
+ * CIB.
+ */
 export const unlessDefault = <Value>(defaultValue: Value, value: Value): Value | null =>
   value === defaultValue ? null : value;

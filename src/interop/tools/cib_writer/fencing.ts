@@ -1,4 +1,7 @@
-/** Fence devices as stonith resources, with their location constraints and fencing levels. */
+/**
+ * Exports fence devices to the CIB as stonith resources, with their location constraints and
+ * fencing levels.
+ */
 import type { Element } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
 import { formatPacemakerTime } from "../pacemaker_format.ts";
@@ -7,27 +10,28 @@ import { locationElement } from "./constraints.ts";
 import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";
 
 /**
- * The placeholder agent for a fence device that runs a command. No such agent exists, so fencing
- * fails until an administrator replaces it. Omitting the device would let the other devices of its
- * level count as successful fencing.
+ * The agent name exported for a fence device that runs a custom command. No such agent exists, so
+ * fencing fails until an administrator replaces it. If the device were omitted, Pacemaker would
+ * consider its fencing level successful after only the other devices had run.
  */
 export const PLACEHOLDER_FENCE_AGENT = "fence_command";
 
 /**
- * Strips the suffix `.partN`. A device whose level differs between nodes is split into several
- * tables, named `DEVICE.part2` and so on.
+ * Returns a fence device's name without the suffix `.partN`. A device whose fencing level differs
+ * between nodes is split into several cluster.toml tables, named `DEVICE.part2` and so on.
  */
 const deviceName = ({ name }: FenceDeviceConfig): string => name.replace(/\.part\d+$/, "");
 
 /**
- * Excludes watchdog devices, because Pacemaker configures watchdog fencing as a cluster property.
+ * Returns the fence devices that become stonith resources. Watchdog devices do not, because
+ * Pacemaker configures watchdog fencing as a cluster property.
  */
 const stonithDevices = ({ fencing }: ClusterConfig): readonly FenceDeviceConfig[] =>
   fencing.devices.filter(({ agent }) => agent.kind !== "watchdog");
 
 /**
- * Appends `.fence` if a resource has the same name. Unlike hb, Pacemaker has one namespace for
- * devices and resources.
+ * Returns a fence device's CIB id: its name, plus `.fence` if a resource has the same name. Unlike
+ * hb, Pacemaker has one namespace for devices and resources.
  */
 function deviceId(name: string, { resources, groups, clones }: ClusterConfig): string {
   const isTaken = resources.some(({ id }) => id === name) ||
@@ -76,7 +80,8 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   });
   const meta = definedPairs({
     provides: device.unfencing ? "unfencing" : null,
-    // Pacemaker would apply a default target-role of Stopped to the device, and then not use it.
+    // Override a default target-role of Stopped, which would make Pacemaker disable the fence
+    // device.
     "target-role": defaults.targetRole === "stopped" ? "Started" : null,
   });
   const interval = formatPacemakerTime(monitor);

@@ -1,10 +1,13 @@
-/** The entries of the CIB's status section. */
+/** Builds the `<node_state>` elements of the CIB's status section. */
 import type { Element } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { isMember } from "../../../views/status/mod.ts";
 import { element, nvpairs } from "../xml.ts";
 
-/** DRBD treats `expected="down"` as proof that the peer cannot write, so a timeout is not enough. */
+/**
+ * Returns true if the node is known to have stopped. Missing heartbeats are not enough, because
+ * DRBD treats `expected="down"` as proof that the peer cannot write.
+ */
 const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
   state === "offline" &&
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));

@@ -21,15 +21,18 @@ type Lines = readonly string[];
 const when = (condition: unknown, text: string): Lines => condition ? [text] : [];
 
 /**
- * Calls from agents get no warnings, because DRBD's handlers poll the CIB and log their standard
- * error.
+ * Prints a warning for each setting that the exported CIB cannot represent exactly. Calls from
+ * agents get no warnings, because DRBD's handlers poll the CIB and would log them each time.
  */
 export function warnOfOmissions(config: ClusterConfig, call: ToolCall): void {
   if (isAgentCall(call)) return;
   call.complain(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
 }
 
-/** Links, timers and other settings of the daemon never belong in a CIB, so they are not listed. */
+/**
+ * Describes each setting that the exported CIB omits or alters. Links, timers and other daemon
+ * settings never belong in a CIB, so they are not listed.
+ */
 function omissionsOf(config: ClusterConfig): Lines {
   const { nodes, resources, groups, clones, fencing } = config;
   const names = [

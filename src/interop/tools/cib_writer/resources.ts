@@ -1,4 +1,4 @@
-/** Resources, groups and clones as CIB elements. */
+/** Converts resources, groups and clones to CIB elements. */
 import type { Element } from "../../../base/xml/mod.ts";
 import {
   applyOverrides,
@@ -28,14 +28,20 @@ import { withIpaddr2 } from "./virtual_ips.ts";
  */
 interface Context {
   readonly autoFailback: boolean;
-  /** The default of `clone-max`, if it differs from Pacemaker's, which counts witnesses. */
+  /**
+   * hb's default for `clone-max`: the number of nodes without witnesses. Null if it equals
+   * Pacemaker's default, which counts all nodes.
+   */
   readonly cloneMax: number | null;
   readonly wishes: Overrides;
   readonly ancestors: readonly string[];
   readonly inherited: ResourceMeta;
 }
 
-/** hb's scheduler uses a stickiness of at least 1, or INFINITY without `auto_failback`. */
+/**
+ * Returns the meta attributes for the CIB's `rsc_defaults`. The stickiness mirrors hb's scheduler:
+ * at least 1, or INFINITY without `auto_failback`.
+ */
 export const defaultResourceMeta = ({ defaults, autoFailback }: ClusterConfig): ResourceMeta => ({
   ...defaults,
   stickiness: autoFailback ? 1 : INFINITY,
@@ -63,7 +69,7 @@ export function resourceElements(
     .map((tree) => elementOf(tree, context));
 }
 
-/** Returns null if no resource, group or clone has that name. */
+/** Returns the CIB element of the named resource, group or clone, or null if there is none. */
 export const resourceElement = (name: string, config: ClusterConfig): Element | null =>
   findElement(name, resourceElements(withIpaddr2(config)));
 
@@ -80,12 +86,14 @@ function elementOf(tree: ResourceTree, context: Context): Element {
   const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
   const { stickiness, cloneMin, ...rest } = configured;
   const meta = {
-    // A group would inherit `ordered` from its clone, where it refers to the instances.
+    // Set `ordered` explicitly on a cloned group. Otherwise the group would inherit the clone's
+    // `ordered=false`, which is meant for the clone's instances.
     ...tree.kind === "group" && context.inherited.ordered === false ? { ordered: true } : {},
     ...configured.globallyUnique && context.cloneMax !== null ? { cloneMax: context.cloneMax } : {},
     ...rest,
     ...context.autoFailback && stickiness ? { stickiness } : {},
-    // In Pacemaker, even a clone-min of 0 overrides require-all=false in an order.
+    // Omit a clone-min of 0, because in Pacemaker any clone-min overrides require-all=false in an
+    // order constraint.
     ...cloneMin ? { cloneMin } : {},
   };
   const inner: Context = {

@@ -1,4 +1,4 @@
-/** Makes the ids of a configuration valid: the schema requires unique XML names. */
+/** Makes the ids in an exported CIB valid: the CIB schema requires unique XML names. */
 
 /**
  * Converts a name to a valid XML name. A name in cluster.toml may begin with a digit, and an
@@ -18,8 +18,8 @@ const descendants = (root: Element): readonly Element[] => [
 ];
 
 /**
- * Adds a numeric suffix to duplicate ids and updates the references. Resources have the first claim
- * on an id, then constraints, then other elements.
+ * Adds a numeric suffix to duplicate ids and updates the references. In a collision, resources keep
+ * their id in preference to constraints, and constraints in preference to other elements.
  */
 export function withUniqueIds(configuration: Element): Element {
   const owners = descendants(configuration).filter(({ name, attributes }) =>

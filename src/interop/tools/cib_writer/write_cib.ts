@@ -31,7 +31,10 @@ import { withIpaddr2 } from "./virtual_ips.ts";
 /** The schema of Pacemaker 2.1.0, which introduced the role names Promoted and Unpromoted. */
 const SCHEMA = "pacemaker-3.7";
 
-/** @param snapshot supplies the runtime settings and the status section. Null omits both. */
+/**
+ * Builds the CIB's XML tree from a configuration.
+ * @param snapshot supplies the runtime settings and the status section. If null, both are omitted.
+ */
 export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): Element {
   const config = withIpaddr2(configured);
   const options = "cib-bootstrap-options";
@@ -69,7 +72,7 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
   ]);
 }
 
-/** Returns null if the CIB has no such section. */
+/** Returns the named section of the CIB, or null if there is none. */
 export const cibSectionOf = (cib: Element, name: string): Element | null =>
   [cib, ...cib.children].flatMap((part) => [part, ...part.children])
     .find((section) => section.name === name) ?? null;
@@ -107,7 +110,7 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameVal
       ? formatPacemakerTime(2 * watchdog.timeout)
       : null,
   });
-  // Resource agents also store properties of their own.
+  // Include the cluster properties that resource agents have stored at runtime.
   return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
 }
 

@@ -41,7 +41,8 @@ export function selectMonSections(
   if (hasOption(options, "timing")) shown.add("operations");
   if (hasOption(options, "no headers")) change([...SUMMARY, "options"], false);
   if (hasOption(options, "fence history")) {
-    // crm_mon(8): 0 is off, 1 shows failed and pending actions, 2 and 3 show all.
+    // The levels of --fence-history, from crm_mon(8): 0 is off, 1 shows failed and pending actions,
+    // 2 and 3 show all.
     const level = Number(optionValue(options, "fence history") ?? 2);
     change(FENCING, level > 0);
     change(["fencing-succeeded"], level > 1);

@@ -158,7 +158,7 @@ function resources(view: MonView, options: MonTextOptions): Block {
   return titled(title, lines.length > 0 ? lines : [bulletLine(1, none)]);
 }
 
-/** The units that are not completely active. */
+/** Returns the resources, groups and clones that have at least one inactive member or instance. */
 export const inactiveUnits = ({ units, snapshot }: MonView): readonly UnitRow[] =>
   units.filter((unit) =>
     (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
@@ -176,7 +176,7 @@ export const monResourceLines = (
     return titled(bulletLine(1, unitTitle(unit)), lines);
   });
 
-/** The output of `crm_resource --list`, which names nodes only for clones. */
+/** Formats the output of `crm_resource --list`, which shows node names only for clones. */
 export function resourceInventory(view: MonView): Block {
   const units = view.units.map((unit): UnitRow => {
     if (unit.kind === "clone") return unit;

@@ -1,6 +1,7 @@
 /**
  * Converts hb's status to Pacemaker's model, for crm_mon's text and XML. Fence devices become
- * resources. hb's own remarks and names are removed, because monitoring plugins parse this output.
+ * resources. Annotations and agent names that only hb uses are removed or translated, because
+ * monitoring plugins parse this output.
  */
 import {
   type CloneRow,
@@ -40,24 +41,27 @@ export interface MonFilter {
 
 export interface MonNode extends NodeRow {
   readonly id: number;
-  /** False after a clean shutdown. */
+  /** Pacemaker's `expected_up` flag: false if the node was shut down cleanly. */
   readonly expectedUp: boolean;
   readonly resources: readonly ResourceRow[];
-  /** Sorted by name. */
+  /** The node's attributes, sorted by name. */
   readonly attributes: readonly (readonly [name: string, value: string])[];
-  /** The resources that have a history or a failure on this node. */
+  /** The resources that have an operation history or a failure on this node. */
   readonly places: readonly ReportedResource[];
 }
 
 export interface MonView {
   readonly madeAt: WallTime;
-  /** The whole snapshot, regardless of --node and --resource. */
+  /** The complete cluster status, not filtered by --node and --resource. */
   readonly snapshot: Snapshot;
   readonly nodes: readonly MonNode[];
-  /** Anonymous clones contain only their active instances; see `withStoppedInstances`. */
+  /**
+   * The resources, groups and clones to show. Anonymous clones contain only their active instances;
+   * `withStoppedInstances` adds the rest.
+   */
   readonly units: readonly UnitRow[];
   readonly counts: InstanceCounts;
-  /** Sorted with the newest attempt first. */
+  /** The fencing attempts, newest first. */
   readonly fenceHistory: readonly FenceAttempt[];
 }
 
@@ -65,8 +69,8 @@ export function monView(
   { snapshot: whole, madeAt }: StatusDocument,
   filter: MonFilter = {},
 ): MonView {
-  // hb also reports a resource as blocked while there is no DC. In Pacemaker "blocked" implies a
-  // failure, so it is hidden then.
+  // Clear the `blocked` flag while there is no DC. hb sets it in that case too, but in Pacemaker
+  // "blocked" implies a failure.
   const snapshot = whole.coordinator !== null
     ? whole
     : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
@@ -113,7 +117,7 @@ export function monView(
   };
 }
 
-/** Nodes are numbered from 1, in the order of the configuration. */
+/** Returns the node's ID: its position in the configuration, counting from 1. */
 export const nodeId = (name: string, { nodes }: Snapshot): number =>
   nodes.findIndex((node) => node.name === name) + 1;
 
@@ -126,8 +130,8 @@ const attributesOf = (node: NodeView): MonNode["attributes"] =>
     : [];
 
 /**
- * hb monitors a device on every node that may use it, and Pacemaker on one. The row names the first
- * of these nodes on which the monitor has not failed.
+ * Presents a fence device as a stonith resource. hb monitors a device on every node that may use
+ * it, but Pacemaker on only one, so the first node whose monitor has not failed is shown.
  */
 function deviceRow({ name, agent, on }: FenceDeviceView, snapshot: Snapshot): ResourceRow {
   const hasAgent = agent.kind !== "manual" && agent.kind !== "watchdog";
@@ -180,7 +184,10 @@ function translated(unit: UnitRow): UnitRow {
   };
 }
 
-/** Pacemaker numbers the instances of a cloned group, even if the clone is anonymous. */
+/**
+ * Gives the instances of an anonymous cloned group the ids `GROUP:0`, `GROUP:1` and so on, as
+ * Pacemaker does.
+ */
 const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): readonly Instance[] =>
   instances.map((each, index) =>
     each.kind === "group" && !unique ? { ...each, id: `${of}:${index}` } : each
@@ -193,8 +200,8 @@ const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): rea
 export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);
   if (unit === undefined || clone.unique) return clone.instances;
-  // Derives the row of a stopped instance by removing the active nodes from the snapshot. The unit
-  // is then stopped, or unknown if another node may run it.
+  // Build the display row of a stopped instance from a snapshot without the nodes that run the
+  // clone. Its state is then stopped, or unknown if one of the remaining nodes might run it.
   const active = clusterRowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
@@ -205,7 +212,10 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
   return numbered([...clone.instances, ...more], clone);
 }
 
-/** Applies the filter. As in Pacemaker, --node does not hide inactive resources. */
+/**
+ * Returns the parts of a resource, group or clone that match --node and --resource. As in
+ * Pacemaker, --node does not hide inactive resources.
+ */
 function selected<Unit extends UnitRow>(unit: Unit, filter: MonFilter): readonly Unit[] {
   const names = [unit.id, stripInstanceSuffix(unit.id), unit.kind === "clone" ? unit.of : unit.id];
   const isNamed = filter.resource === undefined || names.includes(filter.resource);
@@ -245,7 +255,10 @@ export const ctime = (wall: WallTime): string => formatWallTime(wall).replace(/ 
 export const isoTime = (wall: WallTime): string =>
   new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");
 
-/** An operation's result. Pacemaker reports a generic error if the agent returned no status. */
+/**
+ * Returns an operation's result in Pacemaker's terms. If the agent returned no exit status, the
+ * result is the generic error 1.
+ */
 export const operationResultOf = (
   { status, meaning }: HistoryEntry,
 ): { readonly code: number; readonly text: string; readonly execution: string } =>
@@ -261,7 +274,7 @@ export const operationTaskOf = ({ action }: HistoryEntry): string =>
 export const CALL_ID = 0;
 
 /**
- * The client printed for fencing actions. hb requests fencing from its daemon, as Pacemaker's
- * controller does.
+ * The client name that crm_mon shows for fencing actions. In hb the daemon requests fencing, which
+ * corresponds to Pacemaker's controller.
  */
 export const FENCE_CLIENT = "pacemaker-controld";

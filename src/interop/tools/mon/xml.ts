@@ -29,7 +29,10 @@ import {
   withStoppedInstances,
 } from "./view.ts";
 
-/** @param byNode puts active resources below their nodes (crm_mon -n). */
+/**
+ * Builds the elements of crm_mon's XML output.
+ * @param byNode nests active resources inside their nodes (crm_mon -n).
+ */
 export function monXml(
   view: MonView,
   sections: ReadonlySet<MonSection>,
@@ -93,7 +96,10 @@ function currentDc(snapshot: Snapshot): Element {
   );
 }
 
-/** The timeouts are Pacemaker's defaults, because hb sets them for each device. */
+/**
+ * Builds `<cluster_options>`. Its fencing times are fixed at Pacemaker's defaults, because hb sets
+ * the fencing timeout for each device.
+ */
 const clusterOptions = ({ properties }: Snapshot): Element =>
   element("cluster_options", {
     ...Object.fromEntries(OPTIONS.map((name) => [name, getOwn(properties, name) ?? "false"])),
@@ -151,7 +157,8 @@ function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
       const attributes = {
         id,
         resource_agent: agent,
-        // Pacemaker reports a resource as stopped until a probe has found it running.
+        // Show an unknown state as stopped, because Pacemaker reports a resource as stopped until a
+        // probe has found it running.
         role: ROLE_LABELS[role === "unknown" ? "stopped" : role],
         ...targetRole === null ? {} : { target_role: ROLE_LABELS[targetRole] },
         active,

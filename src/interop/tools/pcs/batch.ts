@@ -60,8 +60,9 @@ export async function readBatch(file: string, call: ToolCall): Promise<BatchFile
 }
 
 /**
- * Completes a batch file that was redirected from standard output, and so lacks cluster.toml, from
- * the active configuration. If the XML was edited, exports the original again for comparison.
+ * Adds the active cluster.toml to a batch file that lacks it because it was saved with `pcs cluster
+ * cib > FILE`. If the file's XML was edited, also regenerates the unedited XML, so that the edits
+ * can be identified.
  */
 async function withActiveSource(
   { stamp, xml, source, appended }: XmlBatch<BatchReference>,
@@ -101,7 +102,7 @@ export const writeBatch = (file: string, batch: BatchFile, call: ToolCall): Prom
   writeFile(file, contentOf(batch, file), call);
 
 async function writeFile(file: string, content: string, call: ToolCall): Promise<void> {
-  // The file is replaced by renaming, which would destroy a device such as /dev/null.
+  // Reject device files such as /dev/null, because the atomic write would replace them by renaming.
   if (/^\/dev\/(?!shm\/)/.test(file)) throwPcsError(`cannot write ${file}: use a regular file`);
   const problem = await requirePcsHost(call).writeFile(file, content);
   if (problem !== null) throwPcsError(`cannot write ${file}: ${problem}`);
@@ -118,8 +119,8 @@ function readOperands(
 }
 
 /**
- * Implements `pcs cluster cib`. A named file is private and must be usable without the cluster, so
- * it always includes the secrets.
+ * Implements `pcs cluster cib [FILE]`. FILE is readable only by its owner and must be usable
+ * without the cluster, so it always includes the secrets.
  */
 export function saveBatch(
   { words, options }: PcsCommandLine,
@@ -171,7 +172,8 @@ export async function pushBatch({ words }: PcsCommandLine, call: ToolCall): Prom
         : refuse(outdated(original ?? file)),
   });
   if (status !== ToolExit.ok) return status;
-  // Updates the file's base digest, because published guides edit and push the same file again.
+  // Record in the batch file that it is now based on the pushed configuration, because many pcs
+  // tutorials edit and push the same file again.
   const problem = await requirePcsHost(call).writeFile(
     file,
     contentOf({ ...batch, base: digest }, file),

@@ -7,7 +7,7 @@ import type { Millis } from "../../../model/mod.ts";
 
 export interface NodesRequest {
   readonly action: "auth" | "start" | "stop" | "enable" | "disable" | "destroy";
-  /** An empty list selects this host. */
+  /** The nodes to act on. An empty list selects this host. */
   readonly nodes: readonly string[] | "all";
   readonly force: boolean;
   /** The timeout of `--wait`. Null if that option is absent. */
@@ -19,7 +19,7 @@ export interface SetupRequest extends Pick<NodesRequest, "timeout"> {
   readonly name: string;
   readonly nodes: readonly PcsNode[];
   readonly deadtime: Millis;
-  /** Null selects hb's default. */
+  /** The value of the quorum option `wait_for_all`. Null selects hb's default. */
   readonly waitForAll: boolean | null;
   readonly start: boolean;
   readonly enable: boolean;

@@ -62,7 +62,7 @@ export async function editCluster(
 }
 
 interface Split {
-  /** The operands that remain for the edit. */
+  /** The operands that remain to be applied to cluster.toml. */
   readonly words: readonly string[];
   readonly hb: readonly (readonly string[])[];
 }

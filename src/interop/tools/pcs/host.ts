@@ -1,4 +1,4 @@
-/** Accessors that turn a failure into the error of a pcs command. */
+/** Helpers that return a required value, or throw a `PcsError` if it is unavailable. */
 import { throwPcsError } from "../../convert/mod.ts";
 import type { Result } from "../../../base/mod.ts";
 import type { PcsHost, ToolCall } from "../tool.ts";

@@ -28,7 +28,7 @@ import {
 interface Source {
   readonly config: ClusterConfig;
   readonly text: string;
-  /** Null for a batch file. */
+  /** The cluster status. Null if the listing shows a batch file (`pcs -f FILE`). */
   readonly snapshot: Snapshot | null;
 }
 

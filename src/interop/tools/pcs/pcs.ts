@@ -38,7 +38,7 @@ import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 
 const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...PCS_QUERIES };
 
-/** As with pcs, the exit status of every failure is 1. */
+/** Runs a pcs command. As in the real pcs, the exit status of every failure is 1. */
 export async function pcs(call: ToolCall): Promise<ToolOutcome> {
   try {
     const outcome = await dispatch(withDefaultVerb(parseCommandLine(call.args)), call);
@@ -127,14 +127,16 @@ const usages = (noun: string | undefined): readonly string[] =>
     .toSorted().map((usage) => `  pcs ${usage}`);
 
 async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise<ToolOutcome> {
-  // Listings always include ids and expired constraints.
+  // --full and --all are accepted but change nothing, because hb always lists ids and expired
+  // constraints.
   checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
   const { entry, words, options } = listing;
   if (entry === "property" && options.has("--all")) {
     call.complain("Warning: hb lists default values in hb help config");
   }
   const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
-    // Only these listings print parameters, so the others need not wait for the agents' meta-data.
+    // Redact secrets only for the `config` listings. The others print no parameters, and redaction
+    // has to wait for the agents' meta-data.
     const config = entry.endsWith("config")
       ? await configForDisplay(call, real, options.has("--show-secrets"))
       : real;
@@ -169,7 +171,7 @@ function waitTimeOf({ options }: PcsCommandLine): Millis | null {
     throwPcsError(`invalid --wait time '${given}'; use a number of seconds`);
 }
 
-/** Implements `--wait`. */
+/** Implements `--wait`: completes the pcs command, then waits until the cluster is idle. */
 async function finish(
   outcome: ToolOutcome,
   command: PcsSubcommand<PcsSyntax>,

@@ -59,7 +59,10 @@ const section = (title: string, ...lines: Lines): Lines => [
   ...lines,
 ];
 
-/** The layout of corosync-quorumtool. Node ids are positions in cluster.toml, as in crm_node. */
+/**
+ * Formats the member list as corosync-quorumtool does. Node IDs are positions in cluster.toml, as
+ * in crm_node.
+ */
 const membership = ({ nodes, node: self }: Snapshot): Lines =>
   section(
     "Membership information",

@@ -76,8 +76,8 @@ const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
       // over.
       const isForced = options.has("--force") || options.has("--all");
       const force = verb[0] === "standby" && isForced ? ["--force"] : [];
-      // Waits only after the last node. Otherwise resources would move to a node that is next in
-      // the list.
+      // Pass --no-wait for all but the last node. Otherwise resources would move to a node that is
+      // about to enter standby too.
       return nodes.map((
         node,
         at,
@@ -201,7 +201,8 @@ export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> =
   "node unmaintenance": forNodes("maintenance", "off"),
   "node attribute": nodeValues("permanent"),
   "node utilization": nodeValues("utilization"),
-  // As in pcs, this only ends wait_for_all. It does not give quorum to a minority.
+  // As in pcs, `quorum unblock` only ends the wait that wait_for_all imposes. It does not give
+  // quorum to a minority.
   "quorum unblock": withSnapshot("[--force]", ({ options }, { quorum: { waitsFor } }) => {
     if (waitsFor.length === 0) {
       throwPcsError("cluster is not waiting for nodes to establish quorum");

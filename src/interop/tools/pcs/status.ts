@@ -24,7 +24,10 @@ const NOT_RUNNING = "Error: error running crm_mon, is pacemaker running?";
 const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
   lines.map((line) => indent + line);
 
-/** Returns the view, or prints `failure` and returns null. */
+/**
+ * Fetches the cluster status in crm_mon's model. If it is unavailable, prints the lines that
+ * `failure` returns, and returns null.
+ */
 async function viewOf(
   call: ToolCall,
   failure: (errors: readonly string[]) => readonly string[],
@@ -151,7 +154,10 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
   },
 });
 
-/** The XML goes to standard error if crm_mon fails, as in pcs. */
+/**
+ * Implements `pcs status xml` by running crm_mon. As in pcs, the XML goes to standard error if
+ * crm_mon fails.
+ */
 async function xmlStatus(_: Command, call: ToolCall): Promise<ToolOutcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
   return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.complain });
