@@ -24,7 +24,7 @@ export interface ClusterShape {
   /** Additional TOML lines for the `[cluster]` table. */
   readonly cluster?: readonly string[];
   readonly defaults?: readonly string[];
-  /** Each group has the form `NAME: MEMBER … [prefer NODE …]`. */
+  /** Resource groups, each in the form `NAME: MEMBER … [prefer NODE …]`. */
   readonly groups?: readonly string[];
   /** Resources outside any group. */
   readonly alone?: readonly string[];
@@ -36,8 +36,8 @@ export interface ClusterShape {
 }
 
 /**
- * The timers are keepalive 200 ms, warntime 1 s, deadtime 2 s (¾ of it is 1500 ms) and initdead 5
- * s.
+ * Builds a cluster configuration from `shape`, with keepalive 200 ms, warntime 1 s, deadtime 2 s
+ * (so a lease lasts 1500 ms) and initdead 5 s.
  */
 export function clusterConfig(shape: ClusterShape): ClusterConfig {
   const groups = (shape.groups ?? []).map(readGroup);

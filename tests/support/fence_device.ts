@@ -2,8 +2,8 @@
 import { type FenceDeviceConfig, fenceDeviceName, type NodeName } from "../../src/model/mod.ts";
 
 /**
- * Returns a command device that targets all `nodes` and that all of them may use. By default it has
- * no retries, verification or monitor.
+ * Returns a fence device of the kind `command` that can fence all `nodes` and that all of them may
+ * use. By default it has no retries, power state verification or monitor.
  */
 export const fenceDevice = (
   name: string,

@@ -4,7 +4,10 @@
  */
 import fc from "fast-check";
 
-/** Returns fast-check options with a small number of runs. Set FUZZ=20000 for a longer search. */
+/**
+ * Returns fast-check options for `few` runs. The environment variable FUZZ overrides that number,
+ * for example FUZZ=20000.
+ */
 export const fuzzRuns = (few: number) => ({ numRuns: Number(Deno.env.get("FUZZ") ?? few) });
 
 /** Strings that are known to break parsers. */

@@ -57,7 +57,10 @@ export function breakingSchemaChanges(
   return [...gone, ...needed];
 }
 
-/** True if the field, or an object that contains it, is new and has a default. */
+/**
+ * True if the field on this line of a golden file, or an object that contains the field, has a
+ * default and is absent from the old schema `before`.
+ */
 function isOptional(line: string, before: readonly string[]): boolean {
   const path = line.split(": ")[0] ?? "";
   return [...path.matchAll(/\?/g)].some(({ index }) => {
@@ -85,7 +88,9 @@ const fieldsOf = (schema: GenericSchema): readonly string[] =>
   linesOf("", schema as unknown as Part, []);
 
 /**
- * Returns one line for each field of `part`. @param rules constraints from the enclosing schemas.
+ * Returns one golden-file line for each field of the Valibot schema `part`.
+ *
+ * @param rules constraints from the enclosing schemas.
  */
 function linesOf(path: string, part: Part, rules: readonly string[]): readonly string[] {
   if (part.pipe !== undefined) {

@@ -17,7 +17,10 @@ export const SEED: number = Number(text);
 fc.configureGlobal({ seed: SEED });
 export default fc;
 
-/** Create one generator per test, so that its values do not depend on which other tests run. */
+/**
+ * Returns a random number generator with the fixed seed. Create one per test, so that its values do
+ * not depend on which other tests run.
+ */
 export const seededRandom = (): Random => new Random(SEED);
 
 export const randomBytes = (random: Random, length: number): Uint8Array<ArrayBuffer> =>

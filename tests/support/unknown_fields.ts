@@ -1,6 +1,7 @@
 /**
- * These keys hold maps indexed by name. The function below imitates a newer hb by adding a field
- * to every object except these maps, where it would be an entry.
+ * The JSON fields whose values are maps indexed by name. `withUnknownFields` imitates a newer hb by
+ * adding an unknown field to every object. It skips these maps, where the field would be read as a
+ * map entry.
  */
 const MAP_KEYS = [
   "answered",

@@ -17,13 +17,16 @@ import { shellWord } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
 import { PRODUCTION_HOST_SCRIPT } from "./real_host.ts";
 
-/** The boot timeout, which allows for a busy machine. */
+/**
+ * The time in milliseconds that a host may take to boot. It is long because the test machine may be
+ * busy.
+ */
 const BOOT_WITHIN = 120_000;
 
 /**
- * A script that creates the host's disk in $1/disk. It removes the services and SysV links that
- * this machine enables. It also writes a machine ID, because without one systemd would enable all
- * services again.
+ * A script that creates the container's root file system in $1/disk, as an overlay of the test
+ * machine's root. It disables the systemd and SysV services that the test machine enables. It also
+ * writes a machine ID, because without one systemd would enable all services again.
  */
 const DISK = `
 disk=$1/disk root=$1/disk/root
@@ -42,8 +45,9 @@ echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
 ${PRODUCTION_HOST_SCRIPT}`;
 
 /**
- * Runs "$@" in a new cgroup for the host whose directory is $0, and records it for the site's cleanup.
- * Otherwise all hosts share one cgroup tree, and a unit contains the processes of every host.
+ * A script that runs "$@" in a new cgroup, and records that cgroup so that `LabSite` can remove it.
+ * $0 is the host's directory. Without separate cgroups, a systemd unit would contain the processes
+ * of every container.
  */
 const IN_OWN_CGROUP = `
 site=$(dirname "$0")
@@ -58,7 +62,7 @@ done
 exec "$@"
 `;
 
-/** The mount point of the site's shared directory on every host. */
+/** The path at which every container mounts the directory that the lab's hosts share. */
 export const SHARED_MOUNT = "/mnt/lab";
 
 /** With --keep-unit, systemd-nspawn exits with this status when the container reboots. */
@@ -160,8 +164,8 @@ export class BootedHost extends ClusterNode {
   }
 
   /**
-   * Simulates a power loss, which ends all processes and links simultaneously. Returns the time of
-   * the loss.
+   * Simulates a power loss, which kills all of the host's processes and disconnects its links
+   * simultaneously. Returns the time of the power loss.
    */
   async powerOff(): Promise<number> {
     const at = labNow();
@@ -179,8 +183,9 @@ export class BootedHost extends ClusterNode {
   }
 
   /**
-   * The kernel kills a PID namespace only after its PID 1 has had the CPU to exit. Until then, the
-   * real-time daemon would restore the addresses that `powerOff` removes.
+   * Kills every process in the container, not only PID 1. The kernel would kill the others only
+   * after PID 1 has been scheduled and has exited. Until then, hb's daemon, which has real-time
+   * priority, would restore the IP addresses that `powerOff` removes.
    */
   #killProcesses(): void {
     const { init } = this;
@@ -265,7 +270,10 @@ export async function bootProblem(): Promise<string | null> {
   return code === 0 ? null : "systemd-nspawn is not installed (package systemd-container)";
 }
 
-/** Returns null if the process has exited, for which /proc has several error codes. */
+/**
+ * Returns the result of `access`, or null if it throws. Any error is taken to mean that the process
+ * has exited, because /proc reports that with several error codes.
+ */
 function unlessGone<Value>(access: () => Value): Value | null {
   try {
     return access();

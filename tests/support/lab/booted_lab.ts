@@ -60,7 +60,7 @@ export class BootedLab {
     return installed;
   }
 
-  /** Records the addresses that each host has assigned, until the lab is closed. */
+  /** Starts recording which host has which IP address, until the lab is closed. */
   watchHolding(): AddressMonitor {
     const holding = new AddressMonitor(this.hosts);
     this.#parts.push(holding);

@@ -1,13 +1,16 @@
 /**
- * Records the reported result of each configuration change, and checks configurations against it.
- * Each change adds its own node attribute, so no later change can hide that it was lost.
+ * Records the reported result of each configuration change that a test makes, and checks the nodes'
+ * configurations against those results. Each change adds a uniquely named node attribute (its
+ * marker), so a later change cannot hide the loss of an earlier one.
  */
 import type { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
 import type { CommandResult } from "../../../src/cli/demo/lab/mod.ts";
 
 /**
- * unknown: the command was interrupted or timed out, so the change may take effect or not.
- * superseded: a forced file replaced the change, or it was on the losing side of a fork.
+ * The result of a configuration change.
+ * - unknown: the command was interrupted or timed out, so the change may or may not take effect.
+ * - superseded: a forcibly installed cluster.toml replaced the change, or the nodes' configurations
+ *   diverged and the version without the change won.
  */
 export type ChangeResult = "acknowledged" | "refused" | "unknown" | "superseded";
 
@@ -19,7 +22,10 @@ export const markersIn = (text: string): readonly string[] =>
 export class ChangeLedger {
   readonly #results = new Map<string, ChangeResult>();
 
-  /** Returns the marker of a new change. */
+  /**
+   * Records a new configuration change. Returns its marker, the unique name of the node attribute
+   * that the change must add.
+   */
   begin(): string {
     const marker = `change_${this.#results.size + 1}`;
     this.#results.set(marker, "unknown");
@@ -30,7 +36,10 @@ export class ChangeLedger {
     this.#results.set(marker, result);
   }
 
-  /** Runs `hb set` with a new marker and records the result. */
+  /**
+   * Adds a uniquely named node attribute with `hb set`, and records whether hb acknowledged or
+   * refused the change.
+   */
   async set(
     node: ClusterNode,
     ...options: readonly string[]
@@ -46,7 +55,10 @@ export class ChangeLedger {
     return [...this.#results].filter(([, each]) => each === result).map(([marker]) => marker);
   }
 
-  /** Null if the text has every acknowledged change and no refused change. */
+  /**
+   * Returns an error message if the configuration `text` lacks an acknowledged change or contains a
+   * refused one, and otherwise null.
+   */
   mismatch(where: string, text: string): string | null {
     const present = markersIn(text);
     const lost = this.markers("acknowledged").filter((marker) => !present.includes(marker));
@@ -59,7 +71,10 @@ export class ChangeLedger {
     return refused.length > 0 ? `Refused change present: ${where} has ${refused.join(", ")}` : null;
   }
 
-  /** Null if all nodes have one file, that file is active, and it matches the recorded results. */
+  /**
+   * Returns an error message unless all nodes have the same cluster.toml, have loaded it, and it
+   * has every acknowledged change and no refused one. Otherwise returns null.
+   */
   async divergence<Host extends ClusterNode>(
     hosts: readonly Host[],
     readFile: (host: Host) => Promise<string>,

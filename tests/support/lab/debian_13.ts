@@ -4,7 +4,10 @@
  */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 
-/** The variable that makes hosts boot this directory instead of the machine's own root. */
+/**
+ * The environment variable that names a directory for the containers to boot from, instead of the
+ * test machine's own root.
+ */
 export const HOST_ROOT = "HB_HOST_ROOT";
 
 const ROOT = new URL("../../../.cache/debian-13", import.meta.url).pathname;
@@ -19,7 +22,10 @@ rm -rf --one-file-system "$root"
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | head -n 1)
 mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$1" trixie "$root" "$mirror"`;
 
-/** Builds the root if it is missing or outdated. Returns the environment that selects it. */
+/**
+ * Builds the Debian 13 root file system if it is missing or outdated. Returns the environment
+ * variables that make the lab's containers boot from it.
+ */
 export async function prepareDebian13(): Promise<Record<string, string>> {
   const stamp = `${ROOT}.inputs`;
   if (await Deno.readTextFile(stamp).catch(() => null) !== BUILD + PACKAGES) {

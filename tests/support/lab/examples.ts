@@ -12,7 +12,10 @@ export const replaceEach = (text: string, changes: Record<string, string>): stri
 export const readExample = (name: string): string =>
   Deno.readTextFileSync(new URL(`../../../config/${name}`, import.meta.url));
 
-/** Installs config/NAME.toml, with the lab's node names, keys and nginx. */
+/**
+ * Installs the example config/NAME.toml in the lab, after adapting its node names, keys file and
+ * nginx resource to the lab.
+ */
 export function configureExample(
   lab: Lab,
   name: string,

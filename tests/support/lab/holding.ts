@@ -82,8 +82,8 @@ export class AddressMonitor {
     const changes = [...this.#parts].flatMap(([node, { told }]) =>
       told.map(({ at, lastLook, addresses }, index) => {
         const has = addresses.includes(address);
-        // An address counts only until the last poll that saw it, so a single sighting has zero
-        // duration.
+        // The period in which a node had the address ends at the last poll that saw it. An address
+        // that only one poll saw therefore has a period of zero length.
         const seenUntil = Math.max(lastLook, told[index - 1]?.at ?? 0);
         return { at: has ? at : seenUntil, node, has };
       })

@@ -8,12 +8,15 @@ import type { BootedLab } from "./booted_lab.ts";
 /** The name of eth0's connection profile. */
 export const NM_PROFILE = "lan";
 
-/** The client's address on the hosts' subnet. */
+/** The lab client's address on the hosts' subnet. The hosts use it as their default gateway. */
 export const GATEWAY = `${networkPrefix(0)}.100`;
 
 const REMOTE_CLIENT = `${networkPrefix(9)}.9`;
 
-/** Apart from the choice of interfaces, these are NetworkManager's defaults. */
+/**
+ * The contents of NetworkManager.conf. NetworkManager manages only eth0, and otherwise keeps its
+ * default behaviour.
+ */
 const CONFIG = `[main]
 plugins=keyfile
 dns=none
@@ -42,7 +45,10 @@ export async function enableNetworkManager(
   }));
 }
 
-/** The client then reaches `address` from another subnet, so replies need the default route. */
+/**
+ * Makes the lab's client connect to `address` from another subnet, so that the hosts need their
+ * default route to reply.
+ */
 export async function moveClientBehindRouter(lab: BootedLab, address: string): Promise<void> {
   const { code, output } = await lab.runOnClient(`set -e
     echo 2 >/proc/sys/net/ipv4/conf/eth0/arp_announce
@@ -52,8 +58,8 @@ export async function moveClientBehindRouter(lab: BootedLab, address: string): P
 }
 
 /**
- * Takes the carrier from eth0 of all hosts for `duration` milliseconds. NetworkManager removes the
- * addresses after 6 s.
+ * Simulates a reboot of the network switch: eth0 of every host loses its carrier for `duration`
+ * milliseconds. NetworkManager removes an interface's addresses after 6 s without a carrier.
  */
 export async function rebootSwitch(hosts: readonly BootedHost[], duration: number): Promise<void> {
   await Promise.all(hosts.map((host) => host.cables[0]?.unplug()));

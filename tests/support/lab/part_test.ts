@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { HelperProcess } from "../../../src/cli/demo/lab/child_process.ts";
 
-Deno.test("a test whose event loop was blocked sees all reports of a lab process", async () => {
+Deno.test("a test sees all output of a helper process even if the test's event loop was blocked", async () => {
   const marker = await Deno.makeTempFile();
   const script = `printf '1\\n2\\n3'; rm "$0"; read -r _; echo 4`;
   const part = new HelperProcess<number>(["sh", "-c", script, marker]);

@@ -29,8 +29,9 @@ const FAILED = 1;
 const IS_OFF = 2;
 
 /**
- * The command that nodes call. It exits with the switch's answer. A booted host may not have Deno,
- * but every Debian system has perl-base.
+ * Returns the fence command that nodes call. It sends its arguments to the power switch's socket
+ * and exits with the status in the reply. It is in Perl because a container may not have Deno, but
+ * every Debian system has perl-base.
  */
 const clientScript = (socket: string): string =>
   `#!/usr/bin/perl

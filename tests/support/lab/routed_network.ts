@@ -1,5 +1,6 @@
 /**
- * config/routed.toml in a lab whose third host is a router. All three run BIRD.
+ * Sets up the example config/routed.toml in a lab with two nodes (n1, n2) and a router (n3). All
+ * three run the routing daemon BIRD.
  *
  *     client ── eth0 ── n3 ┬ eth1 ── n1 ┬ eth3, the management network
  *                          └ eth2 ── n2 ┘

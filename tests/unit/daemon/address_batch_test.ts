@@ -14,7 +14,7 @@ const assigned = async (spaces: TestNamespaces) =>
   (await spaces.sh(["ip -n host -o addr show eth0 scope global | awk '{print $4}'"])).trim();
 
 namespaceTest(
-  "a batch changes all of its addresses before the first operation completes",
+  "a batch of virtual IP operations changes all addresses before its first operation completes",
   async () => {
     await using spaces = await TestNamespaces.open(["host"], LAN);
     await using host = new NamespaceChild(spaces, "host");
@@ -31,28 +31,37 @@ namespaceTest(
   },
 );
 
-namespaceTest("a cancelled or refused start affects no other address of its batch", async () => {
-  await using spaces = await TestNamespaces.open(["host"], LAN);
-  await using host = new NamespaceChild(spaces, "host");
-  await spaces.sh(["ip netns exec host sysctl -qw net.ipv6.conf.eth0.disable_ipv6=1"]);
-  const all = ["10.8.0.1/32", "fd00::1/64", "10.8.0.3/32"].map(on);
-  const { results } = await host.ask({ kind: "vips", action: "start", all, cancel: 0 });
-  assertEquals(results, ["timedOut", 4, 0]);
-  assertEquals(await assigned(spaces), "10.8.0.3/32");
-});
+namespaceTest(
+  "a cancelled or refused virtual IP start does not affect the other addresses in the same batch",
+  async () => {
+    await using spaces = await TestNamespaces.open(["host"], LAN);
+    await using host = new NamespaceChild(spaces, "host");
+    await spaces.sh(["ip netns exec host sysctl -qw net.ipv6.conf.eth0.disable_ipv6=1"]);
+    const all = ["10.8.0.1/32", "fd00::1/64", "10.8.0.3/32"].map(on);
+    const { results } = await host.ask({ kind: "vips", action: "start", all, cancel: 0 });
+    assertEquals(results, ["timedOut", 4, 0]);
+    assertEquals(await assigned(spaces), "10.8.0.3/32");
+  },
+);
 
-namespaceTest("a batch of stops keeps the other addresses of the subnet", async () => {
-  await using spaces = await TestNamespaces.open(["host"], LAN);
-  await using host = new NamespaceChild(spaces, "host");
-  const all = ["10.8.0.1/24", "10.8.0.2/24", "10.8.0.3/24"].map(on);
-  await host.ask({ kind: "vips", action: "start", all });
-  await host.ask({ kind: "vips", action: "stop", all: all.slice(0, 2) });
-  assertEquals(await assigned(spaces), "10.8.0.3/24");
-});
+namespaceTest(
+  "stopping several virtual IPs together keeps the other addresses in their subnet",
+  async () => {
+    await using spaces = await TestNamespaces.open(["host"], LAN);
+    await using host = new NamespaceChild(spaces, "host");
+    const all = ["10.8.0.1/24", "10.8.0.2/24", "10.8.0.3/24"].map(on);
+    await host.ask({ kind: "vips", action: "start", all });
+    await host.ask({ kind: "vips", action: "stop", all: all.slice(0, 2) });
+    assertEquals(await assigned(spaces), "10.8.0.3/24");
+  },
+);
 
-namespaceTest("an address inherits the prefix length of its resource's first address", async () => {
-  await using spaces = await TestNamespaces.open(["host"], LAN);
-  await using host = new NamespaceChild(spaces, "host");
-  await host.ask({ kind: "vip", action: "start", params: on("10.8.0.1/24 10.8.0.2") });
-  assertEquals(await assigned(spaces), "10.8.0.1/24\n10.8.0.2/24");
-});
+namespaceTest(
+  "a virtual IP without a prefix length inherits that of its resource's first address",
+  async () => {
+    await using spaces = await TestNamespaces.open(["host"], LAN);
+    await using host = new NamespaceChild(spaces, "host");
+    await host.ask({ kind: "vip", action: "start", params: on("10.8.0.1/24 10.8.0.2") });
+    assertEquals(await assigned(spaces), "10.8.0.1/24\n10.8.0.2/24");
+  },
+);

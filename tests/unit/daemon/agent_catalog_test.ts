@@ -1,4 +1,7 @@
-/** Slow or failing meta-data never shortens an agent's timeouts silently. */
+/**
+ * Tests that an agent's timeouts are never shortened without a warning when its meta-data action is
+ * slow or fails.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { actionTimeoutOf, type AgentTraitsMap } from "../../../src/engine/executor/mod.ts";
 import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
@@ -46,7 +49,7 @@ function withAgent(name: string, test: (dir: string) => Promise<void>): void {
   });
 }
 
-withAgent("a slow agent has long timeouts until its meta-data arrives", async (dir) => {
+withAgent("an agent gets long timeouts until its slow meta-data action returns", async (dir) => {
   await Deno.writeTextFile(`${dir}/hangs`, "");
   const { catalog, first, later, warnings } = await load(dir, 10);
   assertEquals(startTimeout(first), 300_000);
@@ -56,23 +59,29 @@ withAgent("a slow agent has long timeouts until its meta-data arrives", async (d
   await catalog.close();
 });
 
-withAgent("a failed query is repeated, and a damaged file is ignored", async (dir) => {
-  await Deno.writeTextFile(`${dir}/fails`, "");
-  await Deno.writeTextFile(`${dir}/agents.json`, '{"ocf:test:slow":');
-  const { catalog, first, later, warnings } = await load(dir);
-  await Deno.remove(`${dir}/fails`);
-  assertEquals([startTimeout(first), startTimeout(await later)], [20_000, 90_000]);
-  assertEquals(warnings.length, 1);
-  await catalog.close();
-});
+withAgent(
+  "a failed meta-data query is retried, and a corrupt meta-data cache file is ignored",
+  async (dir) => {
+    await Deno.writeTextFile(`${dir}/fails`, "");
+    await Deno.writeTextFile(`${dir}/agents.json`, '{"ocf:test:slow":');
+    const { catalog, first, later, warnings } = await load(dir);
+    await Deno.remove(`${dir}/fails`);
+    assertEquals([startTimeout(first), startTimeout(await later)], [20_000, 90_000]);
+    assertEquals(warnings.length, 1);
+    await catalog.close();
+  },
+);
 
-withAgent("meta-data survives a restart and the removal of the resource", async (dir) => {
-  const before = await load(dir);
-  assertEquals(startTimeout(await before.catalog.load([], HOST)), 90_000);
-  await before.catalog.close();
-  await Deno.writeTextFile(`${dir}/fails`, "");
-  const after = await load(dir);
-  await after.catalog.close();
-  assertEquals(after.first, before.first);
-  assertMatch(after.warnings.join(), /last known timeouts/);
-});
+withAgent(
+  "an agent's cached meta-data survives a daemon restart and the removal of its resource",
+  async (dir) => {
+    const before = await load(dir);
+    assertEquals(startTimeout(await before.catalog.load([], HOST)), 90_000);
+    await before.catalog.close();
+    await Deno.writeTextFile(`${dir}/fails`, "");
+    const after = await load(dir);
+    await after.catalog.close();
+    assertEquals(after.first, before.first);
+    assertMatch(after.warnings.join(), /last known timeouts/);
+  },
+);

@@ -39,7 +39,10 @@ echo "NFS: ready"
   }
 });
 
-/** Returns a function that lists the messages of one run at the default log level. */
+/**
+ * Returns a function that simulates one agent action and lists the messages that it logs at the
+ * default log level.
+ */
 function logOf(agent = "ocf:test:db") {
   const log = new AgentLog();
   return (action: AgentAction, status: number, output: string, minute = 0): readonly string[] =>
@@ -51,7 +54,7 @@ function logOf(agent = "ocf:test:db") {
       .map(({ level, text }) => level + text.slice(text.indexOf(":")));
 }
 
-Deno.test("a healthy monitor logs each warning once an hour, and a failed one all lines", () => {
+Deno.test("a successful monitor logs each agent warning once an hour, and a failed monitor logs all agent output", () => {
   const run = logOf();
   const output = (lag: number): string => `INFO: checking\nplain\nWARNING: lag ${lag}`;
   assertEquals(run("monitor", 0, output(1)), ["warning: lag 1"]);
@@ -64,7 +67,7 @@ Deno.test("a healthy monitor logs each warning once an hour, and a failed one al
   ]);
 });
 
-Deno.test("an exceeded rate limit is reported once, and monitors have a separate limit", () => {
+Deno.test("exceeding the rate limit for agent output is reported once, and monitors have a separate limit", () => {
   const run = logOf();
   const flood = Array.from({ length: 300 }, (_, n) => `ERROR: x${"y".repeat(n)}`).join("\n");
   assertEquals(run("monitor", 0, flood).length, 21);
@@ -73,7 +76,7 @@ Deno.test("an exceeded rate limit is reported once, and monitors have a separate
   assertEquals(run("stop", 0, "done", 5), ["info: done"]);
 });
 
-Deno.test("hb's own agents log only the problems of a successful start", () => {
+Deno.test("built-in agents log no output for a probe, and log the output of a successful start as a warning", () => {
   assertEquals(logOf("systemd:db")("probe", 0, "ActiveState=active"), []);
   assertEquals(logOf("hb:vip")("probe", 7, "not assigned"), []);
   assertEquals(logOf("hb:vip")("start", 0, "no route"), ["warning: no route"]);

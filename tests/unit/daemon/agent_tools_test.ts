@@ -1,4 +1,7 @@
-/** The agents' tools directory on file systems that are mounted noexec. */
+/**
+ * Tests the installation of the tools that resource agents call (crm_attribute and others) on file
+ * systems that are mounted noexec.
+ */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { makeAgentTools, testAgentTools } from "../../../src/daemon/agent/tools.ts";
 
@@ -34,7 +37,7 @@ Deno.test("agent tools run if the runtime directory is mounted noexec", async ()
   assertEquals(output, "called crm_master\ncalled crm_node\n");
 });
 
-Deno.test("agent tools use the fallback directory only if they need it", async () => {
+Deno.test("agent tools are not installed in the fallback directory if the runtime directory allows execution", async () => {
   assertEquals(await withMounts("exec", "exec", "run/bin/crm_mon; ls -A usr"), "called crm_mon\n");
 });
 

@@ -1,4 +1,7 @@
-/** Periodic checks on a file system that does not respond. Each access would occupy a thread. */
+/**
+ * Tests periodic checks on a file system that hangs. They must share one pending file access,
+ * because each blocked access occupies a thread.
+ */
 import { assertEquals } from "@std/assert";
 import { checkFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
 import { verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";

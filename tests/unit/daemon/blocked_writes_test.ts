@@ -1,4 +1,7 @@
-/** A log reader or disk that stalls must block neither the daemon, nor its exit, nor its restart. */
+/**
+ * Tests that a stalled log reader or disk does not block the daemon while it runs, exits or
+ * restarts.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { within } from "../../../src/host/system/time_limit.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
@@ -15,7 +18,7 @@ logger.close();
 openLogger({ level: "debug" }, "n1").error("last line");
 Deno.exit(70);`;
 
-Deno.test("an unread standard error blocks neither a log change nor the exit", async () => {
+Deno.test("a standard error pipe that is never read blocks neither reopening the logger nor exiting", async () => {
   const args = ["eval", FLOOD_AND_REOPEN];
   const child = new Deno.Command(Deno.execPath(), { args, stderr: "piped" }).spawn();
   const status = await within(PATIENCE, child.status);
@@ -24,7 +27,7 @@ Deno.test("an unread standard error blocks neither a log change nor the exit", a
   assertEquals(status?.code, 70);
 });
 
-Deno.test("a restart does not wait for a stalled write of the generation", async () => {
+Deno.test("a daemon restart does not wait for a stalled write of the generation file", async () => {
   const directory = await Deno.makeTempDir();
   const [fifo, copies] = [`${directory}/generation.new`, `${directory}/copies`];
   await Deno.mkdir(copies);

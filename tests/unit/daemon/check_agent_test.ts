@@ -10,9 +10,12 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
 interface CheckFixture {
-  /** Runs one action. Returns the engine's verdict and its reason. */
+  /**
+   * Runs one action of the check agent. Returns the result as the engine interprets it, followed by
+   * the reason, for example "failed command is missing".
+   */
   readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
-  /** Returns every value that the attribute has had, separated by spaces. */
+  /** Returns every value that the check has given its node attribute, separated by spaces. */
   readonly told: () => string;
   readonly dir: string;
 }
@@ -125,7 +128,7 @@ Deno.test("a check continues from the state file of the previous release", async
   });
 });
 
-Deno.test("init_fail requires rise successes, and an unknown user fails the start", async () => {
+Deno.test("with init_fail a check passes only after `rise` successes, and a check with an unknown user fails to start", async () => {
   await withCheck(async ({ act, told }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);
@@ -135,7 +138,7 @@ Deno.test("init_fail requires rise successes, and an unknown user fails the star
   });
 });
 
-Deno.test("a tracked file sets a score, or with weight 0 passes only if it contains 0", async () => {
+Deno.test("a check of a tracked file turns the file's number into a score, or with weight 0 passes only if that number is 0", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);
@@ -153,7 +156,9 @@ Deno.test("a tracked file sets a score, or with weight 0 passes only if it conta
   });
 });
 
-Deno.test("default_user applies only if it exists", { ignore: Deno.uid() !== 0 }, async () => {
+Deno.test("a check runs as default_user only if that user exists and `user` is not set", {
+  ignore: Deno.uid() !== 0,
+}, async () => {
   await withCheck(async ({ act, told }) => {
     const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
     await act("start", { ...runsAs("daemon"), default_user: "daemon" });

@@ -30,11 +30,13 @@ export type ChildCommand =
     readonly before?: Record<string, string>;
   }
   | {
-    /** Runs the action on many resources concurrently. */
+    /** Runs the action concurrently on one virtual IP resource for each element of `all`. */
     readonly kind: "vips";
     readonly action: AgentAction;
     readonly all: readonly Record<string, string>[];
-    /** The index of an operation that is cancelled immediately. */
+    /**
+     * The index in `all` of a resource whose operation is cancelled immediately after it starts.
+     */
     readonly cancel?: number;
   }
   | { readonly kind: "links"; readonly links: readonly LinkConfig[]; readonly self: NodeName }

@@ -25,7 +25,7 @@ Deno.test("revisions survive a restart and only their owner can read them", asyn
   assertEquals([modes, rig.warnings], [[0o700, 0o600], []]);
 });
 
-Deno.test("a repeated revision updates its metadata, and a conflicting one is added", async () => {
+Deno.test("recording a configuration revision again updates its metadata, but a different text with the same number is added separately", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   history.record(revisionOf(1), "a");
@@ -46,7 +46,7 @@ Deno.test("the history is bounded by count and size, but keeps the latest revisi
   assertEquals([...Deno.readDirSync(rig.directory)].length, 1);
 });
 
-Deno.test("a failed write is logged, and the revision is saved with the next one", async () => {
+Deno.test("a failed write of a configuration revision is logged, and is retried when the next revision is saved", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   Deno.mkdirSync(`${rig.directory}/2.json.new/obstacle`, { recursive: true });

@@ -29,7 +29,7 @@ Deno.test("the oldest idle connection is evicted when the total limit is exceede
   assertEquals(gone, ["a", "b"]);
 });
 
-Deno.test("a connection is not evicted while it is served, and a new one is rejected if all are served", () => {
+Deno.test("a connection with a request in progress is not evicted, and a new connection is rejected if all are busy", () => {
   const { clients, gone, come } = limitedConnections(2, 2);
   const [a, b] = [come("a"), come("b")];
   clients.markBusy(a.client);

@@ -123,7 +123,7 @@ print(s.recv(100))`;
     await server.close();
   }));
 
-Deno.test("one user's idle connections do not keep another user out", () =>
+Deno.test("many idle connections to the control socket do not block a new request", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const server = await open(path, app.fetch);
@@ -193,7 +193,7 @@ Deno.test("the response parser returns null if the response is truncated or not 
   assertEquals((await readBytewise("HTTP/1.1 200 OK\r\n\r\nto the end"))?.body, "to the end");
 });
 
-Deno.test("readAnswer joins a character that is split between reads", async () => {
+Deno.test("parseHttpResponse decodes a UTF-8 character that is split between reads", async () => {
   const chunked =
     "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\n…\r\n1\r\n!\r\n0\r\n\r\n";
   assertEquals(await readBytewise(chunked), { status: 200, body: "…!" });
@@ -230,7 +230,7 @@ Deno.test("a status port that is in use is reported once, and another port can b
   assertEquals(endpoint.address(), null);
 });
 
-Deno.test("the status port accepts only known Host names, and accepts this host despite the allow list", async () => {
+Deno.test("the status port accepts only known Host headers, and accepts local clients that are not in the allow list", async () => {
   const endpoint = new StatusEndpoint(app.fetch, (problem) => assertEquals(problem, ""));
   const listen = { hostname: "0.0.0.0", port: 0 };
   await endpoint.configure({ listen, hosts: ["Status.Example.org"], allow: ["192.0.2.0/24"] }, [

@@ -12,7 +12,7 @@ import {
 } from "./daemon_sandbox.ts";
 
 daemonTest(
-  "the daemon starts its resource, records a command's user, and stops the resource on SIGTERM",
+  "the daemon starts its resource, logs which user sent a command, and stops the resource on SIGTERM",
   async (sandbox) => {
     const child = sandbox.start();
     await sandbox.until("the resource runs", isDummyActive);
@@ -144,13 +144,16 @@ daemonTest(
   },
 );
 
-daemonTest("the status warns about a changed file until it is reloaded", async (sandbox) => {
-  const child = sandbox.start();
-  const isWarned = (status: StatusDocument) =>
-    /file not loaded on n1/.test(nagiosResultOf(status).line);
-  assert(!isWarned(await sandbox.until("the resource runs", isDummyActive)));
-  await sandbox.write(`${SINGLE_NODE_CONFIG}# A change.\n`);
-  assertEquals(nagiosResultOf(await sandbox.until("the status warns", isWarned)).code, 1);
-  child.kill("SIGHUP");
-  await sandbox.until("the warning ends", (status) => !isWarned(status));
-});
+daemonTest(
+  "the status warns about an edited cluster.toml until it is reloaded",
+  async (sandbox) => {
+    const child = sandbox.start();
+    const isWarned = (status: StatusDocument) =>
+      /file not loaded on n1/.test(nagiosResultOf(status).line);
+    assert(!isWarned(await sandbox.until("the resource runs", isDummyActive)));
+    await sandbox.write(`${SINGLE_NODE_CONFIG}# A change.\n`);
+    assertEquals(nagiosResultOf(await sandbox.until("the status warns", isWarned)).code, 1);
+    child.kill("SIGHUP");
+    await sandbox.until("the warning ends", (status) => !isWarned(status));
+  },
+);

@@ -13,10 +13,13 @@ import type {
   Snapshot,
 } from "../../../src/engine/node/mod.ts";
 
-/** Runs a Driver with a fake engine and a manual clock, and logs every step and effect. */
+/**
+ * Runs a Driver with a fake engine and a manual clock, and logs every engine input and every
+ * executed effect.
+ */
 class DriverFixture {
   time = 0;
-  /** The time at which the fake engine requests its next wake. */
+  /** The time at which the fake engine's next timer is due. */
   deadline = 1000;
   readonly log: string[] = [];
   /** Datagrams that have arrived in the kernel but have not been read yet. */
@@ -70,7 +73,7 @@ class DriverFixture {
     this.driver = new Driver(engine, world);
   }
 
-  /** Starts the driver and removes its first wake from the log. */
+  /** Starts the driver, and clears the log so that tests do not see the initial wake input. */
   begin(): this {
     this.driver.start();
     this.log.length = 0;
@@ -92,7 +95,7 @@ const datagram: Input = { kind: "datagram", link: "l" as never, bytes: new Uint8
 const queueIsIdle = (): Promise<void> =>
   new Promise((resolve) => workQueue.add("background", resolve));
 
-Deno.test("1,000 results take four steps in order, and a due heartbeat leaves between them", () =>
+Deno.test("1,000 results reach the engine in order in four batches, and an engine timer that is due runs between the batches", () =>
   withDriver(async (fixture) => {
     const results = Array.from(
       { length: 1000 },
@@ -109,7 +112,7 @@ Deno.test("1,000 results take four steps in order, and a due heartbeat leaves be
     assertEquals(received, results);
   }));
 
-Deno.test("the effects of one step share one snapshot", () =>
+Deno.test("the driver reuses one snapshot until the engine processes its next input", () =>
   withDriver(({ driver }) => {
     const first = driver.snapshotOfStep();
     assert(driver.snapshotOfStep() === first);
@@ -131,7 +134,7 @@ Deno.test("effects are executed in the order that the engine returns them", () =
     assertEquals(fixture.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
   }));
 
-Deno.test("an input that arrives before the start is processed after the first wake", () => {
+Deno.test("an input that arrives before the driver starts is processed after the engine's first wake input", () => {
   const { driver, log } = new DriverFixture();
   driver.turn(datagram);
   assertEquals(log, []);
@@ -140,7 +143,7 @@ Deno.test("an input that arrives before the start is processed after the first w
   driver.stop();
 });
 
-Deno.test("an overdue engine is woken before it receives datagrams", () =>
+Deno.test("an engine whose deadline has passed receives a wake input before any datagram", () =>
   withDriver((fixture) => {
     fixture.driver.turn(datagram);
     fixture.time = 60_000;
@@ -149,7 +152,7 @@ Deno.test("an overdue engine is woken before it receives datagrams", () =>
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
-Deno.test("a late wake delivers the datagrams that are queued in the kernel", () =>
+Deno.test("a late wake input passes the engine the datagrams that are queued in the kernel", () =>
   withDriver((fixture) => {
     const heard: unknown[] = [];
     fixture.answers = (input) => {
@@ -179,8 +182,9 @@ Deno.test("a datagram that was prepared before a stall is not sent after it", ()
   }));
 
 /**
- * Simulates a stall of one minute between a step and its effects `before`. The wake after the stall
- * returns the effects `woken`.
+ * Simulates a daemon stall of one minute after the engine has returned the effects `before`, but
+ * before the driver executes them. The engine answers the wake input after the stall with the
+ * effects `woken`.
  */
 const stallBeforeEffects = (
   fixture: DriverFixture,
@@ -198,7 +202,7 @@ const stallBeforeEffects = (
 
 const operation = (id: number) => ({ id }) as Operation & FenceOperation;
 
-Deno.test("after a stall, an agent does not run if the engine's next wake cancels it", () =>
+Deno.test("after a daemon stall, a pending agent operation does not run if the engine then cancels it", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },
@@ -214,7 +218,7 @@ Deno.test("after a stall, an agent does not run if the engine's next wake cancel
     ]);
   }));
 
-Deno.test("after a stall, the pending fencing and watchdog feed are dropped", () =>
+Deno.test("after a daemon stall, the fencing and the watchdog feed that were requested before it are dropped", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },
@@ -253,7 +257,7 @@ Deno.test("a stall between two effects is detected before the second is executed
     assertEquals(fixture.log, ["0 datagram", "feed", "cancel 7", "60000 wake"]);
   }));
 
-Deno.test("an input that arrives during a step is processed after that step", () =>
+Deno.test("an input that arrives while the engine processes another input is processed afterwards", () =>
   withDriver((fixture) => {
     fixture.answers = (input) => {
       if (input.kind === "wake") {
@@ -306,7 +310,7 @@ Deno.test("an exception in the engine stops the driver immediately", () =>
     assertEquals(fixture.log, ["0 wake", "crash two holders"]);
   }));
 
-Deno.test("after the exit no more steps run, and pending requests are rejected", () =>
+Deno.test("after the exit effect the engine receives no more inputs, and pending requests are rejected", () =>
   withDriver(async (fixture) => {
     const move = { kind: "move", unit: "web" as never, to: null } as const;
     const answer = fixture.driver.request(move, null);
@@ -335,7 +339,7 @@ Deno.test("the timer wakes the engine at each successive deadline", () =>
     assert(fixture.log.length >= 4);
   }));
 
-Deno.test("a stall drops neither a ping nor a readiness verification", () =>
+Deno.test("a daemon stall drops neither a pending ping nor a pending check that resources could start", () =>
   withDriver((fixture) => {
     stallBeforeEffects(fixture, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);

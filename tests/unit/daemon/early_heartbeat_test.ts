@@ -22,14 +22,18 @@ const SECRET = "00112233445566778899aabbccddeeff";
 
 interface Scene {
   readonly room: string;
-  /** Returns true if a daemon that starts with these options may send an early heartbeat. */
+  /**
+   * Returns true if a daemon that starts with these options may send a heartbeat before it has
+   * parsed its configuration.
+   */
   readonly speaks: (options?: { node?: string; version?: string; config?: string }) => boolean;
   readonly lease: (generation: number | null, boot?: string) => void;
 }
 
 /**
- * Sets up the files of a daemon with generation WALL that wrote its restart hint and was then
- * killed.
+ * Sets up the files that a killed daemon with the generation `WALL` leaves behind. They include its
+ * restart hint, the file that lets the next daemon send a heartbeat before parsing the
+ * configuration.
  */
 async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();
@@ -72,7 +76,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("after a kill, one early heartbeat is allowed, with the reserved generation and the first key", () =>
+Deno.test("a daemon restarted after a kill may send one early heartbeat, with the generation that its predecessor reserved and the first key", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({
@@ -120,7 +124,7 @@ Deno.test("no early heartbeat is sent if the node name, version or configuration
   }
 });
 
-Deno.test("no early heartbeat is sent while another daemon locks the state directory, and the hint is kept", () =>
+Deno.test("no early heartbeat is sent while another daemon locks the state directory, but one is allowed after the lock is released", () =>
   afterKill(({ room, speaks }) => {
     const other = lockDirectory(`${room}/state`);
     assert(other.ok);

@@ -1,4 +1,7 @@
-/** Node entries on the disk are trusted only if the last write of the state succeeded. */
+/**
+ * Tests that the saved records of nodes (their generation and how it ended) are trusted only if the
+ * last write of state.json succeeded.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { openState } from "../../../src/daemon/state/state.ts";
 import { nodeName } from "../../../src/model/mod.ts";
@@ -17,11 +20,14 @@ const stateOf = (nodes: SavedState["nodes"]): SavedState => ({
   nodes,
 });
 
-Deno.test("a failed write invalidates the saved node entries until the next successful one", async () => {
+Deno.test("a failed write of state.json invalidates the saved records of nodes until the next successful write", async () => {
   const directory = await Deno.makeTempDir();
   const left = { [N1]: { generation: 5, ending: "left" } } as const;
   const returned = { [N1]: { generation: 6 } };
-  /** Returns the entries that the daemon read, and whether it saved the new ones. */
+  /**
+   * Simulates one run of the daemon that tries to save `nodes`. Returns the node records that it
+   * loaded at startup, and whether the save succeeded.
+   */
   const runDaemon = async (nodes: SavedState["nodes"]) => {
     const opened = await openState(directory, Date.now());
     assert(opened.ok);

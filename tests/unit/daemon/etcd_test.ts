@@ -1,4 +1,6 @@
-/** Tests the arbiter's store against a real etcd from the package etcd-server. */
+/**
+ * Tests `EtcdStore`, the arbiter's etcd client, against a real etcd from the package etcd-server.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
@@ -57,7 +59,7 @@ function failureReason(answer: ArbiterAnswer): string {
   return answer.why;
 }
 
-/** No request times out and no lease expires during a test. */
+/** Timeouts so long that no request times out and no etcd lease expires during a test. */
 const LONG_TIMEOUTS: Partial<ArbiterConfig> = { timeout: 30_000, ttl: 600_000 };
 
 const ENABLE_AUTH = ["user add root:rootword", "user grant-role root root", "auth enable"];
@@ -121,7 +123,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the store reports keys that were written or deleted manually",
+  "EtcdStore reports etcd keys that were written or deleted manually",
   () =>
     withStore(async (store, etcd) => {
       const { revision } = assertHeld(await store.ask(acquire()));
@@ -169,7 +171,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the store keeps working if one of three members is paused or killed, but not if two are killed",
+  "EtcdStore keeps working if one of three etcd members is paused or killed, but not if two are killed",
   () =>
     withStore(async (store, etcd) => {
       const { lease, revision } = assertHeld(await store.ask(acquire()));
@@ -191,7 +193,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a partitioned etcd leader cannot renew the vote, although it answers lease keepalives",
+  "the arbiter's vote cannot be renewed through a partitioned etcd leader, although that leader answers lease keepalives",
   () =>
     withStore(async (store, etcd) => {
       const { lease, revision } = assertHeld(await store.ask(acquire()));
@@ -209,7 +211,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the store authenticates with a password, and gets a new token after etcd restarts",
+  "EtcdStore authenticates with a password, and gets a new token after etcd restarts",
   async () => {
     const directory = await Deno.makeTempDir();
     await Deno.writeTextFile(`${directory}/password`, "sécret\n");
@@ -250,7 +252,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the store connects with mutual TLS, and reports certificate problems",
+  "EtcdStore connects with mutual TLS, and reports certificate problems",
   async () => {
     const directory = await Deno.makeTempDir();
     try {
@@ -281,7 +283,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the write check and a lost race leave no revision and no lease",
+  "neither a write permission check nor a failed attempt to acquire the vote leaves a new revision or lease in etcd",
   () =>
     withStore(async (store, etcd) => {
       const request = { ...acquire(), keep: 600_000 };
@@ -319,30 +321,35 @@ etcdTest("a full etcd is reported as not writable until its alarm is cleared", a
   }
 });
 
-etcdTest("the write check requires permission to write both keys", async () => {
-  await using etcd = await EtcdMembers.start(1, null, ["--bcrypt-cost=4"]);
-  const passwordFile = await Deno.makeTempFile();
-  await Deno.writeTextFile(passwordFile, "secret");
-  await administer(
-    etcd,
-    "user add hb:secret",
-    "role add hb",
-    "role grant-permission --prefix hb read /",
-    ...["/a", "/b/turn", "/c", "/c/turn"].map((key) => `role grant-permission hb write ${key}`),
-    "user grant-role hb hb",
-    ...ENABLE_AUTH,
-  );
-  for (const key of ["/a", "/b", "/c"]) {
-    const user = { username: "hb", passwordFile };
-    const store = new EtcdStore(arbiterConfig(etcd.endpoints, { ...LONG_TIMEOUTS, ...user, key }));
-    const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
-    assertEquals(await store.checkWrite(), { problem });
-    if (problem !== null) assertEquals(failureReason(await store.ask(acquire())), problem);
-    await store.close();
-  }
-  assertEquals(await administer(etcd, "--user=root:rootword lease list"), "found 0 leases\n");
-  await Deno.remove(passwordFile);
-});
+etcdTest(
+  "the arbiter's write check passes only if the etcd user may write both the vote key and its /turn key",
+  async () => {
+    await using etcd = await EtcdMembers.start(1, null, ["--bcrypt-cost=4"]);
+    const passwordFile = await Deno.makeTempFile();
+    await Deno.writeTextFile(passwordFile, "secret");
+    await administer(
+      etcd,
+      "user add hb:secret",
+      "role add hb",
+      "role grant-permission --prefix hb read /",
+      ...["/a", "/b/turn", "/c", "/c/turn"].map((key) => `role grant-permission hb write ${key}`),
+      "user grant-role hb hb",
+      ...ENABLE_AUTH,
+    );
+    for (const key of ["/a", "/b", "/c"]) {
+      const user = { username: "hb", passwordFile };
+      const store = new EtcdStore(
+        arbiterConfig(etcd.endpoints, { ...LONG_TIMEOUTS, ...user, key }),
+      );
+      const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
+      assertEquals(await store.checkWrite(), { problem });
+      if (problem !== null) assertEquals(failureReason(await store.ask(acquire())), problem);
+      await store.close();
+    }
+    assertEquals(await administer(etcd, "--user=root:rootword lease list"), "found 0 leases\n");
+    await Deno.remove(passwordFile);
+  },
+);
 
 etcdTest("the error names a disabled gRPC gateway as the cause", async () => {
   await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
@@ -351,7 +358,7 @@ etcdTest("the error names a disabled gRPC gateway as the cause", async () => {
   await store.close();
 });
 
-Deno.test("the store rejects invalid, endless and redirected responses", async () => {
+Deno.test("EtcdStore rejects invalid, endless and redirected responses", async () => {
   let reply = (): Response => new Response("<html>It works!</html>");
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
   const store = new EtcdStore(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));

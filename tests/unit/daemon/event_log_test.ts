@@ -44,7 +44,7 @@ Deno.test("a write failure is reported once, and the events remain in memory", a
   assertEquals([warnings.length, log.list().length], [1, 2]);
 });
 
-Deno.test("the tail of the history includes the events that could not be written", async () => {
+Deno.test("the tail of the event log includes the events that could not be written to disk", async () => {
   const log = new EventLog("/nowhere", nodeName("n1"), () => {});
   log.add({ kind: "left" }, 1);
   const { lines } = await log.tail();
@@ -53,7 +53,7 @@ Deno.test("the tail of the history includes the events that could not be written
 });
 
 Deno.test(
-  "the tail spans both files, has each line once, and reports a truncation",
+  "the tail of the event log spans the current and the rotated file, has each line once, and reports if it is truncated",
   OPEN,
   async () => {
     const directory = await Deno.makeTempDir();

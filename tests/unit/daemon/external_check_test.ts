@@ -1,4 +1,7 @@
-/** External health checks on two real engines, with scripted check results. */
+/**
+ * Tests external health checks, in which a standby node checks a resource through its virtual IP.
+ * Two real engines receive scripted check results.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
 import { ExternalCheckRounds } from "../../../src/daemon/checks/external/rounds.ts";
@@ -57,7 +60,9 @@ class Pair {
     ).map(({ node, task, rc }) => `${node} ${task} ${rc}`);
   }
 
-  /** Runs rounds with these results on n1 and n2. */
+  /**
+   * Runs `count` rounds of health checks. The first result is returned on n1 and the second on n2.
+   */
   async run(count: number, ...results: readonly CheckResult[]): Promise<void> {
     this.#results = results;
     for (let round = 0; round < count; round += 1) {
@@ -67,7 +72,7 @@ class Pair {
   }
 }
 
-Deno.test("a blocked port warns on every node, alerts once and moves nothing", async () => {
+Deno.test("a port that only the active node can reach causes a warning on every node, one alert and no failover", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   for (const name of [n1, n2]) {
@@ -96,7 +101,7 @@ Deno.test("a blocked port warns on every node, alerts once and moves nothing", a
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("an outage, a stalled standby and brief failures cause no warning", async () => {
+Deno.test("external checks cause no alert if they fail on both nodes, the standby stalls, or failures are brief", async () => {
   const pair = new Pair();
   await pair.run(8, FAILED, FAILED);
   await pair.run(1, PASSED, FAILED);
@@ -108,7 +113,7 @@ Deno.test("an outage, a stalled standby and brief failures cause no warning", as
   assertEquals(pair.alerts, []);
 });
 
-Deno.test("a move ends the warning and does not pass it to the new node", async () => {
+Deno.test("moving a resource clears its external check warning, and the new active node does not inherit it", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   assertEquals(pair.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
@@ -130,7 +135,7 @@ Deno.test("maintenance suspends external checks", async () => {
   }
 });
 
-Deno.test("only a check that names a virtual IP runs externally", () => {
+Deno.test("a health check runs from other nodes only if its target is a virtual IP", () => {
   const ports = (check: string): readonly number[] =>
     externalTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
   assertEquals(ports('http = "https://10.0.0.9/"'), [443]);
@@ -139,7 +144,7 @@ Deno.test("only a check that names a virtual IP runs externally", () => {
   assertEquals(ports('command = ["/bin/ping", "10.0.0.9"]'), []);
 });
 
-Deno.test("the advice names the interface's zone and only the missing rules", async () => {
+Deno.test("the firewall advice names the interface's firewalld zone and adds only the missing rules", async () => {
   const zones =
     "public\n  ports: 25/tcp\ndmz\n  interfaces: eth1\n  services: http\n  ports: 25/udp";
   const firewall = await readFirewall({

@@ -1,4 +1,4 @@
-/** A failed health check, from the real attempt to the status and the alert agent. */
+/** Tests how a health check that really fails appears in the status and reaches an alert agent. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Alerts } from "../../../src/daemon/alert/alerts.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
@@ -15,7 +15,10 @@ import {
 } from "../views/status/documents.ts";
 import { eventually } from "../../support/eventually.ts";
 
-/** The resource's monitor has an interval of 10 s. */
+/**
+ * Returns an executor whose resource `a` has just failed a health check. The check's interval is 2
+ * s, and the monitor's is 10 s.
+ */
 async function failed(): Promise<ExecutorRig> {
   const check = {
     command: ["false", "hunter2"],
@@ -29,7 +32,7 @@ async function failed(): Promise<ExecutorRig> {
   return rig.end({ kind: "exited", status: 0, output: "", notes: [], checkResult });
 }
 
-Deno.test("the failed action of a health check has the check's own interval", async () => {
+Deno.test("the status shows a failed health check with the check's interval, not the monitor's", async () => {
   const { lastFailure } = (await failed()).of("a");
   const units = [unit([resource("a", "lsb:a", [reportOnNode(n1, "failed", { lastFailure })])])];
   assertStringIncludes(

@@ -102,7 +102,7 @@ const power = async (dir: string): Promise<string> =>
 const failureReason = (outcome: FenceOutcome): string =>
   outcome.kind === "failed" ? outcome.why : `it was ${outcome.kind}`;
 
-/** The kernel may take a moment to deliver SIGKILL. */
+/** Waits until the process is dead, because the kernel may take a moment to deliver SIGKILL. */
 const untilDead = (pid: number): Promise<unknown> =>
   until("the child is dead", 5000, () => !isAlive(pid));
 

@@ -1,4 +1,7 @@
-/** Staging and installing cluster.toml in a real directory. */
+/**
+ * Tests writing a new cluster.toml to a temporary copy (staging) and then installing it, in a real
+ * directory.
+ */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../../src/config/mod.ts";
 import { runFileTask } from "../../../src/daemon/core/file_task.ts";
@@ -23,22 +26,25 @@ function test(name: string, run: (path: string, files: () => unknown) => Promise
   });
 }
 
-test("a discarded change leaves no file", async (path, files) => {
+test("discarding a staged cluster.toml removes the staged copy", async (path, files) => {
   await runFileTask(STAGE, path, LOADER);
   assertEquals(files(), { f: "old", "f.staged": "new" });
   await runFileTask({ action: "discard" }, path, LOADER);
   assertEquals(files(), { f: "old" });
 });
 
-test("an installation keeps a backup, the mode and a symbolic link", async (path, files) => {
-  await Deno.chmod(path, 0o640);
-  await Deno.symlink(path, `${path}-link`);
-  assertEquals((await runFileTask(INSTALL, `${path}-link`, LOADER)).problem, null);
-  assertEquals(files(), { f: "new", "f-link": "new", "f.old": "old" });
-  assertEquals((await Deno.stat(path)).mode! & 0o777, 0o640);
-});
+test(
+  "installing a new cluster.toml creates a backup, and preserves the file mode and a symbolic link",
+  async (path, files) => {
+    await Deno.chmod(path, 0o640);
+    await Deno.symlink(path, `${path}-link`);
+    assertEquals((await runFileTask(INSTALL, `${path}-link`, LOADER)).problem, null);
+    assertEquals(files(), { f: "new", "f-link": "new", "f.old": "old" });
+    assertEquals((await Deno.stat(path)).mode! & 0o777, 0o640);
+  },
+);
 
-test("an edit before or during the installation is kept", async (path) => {
+test("a manual edit of cluster.toml before or during the installation of a new version is not overwritten", async (path) => {
   const validate = () => Deno.writeTextFile(path, "edited").then(() => null);
   for (const loader of [{ ...LOADER, validate }, LOADER]) {
     assertStringIncludes((await runFileTask(INSTALL, path, loader)).problem ?? "", "manual edit");
@@ -46,7 +52,7 @@ test("an edit before or during the installation is kept", async (path) => {
   }
 });
 
-test("a failed reload restores the file", async (path) => {
+test("a failed reload restores the previous cluster.toml", async (path) => {
   const loader = { ...LOADER, reload: () => Promise.resolve("refused") };
   assertEquals((await runFileTask(INSTALL, path, loader)).problem, "refused");
   assertEquals(await Deno.readTextFile(path), "old");

@@ -3,8 +3,8 @@ import { FLOOD_CHECK_INTERVAL, FloodGuard } from "../../../src/daemon/link/flood
 import { instant } from "../../../src/model/mod.ts";
 
 /**
- * Returns how many simultaneous foreign datagrams trigger flood detection, or null if 10,000 do
- * not.
+ * Returns how many simultaneous datagrams from a non-peer address trigger flood detection, or null
+ * if 10,000 do not.
  */
 function floodOf(guard: FloodGuard, at: number): number | null {
   for (let count = 1; count <= 10_000; count += 1) {
@@ -13,7 +13,7 @@ function floodOf(guard: FloodGuard, at: number): number | null {
   return null;
 }
 
-Deno.test("1,000 foreign datagrams in one second are a flood, but 500 per second are not", () => {
+Deno.test("1,000 datagrams from a non-peer in one second are a flood, but 500 per second are not", () => {
   const guard = new FloodGuard(["10.0.0.1"]);
   for (let at = 0; at < 10_000; at += 2) {
     assertEquals(guard.note("10.0.0.9", false, instant(at)), false);

@@ -12,8 +12,8 @@ const SAVED = Deno.readTextFileSync(new URL("saved/state.json.format1", import.m
 const NEWER = SAVED.replace('"format": 1,', '"format": 2, "readableFrom": 1,');
 
 /**
- * Replaces one number in the file with a huge one. An accepted counter must still be safe to
- * increment.
+ * Generates copies of the saved state file with one number replaced by a huge one. If the daemon
+ * accepts such a counter, it must still be safe to increment.
  */
 const otherNumber = fc.record({
   at: fc.constantFrom(...[...SAVED.matchAll(/: (\d+)/g)].map(({ index }) => index)),
@@ -34,7 +34,7 @@ const generations = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 80n }).map((number) => `${number}\n`),
 );
 
-Deno.test("any state file is either loaded, or preserved and reported", async () => {
+Deno.test("any mutated state file is either loaded, or left on disk and reported as unusable", async () => {
   let used = 0;
   await fc.assert(
     fc.asyncProperty(texts, generations, async (text, stored) => {
@@ -71,7 +71,7 @@ async function filesIn(directory: string): Promise<readonly (readonly [string, s
   return found;
 }
 
-Deno.test("an accepted state has counters within their bounds, and survives a round trip", () => {
+Deno.test("a mutated state file that is accepted has counters within their bounds, and is unchanged after it is printed and parsed again", () => {
   let good = 0;
   fc.assert(
     fc.property(texts, (text) => {

@@ -54,7 +54,7 @@ Deno.test("gratuitous ARP is sent again when the interface regains its carrier o
   const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };
   let [place, isAssigned] = [ETH0, true];
   const after = async (card: Partial<NetworkInterface>) => {
-    // Cancel pending repeats, which would add to the count.
+    // Cancel the scheduled repeats of the gratuitous ARP, which would add to `sentCount`.
     announcer.stop(address);
     if (isAssigned) announcer.found({ ...address, place }, refresh);
     sentCount = 0;

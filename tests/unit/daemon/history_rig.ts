@@ -22,7 +22,7 @@ export class HistoryRig {
   readonly directory: string = `${this.state}/config-history`;
   readonly warnings: string[] = [];
 
-  /** Each call simulates a new daemon. */
+  /** Opens the configuration history from the disk, as a restarted daemon would. */
   open(limits?: { readonly revisions: number; readonly bytes: number }): ConfigHistory {
     return new ConfigHistory(this.state, "/c.toml", (text) => this.warnings.push(text), limits);
   }

@@ -3,7 +3,8 @@ import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.
 import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
-// The executable of 0af3ec1 wrote these files after `hb standby n1`.
+// hb at commit 0af3ec1 wrote the imported `config`, `state` and `generation` files after `hb
+// standby n1`.
 import config from "../../system/upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
 import generation from "../../system/upgrade/state_0af3ec1/generation.txt" with { type: "text" };
 import state from "../../system/upgrade/state_0af3ec1/state.json.txt" with { type: "text" };
@@ -61,7 +62,7 @@ class Host {
   }
 }
 
-Deno.test("only the instance that wrote the legacy state directory opens it", async () => {
+Deno.test("of several hb instances on a host, only the one that wrote the legacy state directory opens it", async () => {
   for (const web of [WEB, EDITED]) {
     for (const db of [WEB.replace("web", "db"), WEB.replace("n2", "n3")]) {
       using host = new Host({ web, db });
@@ -72,14 +73,14 @@ Deno.test("only the instance that wrote the legacy state directory opens it", as
   }
 });
 
-Deno.test("an instance keeps the state with an invalid file and after a systemd upgrade", async () => {
+Deno.test("an hb instance keeps its legacy state directory after its configuration becomes invalid and systemd is upgraded", async () => {
   using host = new Host({ web: WEB, copy: WEB });
   assert(await host.inherits("web"));
   host.write("etc", "web.toml", "[");
   assertEquals([await host.inherits("web", false), await host.inherits("copy")], [true, false]);
 });
 
-Deno.test("an instance does not open state that may belong to hb.service", async () => {
+Deno.test("a named hb instance does not open a legacy state directory that may belong to hb.service", async () => {
   using host = new Host({ cluster: WEB, web: EDITED });
   assertEquals([await host.inherits("web"), host.log], [false, []]);
   using ambiguous = new Host({ cluster: EDITED, web: EDITED });
@@ -87,7 +88,7 @@ Deno.test("an instance does not open state that may belong to hb.service", async
   assertMatch(ambiguous.log.join(), /Ambiguous state directory.*cluster\.toml/);
 });
 
-Deno.test("an instance with a newer systemd, or with its own state, keeps its directory", async () => {
+Deno.test("an hb instance ignores the legacy state directory if systemd is new enough or the instance already has its own state", async () => {
   using host = new Host({ web: WEB });
   assertEquals([await host.inherits("web", false), await host.inherits("web")], [false, false]);
 });

@@ -152,7 +152,7 @@ linksTest(
 );
 
 linksTest(
-  "during an IPv4 or IPv6 flood, the kernel drops foreign datagrams and delivers those of peers",
+  "during an IPv4 or IPv6 flood, the kernel drops datagrams from non-peers and delivers those from peers",
   GROUPS,
   async ({ spaces, one, two }) => {
     await spaces.sh([
@@ -296,7 +296,7 @@ linksTest(
   },
 );
 
-Deno.test("a link state from before the first listener is reported once, to that listener", async () => {
+Deno.test("a link state change that occurs before any listener is registered is reported once, to the first listener", async () => {
   const links = new Links();
   links.configure([bcast("nowhere0")], ONE);
   const states: string[] = [];
@@ -307,8 +307,8 @@ Deno.test("a link state from before the first listener is reported once, to that
   };
   links.listen(events);
   links.listen(events);
-  // The restart hint may return the fields in another order. It is still the same link, so it stays
-  // open.
+  // A link that a restarted daemon reads from its predecessor's restart hint file may have its
+  // fields in another order. It is still the same link, so it must stay open.
   const { name, ...rest } = bcast("nowhere0");
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);

@@ -78,7 +78,7 @@ class Listener {
   }
 }
 
-Deno.test("the feed sends each change once, and only alive events in between", () =>
+Deno.test("the status stream sends each change once, and only `alive` events in between", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("alive") >= 2, "signs of life");
@@ -93,7 +93,7 @@ Deno.test("the feed sends each change once, and only alive events in between", (
     listener.close();
   }));
 
-Deno.test("a status in which only the ages change is delayed until the next alive interval", () =>
+Deno.test("the status stream delays an update in which only elapsed times change until the next `alive` event is due", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");
@@ -104,7 +104,7 @@ Deno.test("a status in which only the ages change is delayed until the next aliv
     listener.close();
   }));
 
-Deno.test("all listeners share one rendering, and nothing is rendered without listeners", () =>
+Deno.test("all clients of the status stream share one rendering, and nothing is rendered without clients", () =>
   withFeed(async (fixture) => {
     const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(fixture.port)));
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");
@@ -119,7 +119,7 @@ Deno.test("all listeners share one rendering, and nothing is rendered without li
     }, "nothing is made any more");
   }));
 
-Deno.test("a stream is evicted for a new request, and ends when the server closes", () =>
+Deno.test("at the connection limit a status stream is closed to admit a new request, and all streams end when the server closes", () =>
   withFeed(async (fixture) => {
     const listeners = [await Listener.open(fixture.port), await Listener.open(fixture.port)];
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");

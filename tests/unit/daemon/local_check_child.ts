@@ -1,4 +1,7 @@
-/** Runs in a network namespace that has the address 192.0.2.1 but not 192.0.2.2. */
+/**
+ * A child process that runs TCP health checks against two virtual IPs and prints the results. Its
+ * network namespace has the address 192.0.2.1 but not 192.0.2.2.
+ */
 import { runLocalCheck } from "../../../src/daemon/checks/probe/local_check.ts";
 
 const [present, absent] = ["192.0.2.1", "192.0.2.2"];

@@ -1,4 +1,7 @@
-/** Notify scripts as real processes, driven by snapshots. The sequences are keepalived 2.2.7's. */
+/**
+ * Runs notify scripts as real processes, triggered by changes in the node's status snapshot. The
+ * expected sequences of calls are those of keepalived 2.2.7.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { Notifier } from "../../../src/daemon/notify/notifier.ts";
@@ -35,7 +38,10 @@ class Fixture {
   #reads = 0;
   #notifier: Notifier | undefined;
 
-  /** Starts a daemon's notifier. A previous one ends without a shutdown. */
+  /**
+   * Starts a new notifier, as a restarted daemon would. Any previous notifier is dropped without
+   * running its STOP scripts.
+   */
   start(tables = ""): void {
     const { config, problems } = parseConfig(
       `${CLUSTER}${tables}
@@ -120,7 +126,7 @@ Deno.test("notify scripts receive keepalived's states and effective priority", a
   );
 });
 
-Deno.test("a fast first start still passes through BACKUP", async () => {
+Deno.test("notify scripts receive BACKUP before MASTER even if the resource starts immediately", async () => {
   const fixture = new Fixture();
   fixture.start();
   fixture.reportStart();

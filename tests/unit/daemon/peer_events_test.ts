@@ -1,4 +1,4 @@
-/** The transfer of a peer's events, over a link that loses messages. */
+/** Tests fetching a peer's event log over a link that loses messages. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { eventTransferProblem } from "../../../src/daemon/core/cluster_history.ts";
 import { PeerEvents } from "../../../src/daemon/core/peer_events.ts";
@@ -22,7 +22,7 @@ function connect(clockOffset: number, isLost: (serial: number) => boolean) {
   return { fetch: () => requester.fetch(n2, 100_000), counts };
 }
 
-Deno.test("a transfer repeats lost messages, and measures the peer's clock offset", async () => {
+Deno.test("fetching a peer's events retries lost messages, and measures the peer's clock offset", async () => {
   const { fetch, counts } = connect(-90_000, (serial) => serial === 0 || serial === 4);
   const history = await fetch();
   assert(history.ok && counts.messages > 10);
@@ -30,7 +30,7 @@ Deno.test("a transfer repeats lost messages, and measures the peer's clock offse
   assertLess(Math.abs(history.value.clockOffset + 90_000), 100);
 });
 
-Deno.test("concurrent transfers from one peer both complete, and equal clocks have no offset", async () => {
+Deno.test("two concurrent fetches of one peer's events both complete, and report no offset if the clocks are equal", async () => {
   const { fetch } = connect(0, () => false);
   const results = await Promise.all([fetch(), fetch()]);
   assertEquals(
@@ -39,7 +39,7 @@ Deno.test("concurrent transfers from one peer both complete, and equal clocks ha
   );
 });
 
-Deno.test("a transfer ends after a few requests if the peer does not respond", async () => {
+Deno.test("fetching a peer's events gives up after a few requests if the peer does not respond", async () => {
   const { fetch, counts } = connect(0, () => true);
   assertEquals([await fetch(), counts.messages], [{ ok: false, problem: "it did not respond" }, 8]);
 });

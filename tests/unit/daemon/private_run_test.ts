@@ -1,4 +1,7 @@
-/** A preflight whose isolation fails after the first probe has passed. */
+/**
+ * Tests a resource's preflight command (such as `nginx -t`) when its private namespace cannot be
+ * set up, although an earlier trial of the isolation succeeded.
+ */
 import { assertMatch } from "@std/assert";
 import { runPreflight } from "../../../src/daemon/checks/readiness/preflight.ts";
 import { PRIVATE_RUN_WRAPPER } from "../../../src/daemon/checks/readiness/private_run.ts";
@@ -11,18 +14,25 @@ async function verdict(prefix: readonly string[], ...command: readonly string[])
   return `${problem?.kind}: ${problem?.reason}`;
 }
 
-namespaceTest("a preflight is inconclusive if its namespace or its mounts fail", async () => {
-  // A user namespace without a mapping leaves no capability.
-  assertMatch(await verdict([], "true"), /^inconclusive: .*unshare: /);
-  const directory = await Deno.makeTempDir();
-  const withMount = async (script: string, ...command: readonly string[]): Promise<string> => {
-    await Deno.writeTextFile(`${directory}/mount`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-    return await verdict(["--map-root-user", "env", `PATH=${directory}:/usr/bin:/bin`], ...command);
-  };
-  try {
-    assertMatch(await withMount("echo no space; exit 32", "true"), /^inconclusive: .*no space/);
-    assertMatch(await withMount('exec /bin/mount "$@"', "false"), /^preflight: .*exit status 1$/);
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-});
+namespaceTest(
+  "a preflight command is inconclusive if its private namespace or its mounts cannot be set up",
+  async () => {
+    // A process in a user namespace without a UID mapping has no capabilities, so the nested
+    // `unshare` fails.
+    assertMatch(await verdict([], "true"), /^inconclusive: .*unshare: /);
+    const directory = await Deno.makeTempDir();
+    const withMount = async (script: string, ...command: readonly string[]): Promise<string> => {
+      await Deno.writeTextFile(`${directory}/mount`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+      return await verdict(
+        ["--map-root-user", "env", `PATH=${directory}:/usr/bin:/bin`],
+        ...command,
+      );
+    };
+    try {
+      assertMatch(await withMount("echo no space; exit 32", "true"), /^inconclusive: .*no space/);
+      assertMatch(await withMount('exec /bin/mount "$@"', "false"), /^preflight: .*exit status 1$/);
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);
