@@ -1,13 +1,15 @@
 /**
- * Operator requests in a Heartbeat 3 cluster. They map to hb_standby and hb_takeover, and have no
- * persistent effect.
+ * Executes operator requests, such as `hb standby` and `hb move`, in a Heartbeat 3 cluster. Moves
+ * map to Heartbeat's hb_standby and hb_takeover, and create no persistent setting.
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
 import { ALL_GROUPS } from "./group_ownership.ts";
 import type { HeartbeatMemberState } from "./member_view.ts";
 
-/** Executes the request. Returns null if it was accepted, or the reason for the refusal. */
+/**
+ * Executes an operator's request. Returns null if it was accepted, or the reason for the refusal.
+ */
 export function answerRequest(
   request: Request,
   sources: HeartbeatMemberState,

@@ -1,6 +1,7 @@
 /**
- * The groups that a node owns, as a bit mask of Heartbeat's `rsc_hold` values. `local` stands for
- * the groups that prefer that node, and `foreign` for those that prefer its peer.
+ * The resource groups that a node owns, as a bit mask that mirrors the `rsc_hold` field of
+ * Heartbeat's messages. `LOCAL_GROUPS` are the groups that prefer that node, and `FOREIGN_GROUPS`
+ * those that prefer its peer.
  */
 export type GroupOwnership = number;
 
@@ -19,6 +20,9 @@ export function parseRscHold(value: string | null): GroupOwnership | null {
   return held < 0 ? null : held;
 }
 
-/** The same groups from the other node's point of view. */
+/**
+ * Converts an ownership mask to the other node's point of view: one node's local groups are its
+ * peer's foreign groups.
+ */
 export const swapLocalAndForeign = (held: GroupOwnership): GroupOwnership =>
   ((held & LOCAL_GROUPS) << 1) | ((held & FOREIGN_GROUPS) >> 1);

@@ -20,10 +20,16 @@ import {
 } from "../../../model/mod.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
 
-/** A failed stop is retried at this interval, because the peer must wait until it succeeds. */
+/**
+ * A failed stop is retried at this interval, because the peer cannot take over the resource until
+ * the stop succeeds.
+ */
 const STOP_RETRY_INTERVAL: Millis = 5000;
 
-/** The interval of gratuitous ARP while both nodes may have the virtual IPs. */
+/**
+ * The interval at which gratuitous ARP is repeated after a network partition heals, while both
+ * nodes may still have the virtual IPs.
+ */
 const GRATUITOUS_ARP_INTERVAL: Millis = 1000;
 
 type Reports = Readonly<Record<ResourceId, ResourceReport>>;
@@ -95,8 +101,8 @@ export class GroupRunner {
   }
 
   /**
-   * Sends gratuitous ARP for the local virtual IPs, repeatedly for `length` or once if it is 0.
-   * This corrects ARP caches after the peer has had the same addresses.
+   * Sends gratuitous ARP for the local virtual IPs, repeatedly for the duration `length`, or once
+   * if `length` is 0. This corrects ARP caches after the peer has had the same addresses.
    */
   announce(length: Millis, now: Instant): void {
     this.#announceAt = now;
@@ -138,7 +144,8 @@ export class GroupRunner {
       if (first < 0) return [];
       const { state, lastFailure } = states[first] as ResourceReport;
       if (state === "failed" && lastFailure?.action === "start") return this.#giveUp(line, first);
-      // A failed resource is stopped first, with all that was started after it.
+      // Start the next member only if it and all later members are stopped. Otherwise stop the
+      // group from its end, back to the member that has failed or stopped.
       if (last < first && state === "stopped") this.#order(members[first]?.id, "start");
       else this.#stop(members[last]?.id, states[last], now);
     } else if (last >= 0) this.#stop(members[last]?.id, states[last], now);

@@ -1,10 +1,15 @@
 /**
- * The takeover protocol for `auto_failback on` and `off`. Each node advertises the groups that it
- * owns, and whether its state is stable. Once both are stable, a node takes over its own groups if
- * they have no owner. Groups move between the nodes by a handshake:
+ * Heartbeat's takeover protocol for `auto_failback on` and `off`. Each node advertises the resource
+ * groups that it owns, and whether its state is stable. Once both nodes are stable, each starts the
+ * groups that prefer it if they have no owner. Groups move from one node (the giver) to the other
+ * (the taker) by these messages:
  *
- *     giver   ask_resources me ─►            ─► resource none standby, ask_resources done ─►
- *     taker               ◄─ ask_resources other                       starts, ◄─ ask_resources done, resource
+ *     giver ─► taker   ask_resources me      offers the groups
+ *     giver ◄─ taker   ask_resources other   accepts them
+ *     giver ─► taker   resource              advertises what the giver keeps
+ *     giver ─► taker   ask_resources done    the groups have stopped
+ *     giver ◄─ taker   ask_resources done    the groups have started
+ *     giver ◄─ taker   resource              advertises what the taker now owns
  */
 import { fieldValue, type ReceivedMessage } from "../protocol/mod.ts";
 import { earliest, type Instant, later, type Millis, NEVER } from "../../../model/mod.ts";
@@ -23,16 +28,20 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
 
 /**
- * Heartbeat's timeouts: the delay if both nodes start together, and the wait for a reply to `me`.
+ * Two timeouts copied from Heartbeat: the wait before starting groups if both nodes start together,
+ * and the wait for the peer's reply in a handover.
  */
 const START_DELAY: Millis = 10_000;
 const REPLY_TIMEOUT: Millis = 10_000;
 
-/** Groups without an owner are taken over after this delay, because a message may be in flight. */
+/**
+ * Groups without an owner are taken over only after this delay, because the peer's message that
+ * claims them may still be in flight.
+ */
 const UNOWNED_GROUP_DELAY: Millis = 3000;
 /**
- * After a partition heals, Heartbeat stops groups that run on both nodes within seconds. If it does
- * not, this node stops them after this timeout.
+ * After a network partition heals, a peer that runs Heartbeat stops its duplicate groups within
+ * seconds. If it does not, this node stops its own copies after this timeout.
  */
 const SPLIT_BRAIN_TIMEOUT: Millis = 10_000;
 
@@ -41,7 +50,10 @@ const FAILED_START_HANDOVER_DELAY: Millis = 30_000;
 
 type Stage = "waiting" | "starting" | "undecided" | "settled" | "leaving" | "left";
 
-/** A handover in progress. `what` lists its groups from the giver's point of view. */
+/**
+ * A handover of resource groups between the two nodes, while it is in progress. `what` is the set
+ * of groups, from the point of view of the node that gives them up.
+ */
 type Handover =
   | {
     readonly role: "giver";
@@ -60,7 +72,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
   /** Groups taken over from an unreachable peer, which may still run them. */
   #taken: GroupOwnership = NO_GROUPS;
   /**
-   * Groups taken over after the peer's failure or shutdown fail back. Manually moved groups do not.
+   * True if this node took over groups after the peer's failure or shutdown, and must return them
+   * under `auto_failback`. Manually moved groups are not returned.
    */
   #owesFailback = false;
   /** True while this node starts groups that it took over. It notifies the peer once they run. */
@@ -69,7 +82,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
   #conflictSince: Instant | null = null;
   #givenUpAt: Instant | null = null;
   /**
-   * The position of the peer's latest `resource` message. Older ones that arrive late are ignored.
+   * The generation and sequence number of the peer's latest `resource` message, used to ignore
+   * older messages that arrive late.
    */
   #latest = { generation: 0, seq: 0 };
 
@@ -224,7 +238,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
     if (isSettled === "0") {
       this.#isPartnerSettled = false;
       if (this.#stage === "starting") this.#stage = "undecided";
-      // The partner has begun to stop the groups. That may take any time.
+      // The peer has begun to stop the groups that it hands over. Cancel the timeout, because
+      // stopping may take arbitrarily long.
       if (this.#handover?.role === "taker") this.#handover.until = NEVER;
     }
     if (isSettled !== "1") return;
@@ -239,7 +254,9 @@ export class HandshakeTakeover implements TakeoverProtocol {
     this.#conflictSince = this.#conflictSince === null ? null : now;
   }
 
-  /** Ends the startup phase: this node starts its own groups, unless the peer runs them. */
+  /**
+   * Ends the startup phase: this node starts the groups that prefer it, unless the peer runs them.
+   */
   #decide(): void {
     this.#stage = "settled";
     if ((this.#theirs & FOREIGN_GROUPS) === 0) this.#takeMore(LOCAL_GROUPS);
@@ -277,7 +294,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
   /** Advances the handover after a reply, a stop or a start, and abandons it on a timeout. */
   #advanceHandover(now: Instant): void {
     const handover = this.#handover;
-    // Heartbeat does not reply to a request that arrives at the wrong time, so the request expires.
+    // Heartbeat silently ignores a handover request while it is busy, so give up after a timeout.
     if (handover !== null && handover.until <= now) {
       this.#handover = null;
       this.#isPartnerSettled = true;
@@ -295,7 +312,10 @@ export class HandshakeTakeover implements TakeoverProtocol {
     }
   }
 
-  /** Starts this node's own groups if they have no owner, and stops groups that both nodes own. */
+  /**
+   * Starts the groups that prefer this node if they have no owner, and stops groups that both nodes
+   * own.
+   */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
     const both = this.#held & swapLocalAndForeign(this.#theirs);
     const isOrphaned = ((this.#held | swapLocalAndForeign(this.#theirs)) & LOCAL_GROUPS) === 0;

@@ -1,4 +1,4 @@
-/** The groups of cluster.toml as lines of haresources. */
+/** Represents the resource groups of cluster.toml as lines of Heartbeat's haresources file. */
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -21,8 +21,8 @@ export interface HaresourcesLine {
 }
 
 /**
- * Returns a line for each group. Its preferred node is the first in `prefer`, or else the first in
- * the configuration.
+ * Returns a haresources line for each group. A group's preferred node is the first node in its
+ * `prefer` list, or else the first configured node.
  */
 export const haresourcesLinesOf = (
   config: ClusterConfig,

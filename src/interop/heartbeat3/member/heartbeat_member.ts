@@ -1,6 +1,7 @@
 /**
- * The engine for a member of a Heartbeat 3 cluster. It has the same inputs and effects as hb's
- * native engine, but uses none of its protocol or quorum logic and gives none of its guarantees.
+ * The state machine that the daemon runs as a member of a Heartbeat 3 cluster. It has the same
+ * inputs and effects as hb's native engine, but uses none of hb's protocol or quorum logic and
+ * gives none of hb's guarantees.
  */
 import { type AgentTraitsMap, Executor, executorRules } from "../../../engine/executor/mod.ts";
 import {
@@ -50,14 +51,18 @@ import { activeConfigEffect, ProtocolUpgrade } from "./upgrade.ts";
 export interface HeartbeatMemberInit {
   readonly config: ClusterConfig;
   readonly self: NodeName;
-  /** The daemon's generation in hb's numbering. */
+  /** The daemon's generation as hb counts it, which differs from `heartbeatGeneration`. */
   readonly generation: number;
   /**
-   * The generation in Heartbeat's numbering. It must exceed all earlier generations of this node.
+   * The generation that this node sends in Heartbeat messages. It must exceed every generation that
+   * this node has sent before.
    */
   readonly heartbeatGeneration: number;
   readonly authkeys: AuthKeys;
-  /** The keys of hb's native protocol, used to detect that the peer has already switched to it. */
+  /**
+   * The signing keys of hb's native protocol, used to detect that the peer has already switched to
+   * that protocol.
+   */
   readonly keys: ClusterKeys;
   readonly release: Release;
   readonly wall: WallTime;
@@ -65,7 +70,8 @@ export interface HeartbeatMemberInit {
 }
 
 /**
- * The retry interval of `reqnodes`, and how long `shutdone` remains available for retransmission.
+ * The retry interval of the node list request (`reqnodes`). The daemon also waits this long before
+ * it exits, in case the peer requests its shutdown message (`shutdone`) again.
  */
 const RETRANSMISSION_WAIT: Millis = 1000;
 
@@ -94,7 +100,7 @@ export class HeartbeatMember {
   #askNodesAt: Instant;
   #nextHeartbeatAt: Instant;
   #resumedAt = -Infinity;
-  /** When the daemon exits after it has sent `shutdone`. */
+  /** The time at which the daemon exits, set once it has announced its shutdown to the peer. */
   #endsAt: Instant = NEVER;
   #isOver = false;
   #now: Instant;
@@ -126,7 +132,8 @@ export class HeartbeatMember {
       isAutoFailback: () => this.#config.autoFailback,
     };
     this.#takeover = new TakeoverClass(host, this.#groups, () => this.#lines);
-    // A past deadline is waiting for another condition, which is checked at every keepalive.
+    // Ignore deadlines in the past, to avoid a busy loop. Their work waits for some other
+    // condition, which is checked again at every keepalive.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
     this.#deadlines = new Deadlines({
       keepalive: () => this.#nextHeartbeatAt,
@@ -159,7 +166,10 @@ export class HeartbeatMember {
     return this.#deadlines.nextPart;
   }
 
-  /** Heartbeat has no leases. After a pause, the peer gets `deadtime` to report a takeover. */
+  /**
+   * Whether this node may claim the virtual IP `id`. Heartbeat has no leases, so after this daemon
+   * has stalled, it waits `deadtime` for the peer to report a takeover.
+   */
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return this.#phase === "joined" && !this.#isLate(now) &&
       now - this.#resumedAt > this.#config.deadtime && this.#executor.isMeantToRun(id);
@@ -169,7 +179,10 @@ export class HeartbeatMember {
     return now - this.#nextHeartbeatAt > (this.#config.deadtime - this.#config.keepalive) / 2;
   }
 
-  /** Always null, because this mode has no planner and therefore no cluster state. */
+  /**
+   * Always null, because the cluster state is the planner's input and Heartbeat 3 mode has no
+   * planner.
+   */
   clusterState(): null {
     return null;
   }
@@ -326,7 +339,8 @@ export class HeartbeatMember {
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
-    // Start the actions that the takeover protocol has just decided, without waiting for a step.
+    // Run the groups again, so that starts and stops that the takeover protocol has just decided
+    // begin immediately.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);
@@ -352,7 +366,10 @@ export class HeartbeatMember {
     return this.#phase === "starting" && this.#partner.state === "alive" && !this.#knowsNodes;
   }
 
-  /** Joins once all resources are probed, and the partner has answered or is dead. */
+  /**
+   * Joins the cluster once all resources are probed, and the peer has either sent its node list or
+   * is offline.
+   */
   #join(now: Instant): void {
     const { state, name } = this.#partner;
     if (this.#asksNodes && this.#askNodesAt <= now) {
@@ -380,7 +397,10 @@ export class HeartbeatMember {
     this.#out.push({ kind: "exit", code: 0 });
   }
 
-  /** Ends this engine. hb's native engine adopts the running resources. */
+  /**
+   * Ends Heartbeat 3 mode. The daemon restarts with hb's native protocol and adopts the running
+   * resources.
+   */
   #switchToNativeProtocol(now: Instant): void {
     this.#isOver = true;
     this.#out.push(...this.#upgrade.handOver(this.#init.generation, now));

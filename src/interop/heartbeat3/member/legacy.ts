@@ -1,8 +1,9 @@
 /**
- * The takeover protocol for `auto_failback legacy`. A starting node requests each of its own
- * groups, and the peer stops the group before it replies. There is no other handover.
+ * Heartbeat's takeover protocol for `auto_failback legacy`. A starting node requests each group
+ * that prefers it, and the peer stops the group before it replies. There is no other handover.
  *
- *     owner   ip-request ipaddr=FIRST RESOURCE ─►       ◄─ ip-request-resp, once it is stopped
+ *     starting node ─► peer   ip-request        names the group by its first resource
+ *     starting node ◄─ peer   ip-request-resp   the group has stopped
  */
 import { fieldValue, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
@@ -25,9 +26,12 @@ const NO_HANDOVER =
 
 export class LegacyTakeover implements TakeoverProtocol {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
-  /** Groups that are being stopped for the peer, each with the `ipaddr` value of its request. */
+  /**
+   * Groups that this node is stopping because the peer requested them. The value is the request's
+   * `ipaddr` field, which the reply must repeat.
+   */
   readonly #owed = new Map<UnitName, string>();
-  /** This node's own groups that it has requested from the peer. */
+  /** Groups that prefer this node, and that it has requested from the peer but not yet received. */
   readonly #asked = new Set<UnitName>();
   #askAt: Instant = NEVER;
   /** Groups taken over from an unreachable peer, which may still run them. */
@@ -48,7 +52,10 @@ export class LegacyTakeover implements TakeoverProtocol {
     return this.#stage === "left";
   }
 
-  /** The peer never advertises its groups, so it is assumed to own all that this node does not. */
+  /**
+   * The groups that the peer owns. The legacy protocol does not advertise them, so the peer is
+   * assumed to own every group that this node does not.
+   */
   get theirs(): GroupOwnership {
     if (!this.host.isPartnerActive()) return NO_GROUPS;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));

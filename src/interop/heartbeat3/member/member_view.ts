@@ -24,7 +24,10 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { Partner } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
 
-/** The engine state that snapshots and operator requests use. */
+/**
+ * The parts of `HeartbeatMember` that are needed to build a status snapshot and to execute operator
+ * requests.
+ */
 export interface HeartbeatMemberState {
   readonly config: ClusterConfig;
   readonly self: NodeName;
@@ -61,7 +64,7 @@ export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Inst
     node: self,
     generation: sources.heartbeatGeneration,
     phase: sources.phase,
-    // Heartbeat has no DC: each node decides for itself.
+    // Heartbeat has no DC. Each node decides for itself, so it is shown as its own DC.
     apart: null,
     coordinator: sources.phase === "starting" ? null : self,
     epoch: null,

@@ -1,17 +1,17 @@
 /**
  * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
- *     datagram ─► ReliableChannel ──────► Partner (alive, dead, left)
- *                                     └─► HandshakeTakeover or LegacyTakeover ─► GroupRunner ─► Executor
+ *     datagram ─► ReliableChannel ─┬─► HeartbeatPeer (alive, dead, left)
+ *                                  └─► HandshakeTakeover or LegacyTakeover ─► GroupRunner ─► Executor
  *
- * `HeartbeatMember` replaces hb's engine (`node`). It has the same inputs, effects and snapshot, so
+ * `HeartbeatMember` replaces hb's native engine. It has the same inputs, effects and snapshot, so
  * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's
  * weaker guarantees. See `docs/internals/protocol-versions.md`.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
- * - A group starts here only after the peer has stopped it, has shut down, or has sent no heartbeat
- *   for its deadtime.
+ * - A group starts on this node only after the peer has stopped it, has shut down, or has sent no
+ *   heartbeat for its deadtime.
  * - A failed stop is retried until it succeeds. Only then is the peer notified.
  * - A node announces its shutdown only after its resources have stopped.
  */

@@ -1,4 +1,4 @@
-/** The other node of a Heartbeat 3 cluster, and whether it is alive. */
+/** Tracks the liveness of the other node in a two-node Heartbeat 3 cluster. */
 import { fieldValue, hexField, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
@@ -19,13 +19,22 @@ export interface PartnerTimeouts {
   readonly initdead: Millis;
 }
 
-/** The field of `status` by which hb's own nodes recognise each other. Heartbeat ignores it. */
+/**
+ * The name of an extra field in `status` messages, by which nodes that run hb recognise each other.
+ * Heartbeat ignores the field.
+ */
 export const HB_FIELD = "hb";
 
-/** The value of the `hb` field. `leaves` means that the node is ready for hb's native protocol. */
+/**
+ * The value that hb adds to Heartbeat's `status` messages. `member`: the node stays in Heartbeat 3
+ * mode. `leaves`: the node is ready to switch to hb's native protocol.
+ */
 export type UpgradeFlag = "member" | "leaves";
 
-/** Caps the deadtime that the peer advertises. Heartbeat adds 30 s to it during a restart. */
+/**
+ * The upper limit for the deadtime that the peer advertises. A restarting Heartbeat node advertises
+ * 30 s more than its configured deadtime.
+ */
 const MAX_DEADTIME: Millis = 3_600_000;
 
 export class Partner {
@@ -55,7 +64,10 @@ export class Partner {
     return this.#generation;
   }
 
-  /** Null: the partner runs Heartbeat itself, or has sent no status yet. */
+  /**
+   * The upgrade flag in the peer's latest `status` message. Null if the peer runs Heartbeat rather
+   * than hb, or has sent no status yet.
+   */
   get hb(): UpgradeFlag | null {
     return this.#hb;
   }

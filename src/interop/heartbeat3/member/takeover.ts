@@ -23,22 +23,25 @@ export interface TakeoverProtocol {
    * Requests these groups from the peer (hb_takeover). Returns null, or the reason for a refusal.
    */
   take(what: GroupOwnership): string | null;
-  /** Stops all groups, then sends `shutdone`. */
+  /** Stops all groups, then announces the shutdown to the peer with a `shutdone` message. */
   leave(): void;
   settle(now: Instant): void;
   deadline(): Instant;
   /** True if no group is moving between the nodes. */
   readonly isAtRest: boolean;
-  /** True once all groups have stopped and `shutdone` was sent. */
+  /** True once all groups have stopped and the shutdown was announced to the peer. */
   readonly hasLeft: boolean;
   /** The groups that the peer owns, from the peer's point of view. */
   readonly theirs: GroupOwnership;
 }
 
-/** The engine functions that both takeover protocols use. */
+/**
+ * The services that `HeartbeatMember` provides to a `TakeoverProtocol`: sending messages, and
+ * querying the peer's state and the configuration.
+ */
 export interface TakeoverHost {
   readonly partner: NodeName;
-  /** Sends a message with these fields. */
+  /** Sends the peer a Heartbeat message with these fields. */
   say(fields: Readonly<Record<string, string | null>>): void;
   /** Whether the peer is alive and its status is `active`. */
   isPartnerActive(): boolean;

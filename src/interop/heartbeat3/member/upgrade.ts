@@ -23,16 +23,22 @@ import { openEnvelope } from "../../../engine/wire/mod.ts";
 import type { Partner, UpgradeFlag } from "./partner.ts";
 
 /**
- * The lease lasts this fraction of initdead, because the peer's engine may start a little earlier.
+ * After the protocol switch, a node keeps its resources under a lease of this fraction of initdead.
+ * It is below 1 because the peer may have switched, and begun its initdead wait, slightly earlier.
  */
 const LEASE_FRACTION = 0.75;
 
-/** The number of heartbeats that repeat `leaves` before the switch, because one may be lost. */
+/**
+ * The number of keepalive intervals for which a node announces that it is ready before it switches
+ * protocols, because one heartbeat may be lost.
+ */
 const REPEATS = 2;
 
 export class ProtocolUpgrade {
   #next: ClusterConfig | null = null;
-  /** When both nodes became ready to switch, or null if they are not ready. */
+  /**
+   * When both nodes became ready to switch to hb's native protocol, or null if they are not ready.
+   */
   #agreedAt: Instant | null = null;
   /** True once the peer has sent a datagram in hb's native protocol. */
   #hasPartnerSwitched = false;
@@ -43,7 +49,10 @@ export class ProtocolUpgrade {
     private keys: ClusterKeys,
   ) {}
 
-  /** Records a newly loaded, valid configuration. One without heartbeat3 requests the switch. */
+  /**
+   * Records a newly loaded, valid configuration. If it no longer sets `heartbeat3`, this node
+   * prepares to switch to hb's native protocol.
+   */
   read(config: ClusterConfig, keys: ClusterKeys): void {
     this.config = config;
     this.keys = keys;
@@ -60,13 +69,17 @@ export class ProtocolUpgrade {
     return this.#hasPartnerSwitched = true;
   }
 
-  /** Returns the `hb` field for `status` messages. `isAtRest` is true if no group is moving. */
+  /**
+   * Returns the flag by which `status` messages show whether this node is ready to switch
+   * protocols. `isAtRest` is true if no group is moving.
+   */
   flag(isAtRest: boolean): UpgradeFlag {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
   /**
-   * Whether the peer may have switched protocols. If so, it has initdead before it counts as dead.
+   * Whether the peer may be silent only because it has switched to hb's native protocol. Such a
+   * peer is declared dead after initdead instead of deadtime.
    */
   mayHaveSwitched(now: Instant): boolean {
     return this.#next !== null && this.partner.hb === "leaves" &&
@@ -86,7 +99,10 @@ export class ProtocolUpgrade {
     return this.#agreedAt === null ? NEVER : later(this.#agreedAt, REPEATS * this.config.keepalive);
   }
 
-  /** A warning that names the step still needed to complete the switch, or null. */
+  /**
+   * A warning that names what is still needed to switch to hb's native protocol. Null if no switch
+   * is pending.
+   */
   get awaited(): string | null {
     const { name, state, hb } = this.partner;
     if (this.#next === null) {
@@ -124,8 +140,8 @@ export class ProtocolUpgrade {
 }
 
 /**
- * The effect that makes `config` the daemon's active configuration. Number 0 means that no node has
- * had quorum under it yet.
+ * Returns the effect that makes `config` the daemon's active configuration. Its `number` is 0,
+ * which marks a configuration under which no node has had quorum yet.
  */
 export const activeConfigEffect = (config: ClusterConfig): Effect => ({
   kind: "config",

@@ -10,7 +10,10 @@ export type AuthKey =
   | { readonly method: "crc" }
   | { readonly method: "md5" | "sha1"; readonly secret: string };
 
-/** The keys of the authkeys file by number. `signs` is the number of the signing key. */
+/**
+ * The parsed authkeys file: its keys by key number, and in `signs` the number of the key that signs
+ * outgoing messages.
+ */
 export interface AuthKeys {
   readonly signs: number;
   readonly keys: ReadonlyMap<number, AuthKey>;
@@ -46,7 +49,7 @@ function macOf(text: string, key: AuthKey): string {
   return createHmac(key.method, Buffer.from(key.secret)).update(bytes).digest("hex");
 }
 
-/** The checksum of cksum(1), without the length. */
+/** Computes the CRC of cksum(1), except that the input's length is not appended to the data. */
 function checksum(bytes: Uint8Array): number {
   let sum = 0;
   for (const byte of bytes) sum = (sum << 8) ^ (TABLE[(sum >>> 24) ^ byte] ?? 0);

@@ -31,7 +31,7 @@ export interface DecodedMessage {
   readonly form: MessageForm;
 }
 
-/** The reason for rejecting a datagram. It is also the name of the counter. */
+/** The reason for rejecting a datagram. Rejected datagrams are counted under this name. */
 export type RejectReason = "malformed" | Exclude<Authenticity, "good">;
 
 const AUTH = "auth";

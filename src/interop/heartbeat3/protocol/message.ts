@@ -1,8 +1,8 @@
 /** A message of Heartbeat 3: named fields in a fixed order. */
 
 /**
- * The type of a value (cluster-glue, cl_msg.h). Heartbeat itself sends 0 and 1 to other nodes.
- * Other types are kept as they are.
+ * The type codes of a message field's value (source: cluster-glue, cl_msg.h). Heartbeat itself
+ * sends only `string` and `binary` to other nodes; hb does not decode the other types.
  */
 export const FIELD_TYPES = {
   string: 0,
@@ -24,14 +24,17 @@ export interface MessageField {
 
 export type HeartbeatMessage = readonly MessageField[];
 
-/** A limit on the fields of a message, above the number that any real message has. */
+/** The maximum number of fields in a received message. No real Heartbeat message has this many. */
 export const MAX_FIELDS = 100;
 
 /** Returns the value of a field, or null if the message has no such field. */
 export const fieldValue = (message: HeartbeatMessage, name: string): string | null =>
   message.find((field) => field.name === name)?.value ?? null;
 
-/** Parses a hexadecimal field, the usual form of numbers. Null if it is missing or invalid. */
+/**
+ * Parses a hexadecimal field; Heartbeat sends most numbers in hexadecimal. Returns null if the
+ * field is missing or invalid.
+ */
 export function hexField(message: HeartbeatMessage, name: string): number | null {
   const text = fieldValue(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;

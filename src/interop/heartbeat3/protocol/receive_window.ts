@@ -5,22 +5,28 @@
 import { type Instant, later, type Millis } from "../../../model/mod.ts";
 
 /**
- * The delay before the first retransmission request allows for reordering. Later requests use
- * Heartbeat's interval.
+ * The delay before a missing message is first requested, in case it was merely reordered, and the
+ * interval between further requests, which is the same as in Heartbeat.
  */
 const FIRST_REQUEST: Millis = 100;
 const NEXT_REQUEST: Millis = 250;
 
-/** After a larger gap, tracking restarts without retransmissions (Heartbeat: FLOWCONTROL_LIMIT). */
+/**
+ * If the sequence number jumps by more than this, the missing messages are not requested and
+ * tracking restarts at the new number (Heartbeat: FLOWCONTROL_LIMIT).
+ */
 const MAX_MISSING = 250;
 
 /**
- * Heartbeat acknowledges every tenth message, and blocks its clients if it gets no
- * acknowledgements.
+ * Acknowledge every tenth message, as Heartbeat does. A Heartbeat node blocks its client programs
+ * if its messages stay unacknowledged.
  */
 const ACKNOWLEDGE_EVERY = 10;
 
-/** Classifies a message: `again` is a duplicate, and `replay` is from an earlier generation. */
+/**
+ * The classification of a received message: `again` is a duplicate, and `replay` is from an earlier
+ * generation of the sender.
+ */
 export type MessageFreshness = "new" | "again" | "replay";
 
 export class ReceiveWindow {
@@ -35,7 +41,10 @@ export class ReceiveWindow {
     return this.#generation;
   }
 
-  /** Records and classifies a message. A null `generation` counts as the current generation. */
+  /**
+   * Records a received message and classifies it as new, duplicate or replayed. A message without a
+   * `generation` counts as part of the sender's current generation.
+   */
   note(generation: number | null, seq: number, now: Instant): MessageFreshness {
     if (generation !== null && generation < this.#generation) return "replay";
     const isNewGeneration = generation !== null && generation > this.#generation;

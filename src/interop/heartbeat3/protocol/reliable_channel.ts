@@ -21,12 +21,17 @@ import {
 } from "./message.ts";
 import { SendBuffer } from "./send_buffer.ts";
 
-/** A message for this node, delivered once. */
+/**
+ * A Heartbeat message that is addressed to this node, with a valid signature and not a duplicate.
+ */
 export interface ReceivedMessage {
   readonly from: NodeName;
   readonly type: string;
   readonly generation: number;
-  /** Messages with higher numbers were written later, whatever the order in which they arrive. */
+  /**
+   * The sender's sequence number. It gives the order of sending, which may differ from the order of
+   * arrival.
+   */
   readonly seq: number;
   readonly message: HeartbeatMessage;
 }
@@ -35,7 +40,10 @@ export interface ReceiveResult {
   readonly heard: ReceivedMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
-  /** The reason for rejecting the datagram, which names a counter. Null if it was not rejected. */
+  /**
+   * The reason for rejecting the datagram, under which it is also counted. Null if it was not
+   * rejected.
+   */
   readonly junk: RejectReason | "unknownNode" | "replay" | null;
 }
 

@@ -10,12 +10,15 @@ import type { AuthKeys } from "./authentication.ts";
 import { type MessageForm, writeDatagram } from "./datagram.ts";
 import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
-/** Heartbeat keeps 500 messages, but requests only the latest 250. */
+/**
+ * The number of sent messages kept for retransmission. Heartbeat keeps 500, but a receiver never
+ * requests more than the latest 250.
+ */
 const MAX_BUFFERED = 250;
 
 /**
- * The minimum interval between retransmissions of a message, which several nodes may request
- * (Heartbeat: max_rexmit_delay).
+ * The minimum interval between retransmissions of one message, because several nodes may request it
+ * at the same time (Heartbeat: max_rexmit_delay).
  */
 const MIN_RETRANSMIT_INTERVAL: Millis = 240;
 
@@ -48,8 +51,8 @@ export class SendBuffer {
   }
 
   /**
-   * Returns the datagram to retransmit. The list is empty if the message was just retransmitted or
-   * was never sent. Null if it is no longer buffered.
+   * Returns a list with the datagram to retransmit for `seq`. The list is empty if that message was
+   * just retransmitted or was never sent. Returns null if it is no longer buffered.
    */
   retransmit(seq: number, now: Instant): readonly Uint8Array[] | null {
     if (seq > this.#seq) return [];
