@@ -1,5 +1,6 @@
 /**
- * The state labels of a row, in crm_mon's wording and order. Source: Pacemaker 2.1.5, lib/pengine.
+ * The labels for the states of nodes and resources, in crm_mon's wording and order. Source:
+ * Pacemaker 2.1.5, lib/pengine.
  */
 import type { Role } from "../../model/mod.ts";
 import type { CloneRow, GroupRow, NodeRow, ResourceRow, RowCondition } from "./rows.ts";

@@ -1,4 +1,4 @@
-/** Renders crm_mon's rows as lines of text. */
+/** Renders the node and resource rows of the status as text in crm_mon's format. */
 import { CONDITION_COLOURS, type Paint } from "../../base/mod.ts";
 import { compareNames } from "../../model/mod.ts";
 import {
@@ -29,7 +29,10 @@ export interface CrmMonLayout {
   readonly columns: ColumnWidths | null;
 }
 
-/** Widths of names and agents, the same for all resources. */
+/**
+ * The widths of the resource name and agent columns, shared by all resource lines so that they
+ * align.
+ */
 export interface ColumnWidths {
   readonly id: number;
   readonly agent: number;
@@ -46,7 +49,10 @@ export function columnWidthsOf(units: readonly UnitRow[]): ColumnWidths {
 /** Formats a bullet item at the given nesting depth. */
 export const bulletLine = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
 
-/** A line for each node in a special state; the others share a line. */
+/**
+ * Renders crm_mon's node list. A node in a special state, such as standby or unclean, gets its own
+ * line; the others are grouped as in `Online: [ n1 n2 ]`.
+ */
 export function nodeLines(nodes: readonly NodeRow[], layout: CrmMonLayout): readonly string[] {
   const single = nodes.filter((node) => listFor(node) === null);
   const lists = LISTS.map((label): NodeList => ({
@@ -143,8 +149,8 @@ function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout)
 type Instance = ResourceRow | GroupRow;
 
 /**
- * The short form of a clone set: instances in an unusual state are listed individually, followed by
- * lists of nodes by role.
+ * Returns the items of crm_mon's short form of a clone set: each instance in an unusual state,
+ * followed by lists of nodes by role.
  */
 export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;
@@ -172,7 +178,10 @@ export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
   ];
 }
 
-/** Whether the whole instance is active on one node, managed and without a failure. */
+/**
+ * Whether a clone instance needs no line of its own: all its resources are active on one node,
+ * managed and without a failure.
+ */
 function isPlain(instance: Instance): boolean {
   const resources = resourceRowsIn(instance);
   const isHealthy = (row: ResourceRow) =>

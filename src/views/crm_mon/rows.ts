@@ -1,4 +1,7 @@
-/** The rows of crm_mon's screen, as plain data. */
+/**
+ * Data types for the nodes, resources, groups and clones that crm_mon-style output shows, one row
+ * each.
+ */
 import type { CONDITION_COLOURS } from "../../base/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
@@ -21,7 +24,7 @@ export interface NodeRow {
   readonly health?: "yellow" | "red";
   /** A witness votes but runs no resources. Witnesses are listed separately, like remote nodes. */
   readonly witness?: boolean;
-  /** Shown in parentheses after the state: `late`, `left`. */
+  /** Extra notes shown in parentheses after the node's state, such as `late` or `left`. */
   readonly remarks?: readonly string[];
 }
 
@@ -35,7 +38,7 @@ export interface ResourceRow {
   readonly agent: string;
   /** The current role. A promotable instance that is started but not promoted is `unpromoted`. */
   readonly role: Role;
-  /** The text that replaces the role if the role is unknown. */
+  /** The text shown instead of the role if the resource's state is unknown. */
   readonly doubt?: string;
   readonly active: boolean;
   /** The nodes on which the resource is running, starting or locked. */
@@ -46,7 +49,10 @@ export interface ResourceRow {
   readonly blocked: boolean;
   readonly unmanaged: UnmanagedLabel;
   readonly targetRole: Role | null;
-  /** The target-role that prevents promotion, as the configuration spells it. */
+  /**
+   * Set if the resource's target-role prevents its promotion. The value is that target-role as
+   * written in the configuration, such as `Unpromoted`.
+   */
   readonly limited?: string;
   /** The resource is no longer in the configuration. */
   readonly orphaned?: boolean;
@@ -87,9 +93,15 @@ export interface CloneRow {
   /** The maximum number of instances (clone-max). */
   readonly max: number;
   readonly instances: readonly (ResourceRow | GroupRow)[];
-  /** Nodes without an instance, grouped by reason. Shown if more instances are possible. */
+  /**
+   * Nodes without an instance of the clone, grouped by reason. Shown if clone-max allows more
+   * instances than are running normally.
+   */
   readonly without: readonly NodeList[];
-  /** The names of stopped instances. Shown if no more instances are possible. */
+  /**
+   * The names of the stopped instances. Shown instead of `without` if clone-max instances are
+   * already running.
+   */
   readonly idle: readonly string[];
 }
 
@@ -101,7 +113,7 @@ export interface NodeList {
   readonly condition: RowCondition;
 }
 
-/** The numbers of resource instances: all, disabled, blocked. */
+/** The number of resource instances in total, and how many of them are disabled or blocked. */
 export interface InstanceCounts {
   readonly instances: number;
   readonly disabled: number;

@@ -1,17 +1,23 @@
-/** The state of a cluster at the moment at which it loads a new configuration. */
+/**
+ * Builds the planner's input for simulating a configuration change: the cluster as it is just after
+ * it loads the new configuration.
+ */
 import type { ClusterNodeState, ResourceReport } from "../../model/mod.ts";
 import { forecast, type ScheduleInput } from "../../engine/scheduler/mod.ts";
 
 type Redefinition = "reload" | "restart" | null;
 
-/** Placeholders for the digests of definitions, which the planner only compares. */
+/**
+ * Stand-ins for the digests of a resource's old and new definition. Any two strings will do,
+ * because the planner only compares digests for equality.
+ */
 const [OLD, NEW] = ["old", "new"];
 
 /**
- * Returns the planner's input just after the change. Resources run where the plan for the old
- * configuration leaves them.
- * @param redefinitionOf returns the action that the new definition of a resource or instance (`:N`)
- * requires.
+ * Returns the planner's input just after a configuration change. Resources run where the plan for
+ * the old configuration leaves them.
+ * @param redefinitionOf returns whether the new definition of a resource or clone instance (`:N`)
+ * requires a reload, a restart or nothing.
  */
 export function inputAfterConfigChange(
   before: ScheduleInput,

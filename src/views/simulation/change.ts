@@ -26,7 +26,10 @@ export interface PlannedChange {
   readonly to: SchedulerNode | null;
   /** The change is blocked if this action is not runnable. */
   readonly action: GraphAction;
-  /** The action that supplies the reason for the change. Null if that is `action`. */
+  /**
+   * The action whose reason explains the change. Null if the reason comes from the `action` field
+   * above.
+   */
   readonly source: GraphAction | null;
 }
 
@@ -41,7 +44,10 @@ export function plannedChangeOf(
   };
 }
 
-/** The present role. A resource that is being recovered has already lost its role in the plan. */
+/**
+ * Returns the role that the resource has before the plan runs. The scheduler sets the role of a
+ * resource under recovery to `stopped` although it still runs, so that case counts as `started`.
+ */
 export const currentRole = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 

@@ -10,9 +10,9 @@ import {
 } from "../../engine/scheduler/mod.ts";
 
 /**
- * crm_simulate's order: round by round, all actions that wait for no other. Within a round come a
- * resource's own actions, then its members'; a clone's come after its instances'; actions without a
- * resource come last.
+ * Returns the plan's actions in the order in which crm_simulate executes them. It passes repeatedly
+ * over the remaining actions, in the order of `planOrder`, and executes each one whose
+ * prerequisites are done.
  */
 export function executionOrder(working: WorkingSet): readonly GraphAction[] {
   let waiting = planOrder(working);
@@ -29,8 +29,8 @@ export function executionOrder(working: WorkingSet): readonly GraphAction[] {
 }
 
 /**
- * Finds a cycle of actions in which each waits for the next. Returns an empty list if the plan can
- * be executed. `order` lists the actions that are executable.
+ * Finds a cycle of actions in which each waits for the next. Returns an empty list if there is
+ * none. `order` is the result of `executionOrder`, which omits the actions in a cycle.
  */
 export function findCycle(
   working: WorkingSet,
@@ -49,7 +49,9 @@ export function findCycle(
 }
 
 /**
- * Lists the plan's actions by resource. Within a resource, the most recently created come first.
+ * Lists the plan's actions by resource: a group before its members, a clone after its instances,
+ * and actions without a resource last. Within a resource, the most recently created action comes
+ * first.
  */
 function planOrder(working: WorkingSet): readonly GraphAction[] {
   const actions = new Set<GraphAction>();
@@ -87,7 +89,10 @@ function lineOf(action: GraphAction, names: HistoryNames): string {
   return `Resource action: ${name} ${task}${interval} on ${node?.name}`;
 }
 
-/** The key of a pseudo action. Like crm_simulate, it prefers the name in the resource history. */
+/**
+ * Returns the key printed for a pseudo action. Like crm_simulate, it uses the name under which the
+ * operation history records the resource, if there is one.
+ */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
   const name = resource === null ? null : recordedName(resource);
   if (name === null) return key;

@@ -1,4 +1,7 @@
-/** Why a resource is placed on one node and not on another, and what would change that. */
+/**
+ * Explains why a resource is placed on one node and not on another, and which changes would move
+ * it.
+ */
 import { addScores, INFINITY, type Role, type Score } from "../../model/mod.ts";
 import {
   isOutranked,
@@ -96,7 +99,10 @@ function remarksOn(resource: Primitive): readonly string[] {
   ];
 }
 
-/** Constraints on the promoted role do not appear in the placement scores. */
+/**
+ * Describes the constraints that ban the resource from the promoted role on its assigned node. They
+ * are listed separately because they do not appear in the placement scores.
+ */
 function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
   const clone = parent?.parent ?? parent;
   if (clone === null || assignedTo === null) return [];
@@ -105,10 +111,16 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
     .map(({ name }) => `banned from the promoted role on ${assignedTo.name}: ${name}`);
 }
 
-/** Reasons that are omitted from the remarks because other fields already show them. */
+/**
+ * Reasons for a resource's next role that the explanation's remarks omit, because its other fields
+ * already show them.
+ */
 const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 
-/** A node that is not allowed has no score, and counts as -INFINITY. */
+/**
+ * Returns the resource's score on a node. A node on which the resource is not allowed counts as
+ * -INFINITY.
+ */
 const scoreOn = (resource: Primitive, { index }: SchedulerNode): Score =>
   Math.max(-INFINITY, resource.allowed.scores[index] as number);
 
@@ -152,7 +164,8 @@ function assessNode(plan: WorkingSet, resource: Primitive, node: SchedulerNode):
 }
 
 /**
- * Suggests how the node could win. No score exceeds INFINITY, but `hb move` overrides stickiness.
+ * Suggests changes that would make the resource prefer this node to its assigned node, whose score
+ * is `best`. A score of INFINITY cannot be exceeded, but `hb move` overrides infinite stickiness.
  */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,
@@ -169,7 +182,10 @@ function remediesForScore(
     : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
 }
 
-/** Appends the remainder of the score, which comes from colocations and groups and has no name. */
+/**
+ * Appends the difference between the total score and the sum of its named parts as one more part.
+ * That difference comes from colocations and groups.
+ */
 function withRemainder(
   parts: readonly ScorePart[],
   score: Score,
@@ -192,7 +208,10 @@ function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): str
   return `bringing ${name} online`;
 }
 
-/** Remedies for an eligible node if the resource is assigned to no node. */
+/**
+ * Suggests changes that would let a resource start, if it is assigned to no node although a node is
+ * eligible.
+ */
 const remediesForUnassigned = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
   ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),
   ...(plan.quorum ? [] : ["quorum"]),

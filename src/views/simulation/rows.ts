@@ -41,7 +41,10 @@ const nodeRow = (node: SchedulerNode): NodeRow => ({
 /** The node's state as crm_mon prints it. */
 export const schedulerNodeLabel = (node: SchedulerNode): string => nodeStateLabel(nodeRow(node));
 
-/** The worst of all `#health…` attributes. Without a health strategy every node is green. */
+/**
+ * Returns the node's health: the worst of its `#health…` attributes. Without a
+ * node-health-strategy, every node is green.
+ */
 function healthOf(
   { attributes }: SchedulerNode,
   options: ClusterOptions["nodeHealth"],
@@ -78,11 +81,17 @@ export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRo
       resource.kind === "clone" ? cloneRow(working, resource, pending) : rowOf(resource, pending)
     );
 
-/** False if the resource is active only on nodes that do not count, such as an offline node. */
+/**
+ * Whether the resource appears in the status. A group or clone is omitted if it has an active
+ * member but no node on which it is recorded as running.
+ */
 const isListed = (resource: Resource): boolean =>
   !isActive(resource, false) || resource.runningOn.length > 0;
 
-/** If `whole` is true, all members or instances must be active. Otherwise one is enough. */
+/**
+ * Whether the resource is active. For a group or clone, `whole` requires all members or instances
+ * to be active; otherwise one is enough.
+ */
 function isActive(resource: Resource, whole: boolean): boolean {
   if (resource.kind === "primitive") {
     return resource.runningOn.some(({ unclean, online }) => unclean || online || !resource.managed);
@@ -140,8 +149,9 @@ const agentText = ({ class: standard, provider, type }: AgentName): string =>
   [standard, ...(provider === null ? [] : [provider]), type].join(":");
 
 /**
- * Returns the reason for a failed probe on `node`, or on any node if it is null. As in crm_mon, the
- * history must have the name of the primitive or of the cloned resource, so groups never match.
+ * Returns the reason for a failed probe on `node`, or on any node if `node` is null. As in crm_mon,
+ * only history recorded under the name of the primitive or of the cloned resource counts, so a
+ * cloned group never shows a probe failure.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
   const top = topLevelOf(resource);
@@ -157,7 +167,7 @@ function probeFailure(resource: Resource, node: string | null): string | null {
 
 function cloneRow(working: WorkingSet, clone: Clone, pending: boolean): CloneRow {
   const { id, promotable, unique, cloneMax: max, children } = clone;
-  // The clone's own target-role, else that of the cloned resource.
+  // Use the clone's own target-role, or else that of the cloned resource.
   const targetRole = clone.meta.targetRole ?? children[0]?.meta.targetRole;
   const isUnderWay = (instance: Resource) =>
     pending && instance.kind === "primitive" && instance.pendingTask !== null;
@@ -209,7 +219,10 @@ function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNod
   return working.nodes.filter(({ index }) => parts.some(({ known }) => known[index] === 1));
 }
 
-/** Counts resource instances. An orphan counts only while it is active. */
+/**
+ * Counts the resource instances: total, disabled and blocked. A resource that was removed from the
+ * configuration counts only while it is active.
+ */
 export function countInstances(working: WorkingSet): InstanceCounts {
   const counted = working.resources.flatMap(primitivesOf).filter(({ orphan, role }) =>
     !orphan || (role !== "stopped" && role !== "unknown")

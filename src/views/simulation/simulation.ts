@@ -16,7 +16,7 @@ import { countInstances, nodeRows, unitRows } from "./rows.ts";
 import { transitionSummary } from "./summary.ts";
 
 export interface Simulation {
-  /** The present state. */
+  /** The cluster's state before the plan runs. */
   readonly before: WorkingSet;
   /** The working set with the scheduler's decisions. */
   readonly plan: WorkingSet;
@@ -27,7 +27,10 @@ export interface Simulation {
   readonly outcome: SchedulerInput;
 }
 
-/** Simulates a Pacemaker cluster. If `explain` is true, the named parts of every score are kept. */
+/**
+ * Simulates a Pacemaker cluster. If `explain` is true, the result records which constraints
+ * contributed to each score.
+ */
 export const simulate = (input: SchedulerInput, explain = false): Simulation =>
   simulationOf(input, runScheduler(input, explain));
 

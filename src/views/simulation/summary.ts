@@ -1,4 +1,7 @@
-/** The section `Transition Summary`: a line for each fencing and each changed resource. */
+/**
+ * Renders crm_simulate's `Transition Summary`: a line for each fencing action and each changed
+ * resource.
+ */
 import { bulletLine, ROLE_LABELS } from "../crm_mon/mod.ts";
 import {
   activeNode,
@@ -67,7 +70,10 @@ function reasonText(action: GraphAction, source: GraphAction): string {
   return action.runnable ? "" : "  blocked";
 }
 
-/** Columns only ever grow wider, as crm_simulate's do. */
+/**
+ * Aligns the lines of the transition summary. As in crm_simulate, a column widens to fit a longer
+ * value and never shrinks.
+ */
 class Columns {
   #name = 5;
   #place = 5;
