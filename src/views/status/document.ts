@@ -4,44 +4,56 @@ import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event, FailoverView, Snapshot } from "../../engine/node/mod.ts";
 import type { ActivityHistory } from "./events/activity.ts";
 
-/** A node's snapshot, and when it was taken. */
+/**
+ * The data that all status views render: one node's snapshot of the cluster, its recent events, and
+ * when and where (`madeBy`) they were collected.
+ */
 export interface StatusDocument {
   readonly madeAt: WallTime;
   readonly madeBy: NodeName;
-  /** The version of hb on `madeBy`. */
+  /** The version of hb on the node that produced this status. */
   readonly version: string;
   readonly snapshot: Snapshot;
   /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
-  /** The active nodes of each unit during the last 24 hours. */
+  /** The nodes on which each resource, group or clone was active during the last 24 hours. */
   readonly activity: ActivityHistory;
   /** The time since the last iteration of the main loop. */
   readonly loopTurnedAgo: Millis;
   /**
-   * The configured deadtime, the limit for `loopTurnedAgo` and for the age of each peer's
-   * heartbeat.
+   * The configured deadtime. Views compare it with the delay of the main loop and with the age of
+   * each peer's last heartbeat.
    */
   readonly deadtime: Millis;
-  /** The guarantees of the active configuration under each kind of fault. */
+  /** The split-brain guarantee that the active configuration gives for each kind of fault. */
   readonly promises: readonly Guarantee[];
-  /** The supervised programs ([[run]]) on `madeBy`. Absent in older versions. */
+  /** The `[[run]]` programs that this node's daemon supervises. Absent in older versions. */
   readonly programs?: readonly ProgramView[];
-  /** The number of virtual IPs that `madeBy` has restored, by resource. Absent in older versions. */
+  /**
+   * How often this node has restored a virtual IP that was removed from its interface, by resource.
+   * Absent in older versions.
+   */
   readonly addressRepairs?: Readonly<Record<string, number>>;
-  /** Installed files that the daemon on `madeBy` refused to load. Absent in older versions. */
+  /**
+   * The installed files (configuration or executable) that this node's daemon refused to load.
+   * Absent in older versions.
+   */
   readonly rejected?: readonly RejectedFile[];
-  /** Whether cluster.toml on `madeBy` differs from the loaded text. Absent in older versions. */
+  /**
+   * Whether this node's cluster.toml differs from the text that the daemon has loaded. Absent in
+   * older versions.
+   */
   readonly hasUnloadedFile?: boolean;
-  /** The host name of `madeBy`, if it no longer matches the node name. Absent in older versions. */
+  /** This node's host name, if it no longer matches the node name. Absent in older versions. */
   readonly changedHostName?: string | null;
   /**
-   * The latest test write to the arbiter. Null or absent without an arbiter, or if `madeBy` could
-   * not test it.
+   * The result of the latest test write to the arbiter. Null or absent if there is no arbiter, or
+   * if this node could not test it.
    */
   readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
   /**
-   * Failover readiness. Null until it is assessed; absent in Heartbeat 3 mode and in older
-   * versions.
+   * Whether each resource could fail over now. Null until that has been assessed; absent in
+   * Heartbeat 3 mode and in older versions.
    */
   readonly failover?: FailoverView | null;
 }
@@ -58,7 +70,8 @@ export interface ProgramView {
   readonly name: string;
   readonly user: string;
   /**
-   * `waits`: the program exited and will be restarted. `over`: it reported that it is not needed.
+   * The program's state. `runs`: it is running. `waits`: it exited and will be restarted. `over`:
+   * it reported that it is not needed.
    */
   readonly state: "runs" | "waits" | "over";
   /** The time spent in the current state. */
@@ -73,7 +86,8 @@ export interface RecordedEvent {
   readonly wall: WallTime;
   readonly event: Event;
   /**
-   * The groups and clones that contain the event's resource. Only a node's own history stores them.
+   * The groups and clones that contain the event's resource. Present only on events from the node's
+   * own history.
    */
   readonly units?: readonly string[];
 }

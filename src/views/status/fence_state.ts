@@ -4,12 +4,13 @@ import type { FenceDeviceView, NodeView, Snapshot } from "../../engine/node/mod.
 import { isUp } from "./queries.ts";
 
 /**
- * Returns the reason why a node is unclean, or null. A reachable node is unclean after a failed
- * stop.
+ * Returns the reason why a node is unclean, or null if it is not. Even a reachable node can be
+ * unclean, after a failed stop.
  */
 export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | null {
   const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
-  // Only the fencing history shows a node other than the DC that a reachable node is unclean.
+  // Nodes other than the DC learn that a reachable node is unclean only from an attempt in progress
+  // in the fencing history.
   const begun = fencing.history.find(({ target, state, action }) =>
     target === node.name && state === "underWay" && (action === "off" || action === "reboot")
   );
@@ -30,8 +31,8 @@ export function lastFenceProblem(node: NodeName, { fencing }: Snapshot): string 
 }
 
 /**
- * Returns the failed attempts that no successful one followed, if the target's generation may still
- * be running.
+ * Returns the failed fencing attempts that still matter: no later attempt succeeded, and the target
+ * node is still unclean or has not restarted hb since.
  */
 export function unresolvedFenceFailures(snapshot: Snapshot): readonly FenceAttempt[] {
   const { history } = snapshot.fencing;

@@ -64,10 +64,14 @@ export function formatTime(wall: WallTime, now: WallTime, zone?: string): string
   return isToday ? time : `${month} ${day} ${time.slice(0, 5)}`;
 }
 
-/** Describes the time limit of a runtime setting, as the end of a sentence. */
+/**
+ * Formats the time left until a runtime setting expires, such as ` for another 5m 3s`, to be
+ * appended to a sentence. Empty if the setting has no time limit.
+ */
 export function formatTimeLeft(left: Millis | null): string {
   if (left === null) return "";
-  // Only the DC or the node that accepted the command ends it, and both may be unreachable.
+  // An expired setting can linger: only the DC or the node that accepted the command removes it,
+  // and both may be unreachable.
   return left < 1
     ? ", time limit expired, waiting for the cluster to end it"
     : ` for another ${formatAge(left)}`;

@@ -22,7 +22,10 @@ interface UnitLocation {
   readonly on: readonly string[] | null;
 }
 
-/** The maximum number of units that are named. Larger numbers are summarized by a count. */
+/**
+ * The maximum number of resources, groups or clones that the headline lists by name. More are
+ * summarized by a count.
+ */
 const MAX_NAMED = 3;
 
 export function headlineOf(document: StatusDocument): Headline {
@@ -56,8 +59,8 @@ function partitionClauses({ node, phase, quorum, maintenance }: Snapshot): reado
 }
 
 /**
- * Returns the clauses for problems, unavailable nodes, running units and stopped units, in that
- * order.
+ * Returns the parts of the headline sentence that describe problems, unavailable nodes, running
+ * units and stopped units, in that order.
  */
 function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): readonly string[] {
   const twice = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
@@ -109,7 +112,8 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
 
 function whyNotRunning(unit: UnitView, snapshot: Snapshot): string {
   const { name, blocked, resources } = unit;
-  // Drop the remedy after the semicolon, which the warning already shows.
+  // Omit the suggested fix, which follows the semicolon in `blocked`, because the list of warnings
+  // already shows it.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
   const places = activePlaces(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");

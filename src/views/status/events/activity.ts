@@ -1,7 +1,7 @@
 /**
- * The history of active nodes, as this node observed it. Each unit has a list of spans during which
- * its active nodes did not change. The daemon was not running outside these spans, so the state at
- * those times is unknown.
+ * Records on which nodes each resource, group or clone was active, as this node observed it. Each
+ * has a list of time spans during which its active nodes did not change. The state between spans is
+ * unknown, because the daemon was not running then.
  */
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
@@ -12,7 +12,10 @@ import { activeNodesOf, promotedOn } from "../queries.ts";
 /** The retention period of the activity history. */
 export const ACTIVITY_RETENTION: Millis = 86_400_000;
 
-/** The limit per unit. A flapping unit loses its oldest spans. */
+/**
+ * The maximum number of time spans kept for each resource, group or clone. One that moves more
+ * often loses its oldest spans.
+ */
 const MAX_SPANS = 200;
 const MAX_UNITS = 1000;
 
@@ -73,7 +76,8 @@ function withSpan(
   now: WallTime,
   maxGap: Millis,
 ): ActivitySpan[] {
-  // The clock may have been set back.
+  // Drop expired spans. Also drop or shorten spans that reach into the future, because the clock
+  // may have been set back.
   const spans = known.filter(({ from, to }) => from < now && to > now - ACTIVITY_RETENTION)
     .map((span) => ({ ...span, to: Math.min(span.to, now) }));
   const last = spans.at(-1);

@@ -19,7 +19,10 @@ export interface Alert {
 
 type Facts = Pick<Alert, "kind" | "facts">;
 
-/** Returns null if the event causes no alert, or if another node sends the alert. */
+/**
+ * Converts an event into an alert. Returns null if the event causes no alert, or if another node
+ * sends the alert.
+ */
 export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
@@ -120,7 +123,9 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
 const nodeAlert = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
   isAlertSender(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
 
-/** Only the DC has fencing events, so these alerts need no deduplication. */
+/**
+ * Builds a fencing alert. Only the DC records fencing events, so no other node sends a duplicate.
+ */
 const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => ({
   kind: "fencing",
   facts: {
@@ -132,8 +137,8 @@ const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => (
 });
 
 /**
- * All nodes see a membership event, so only the first online node other than the subject sends the
- * alert. This avoids duplicates.
+ * Whether this node sends the alert that node `subject` joined or was lost. All nodes see that
+ * event, so to avoid duplicates only the first online node other than `subject` sends it.
  */
 function isAlertSender(subject: NodeName, snapshot: Snapshot): boolean {
   const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);

@@ -2,7 +2,10 @@
 import { printable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
-/** An alert whose `facts` include the time, under Pacemaker's names such as `timestamp`. */
+/**
+ * An alert whose variables (`facts`) also include its time, such as Pacemaker's `timestamp`
+ * variable.
+ */
 type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 
 /**

@@ -158,7 +158,8 @@ const SENTENCES: Sentences = {
         return error(`Cannot send the resource report: ${why}`);
     }
   },
-  // Message types from a newer version are optional, so they do not merit a warning.
+  // Message types from a newer hb version are safe to ignore, so they are logged as info rather
+  // than as a warning.
   junk: ({ count: times, link, junk }) =>
     junk === "unknownKind"
       ? info(

@@ -12,11 +12,17 @@ export interface IncidentSummary {
   readonly downtime: readonly string[];
 }
 
-/** An event, the node that recorded it, and the text of its last step in the narrative. */
+/**
+ * An event of an incident, with the node that recorded it and the sentence that describes it in `hb
+ * why`.
+ */
 export interface DescribedEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
-  /** The outage that a `serves` event ended. Undefined for other events. */
+  /**
+   * If the event reports that a resource is active again (kind `serves`), the outage that it ended.
+   * Otherwise undefined.
+   */
   readonly outage: Outage | undefined;
 }
 
@@ -29,7 +35,10 @@ export interface Outage {
   readonly after: string;
 }
 
-/** The maximum length of a list. The last line of a truncated list counts the omitted entries. */
+/**
+ * The maximum number of lines in a summary's list of actions or downtimes. The last line of a
+ * truncated list counts the omitted entries.
+ */
 const MAX_LINES = 5;
 
 const FAULTS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
@@ -62,7 +71,10 @@ const isFault = ({ event }: RecordedEvent): boolean =>
   FAULTS.has(event.kind) || (event.kind === "operation" && !event.good) ||
   (event.kind === "quorum" && !event.held);
 
-/** Returns the first fault before hb reacted, or else the last change before hb reacted. */
+/**
+ * Returns the event that caused the incident: the first fault before hb's first action, or else the
+ * last deliberate change (such as a command or a shutdown) before that action.
+ */
 function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined {
   const reaction = events.findIndex(({ event }) =>
     event.kind === "action" || (event.kind === "operation" && event.good)
@@ -72,13 +84,18 @@ function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined 
 }
 
 interface ActionLine {
-  /** A verb for `resources` on `node`, or a whole sentence if there is no node. */
+  /**
+   * The start of the line, such as `Started`, which the resources and the node follow. If `node` is
+   * undefined, this is the whole line.
+   */
   readonly start: string;
   readonly node: NodeName | undefined;
   readonly resources: Set<string>;
 }
 
-/** Operations of the same kind on one node share a line. */
+/**
+ * Describes hb's actions during an incident. Operations of the same kind on one node share a line.
+ */
 function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
   const lines = new Map<string, ActionLine>();
   const add = (start: string, node?: NodeName, resource?: string): void => {
@@ -118,8 +135,9 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
 }
 
 /**
- * Describes the downtime that a `serves` event ended. Null unless the unit started during the
- * outage, because an overlapping move or a split brain causes no downtime.
+ * Describes the downtime that ended when a unit became active again (a `serves` event). Returns
+ * null unless the unit was started or promoted during the outage, because an overlapping move or a
+ * split brain causes no downtime.
  */
 function downtimeOf(
   { event: serves, wall, outage }: DescribedEvent,
@@ -134,7 +152,8 @@ function downtimeOf(
   );
   if (!hasStarted) return null;
   const { length, after, began } = outage;
-  // An unreachable node may have kept serving, and a failure begins before it is detected.
+  // The measured downtime is an upper bound if an unreachable node may have kept serving, and a
+  // lower bound if a resource failed, because a failure begins before it is detected.
   const bound = began.kind === "peerDead"
     ? "up to "
     : began.kind === "operation" && !began.good

@@ -16,13 +16,13 @@ export interface PeerHistory extends HistoryTail {
   readonly clockOffset: Millis;
 }
 
-/** A line of history.jsonl. */
+/** An event parsed from one line of the history file, history.jsonl. */
 export interface StoredEvent extends RecordedEvent {
   /** The node that recorded the event. Null if an older version wrote the line. */
   readonly node: NodeName | null;
   readonly level: string;
   readonly text: string;
-  /** The original line. */
+  /** The unparsed line of history.jsonl. */
   readonly line: string;
 }
 
@@ -30,7 +30,7 @@ export interface Timeline {
   readonly self: NodeName;
   /** The events of all sources, oldest first. */
   readonly events: readonly StoredEvent[];
-  /** The nodes whose events the timeline contains, beginning with `self`. */
+  /** The nodes whose events the timeline contains, beginning with this node. */
   readonly sources: readonly TimelineSource[];
   /** The nodes whose histories could not be fetched, each with the reason. */
   readonly missing: readonly { readonly node: NodeName; readonly problem: string }[];
@@ -38,7 +38,10 @@ export interface Timeline {
 
 export interface TimelineSource {
   readonly node: NodeName;
-  /** Earlier events of the node may be missing. -Infinity if none are missing. */
+  /**
+   * The time from which the timeline has all of this node's events. -Infinity if it has the node's
+   * whole history.
+   */
   readonly completeSince: WallTime;
   readonly clockOffset: Millis;
 }
@@ -66,8 +69,8 @@ function parseLine(line: string): readonly StoredEvent[] {
 }
 
 /**
- * Joins the lines of a history file with the daemon's most recent lines. The file lacks some of
- * those if the disk was full.
+ * Joins the lines of the history file with the recent lines that the daemon keeps in memory,
+ * without duplicates. The file lacks some recent lines if the disk was full.
  */
 export function withRecentLines(
   stored: readonly string[],

@@ -20,14 +20,14 @@ import type { RecordedEvent } from "../document.ts";
 import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
 import { type IncidentSummary, type Outage, summarizeIncident } from "./incident_summary.ts";
 
-/** An event in the history of `node`, which is this node by default. */
+/** An event with the node that recorded it. A missing `node` means the local node. */
 export interface NodeEvent extends RecordedEvent {
   readonly node?: NodeName | null;
 }
 
 interface Entry extends RecordedEvent {
   readonly node: NodeName;
-  /** The other nodes that recorded the same observation. */
+  /** The other nodes that recorded the same event. */
   readonly alsoOn: NodeName[];
 }
 
@@ -55,13 +55,17 @@ export interface UnitDowntime {
   /** The node on which the unit recovered. */
   readonly node: NodeName;
   readonly length: Millis;
-  /** Describes the start of the downtime, such as `the last heartbeat from n1`. */
+  /**
+   * The event from which the downtime is measured, in words, such as `the last heartbeat from n1`.
+   */
   readonly after: string;
   /** The kind of event that began the downtime. */
   readonly cause: Event["kind"];
 }
 
-/** The longest pause after this event that still belongs to the same incident. */
+/**
+ * Returns how long after this event the next event may occur and still belong to the same incident.
+ */
 function maxPauseAfter({ kind }: Event): Millis {
   switch (kind) {
     case "fencing":
@@ -80,10 +84,14 @@ function maxPauseAfter({ kind }: Event): Millis {
 }
 
 /**
- * How long an incident stays open for a dispatched action, which logs nothing here while it runs.
+ * How long an incident stays open after the DC has scheduled an action. The action may run on
+ * another node, so the local history shows nothing until it ends.
  */
 const REMOTE_ACTION_WAIT: Millis = 30_000;
-/** The rejoin and failback within this time belong to the incident of a watchdog reset. */
+/**
+ * For this long after a watchdog reset, events such as the node's rejoin and a failback belong to
+ * the same incident.
+ */
 const REJOIN: Millis = 120_000;
 
 /** Returns the incidents in which something failed or moved. Input and output are oldest first. */
@@ -108,17 +116,21 @@ export function narrateIncidents(
 }
 
 /**
- * When the reported occurrence began: the start of an operation, or a dead peer's last heartbeat.
+ * Returns when the occurrence that an event reports began: the start of an operation, or a dead
+ * peer's last heartbeat. For other events this is the event's own time.
  */
 function beginOf({ wall, event }: RecordedEvent): WallTime {
   if (event.kind === "peerDead") return wall - (event.silent ?? 0);
   return "took" in event ? wall - event.took : wall;
 }
 
-/** Equal events of different nodes count as one observation if they are at most this far apart. */
+/** Equal events recorded by different nodes are shown once if they are at most this far apart. */
 const SAME_OBSERVATION: Millis = 2000;
 
-/** Keeps the first of the events that several nodes record, such as the election of a DC. */
+/**
+ * Removes duplicates of an event that several nodes recorded, such as the election of a DC. The
+ * first copy is kept.
+ */
 function withoutDuplicates(incident: readonly Entry[]): readonly Entry[] {
   const firsts = new Map<string, Entry>();
   return incident.filter((entry) => {
@@ -139,7 +151,8 @@ function withoutDuplicates(incident: readonly Entry[]): readonly Entry[] {
 function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[])[] {
   const incidents: Entry[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
-  // By node, so that an event on one node does not shorten the wait for another.
+  // The time until which each node's latest event keeps the incident open. It is kept per node, so
+  // that an event on one node cannot shorten the time that another node's event set.
   const ends = new Map<NodeName, WallTime>();
   let rejoinEnd = -Infinity;
   for (const one of events) {
@@ -307,8 +320,8 @@ function operationText(event: Operation, node: NodeName): string {
 }
 
 /**
- * Matches operations to the DC's reasons for them. Each reason is shown once, with its first
- * operation.
+ * Matches each completed operation to the reason that the DC gave when it scheduled the operation.
+ * Each reason is shown only once, with its first operation.
  */
 class Reasons {
   readonly #byOperation = new Map<Event, string>();
@@ -342,7 +355,8 @@ class Reasons {
 type Serves = Extract<Event, { kind: "serves" }>;
 
 /**
- * Returns the outage that a `serves` event ends, or null if no event shows one.
+ * Returns the outage that ends when a unit becomes active (a `serves` event), or null if no earlier
+ * event shows an interruption.
  * @param previousNode the node that ran the unit before.
  */
 function outageBefore(
@@ -372,7 +386,8 @@ const isStart = ({ event }: RecordedEvent): boolean =>
   event.kind === "operation" && event.good && event.action === "start";
 
 /**
- * Only the DC records `serves` events. Without one, the last successful start marks the recovery.
+ * Returns the incident's last successful start, as a substitute for the time of recovery. Undefined
+ * if the incident has the DC's own record of the recovery, a `serves` event.
  */
 const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
   incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);

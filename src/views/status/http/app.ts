@@ -24,7 +24,10 @@ import { warningsOf } from "../warnings/warnings.ts";
 
 export type StatusSource = () => StatusDocument;
 
-/** Each request uses one status document, so the body and headers describe the same moment. */
+/**
+ * The Hono app that serves the status. Each request uses one status document, so the response's
+ * body and headers describe the same moment.
+ */
 export type StatusApp = Hono<StatusEnv>;
 type StatusEnv = {
   /** The calling user, such as `alice (uid 1001)`. Null or absent if unknown. */
@@ -73,7 +76,8 @@ export function statusApp(
     );
   }
   addProbes(app);
-  // A bug in one handler must not stop the server or reveal more than this to the client.
+  // A bug in one handler must not stop the server, and the client gets only a short description of
+  // the error.
   app.onError((error, context) =>
     answerText(
       context,
@@ -175,7 +179,10 @@ function answer(context: StatusContext, findings: EndpointChecks): Response {
   return answerText(context, lines, wrong.length === 0 ? 200 : 503);
 }
 
-/** Sends text with control characters escaped. Only the page and the metrics bypass this. */
+/**
+ * Sends a plain-text response with control characters escaped. All text responses except the HTML
+ * page and the metrics use this function.
+ */
 const answerText = (
   context: Context,
   lines: TextLines,
@@ -213,7 +220,8 @@ function withCommonHeaders(response: Response, document: StatusDocument): Respon
   response.headers.set("x-hb-made-at", at);
   response.headers.set("x-hb-made-by", by);
   response.headers.set("x-content-type-options", "nosniff");
-  // Forbid framing. Old browsers support only the first of these two headers.
+  // Forbid embedding the page in a frame. The Content Security Policy does so too, but old browsers
+  // support only X-Frame-Options.
   response.headers.set("x-frame-options", "DENY");
   response.headers.set("content-security-policy", CONTENT_SECURITY_POLICY);
   return response;

@@ -1,5 +1,6 @@
 /**
- * The routes for operator requests. They exist only on the Unix socket, whose mode controls access.
+ * The HTTP routes for operator requests. They are served only on the daemon's Unix socket, whose
+ * file permissions control access.
  */
 import * as v from "valibot";
 import {
@@ -15,16 +16,20 @@ import {
 import type { Request } from "../../../engine/node/mod.ts";
 import { answerJson, type StatusApp, statusApp, type StatusSource } from "./app.ts";
 
-/** Null or a warning if the engine accepted the request, else the reason for the refusal. */
+/**
+ * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
+ * warning, or a string with the reason for a refusal.
+ */
 export type ControlReply = string | null | { readonly warning: string };
 
-/** Passes a request to the engine. `by` is the user who sent it, if known. */
+/** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
 export type SubmitRequest = (request: Request, by: string | null) => Promise<ControlReply>;
 
 export const CONFIG_PATH = "/control/config";
 export const CHANGE_PATH = "/control/change-config";
 /**
- * Makes the daemon update the failover readiness before it replies. Polling commands do not use it.
+ * The status URL that makes the daemon reassess whether resources could fail over before it
+ * replies. Commands that poll the status do not use it.
  */
 export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
 export const CLUSTER_STATE_PATH = "/control/picture";
@@ -33,9 +38,12 @@ export const CLUSTER_STATE_PATH = "/control/picture";
 export interface DaemonInternals {
   /** The text of the active configuration. */
   readonly config: () => string;
-  /** The text of the loaded revision. It differs from `config` while a quorum change is pending. */
+  /**
+   * The text of the configuration that the daemon loaded last. It differs from the active
+   * configuration while a change to the quorum settings is pending.
+   */
   readonly loaded?: () => string;
-  /** The planner's input. Null if this node does not plan. */
+  /** The cluster state from which the DC computes its plan. Null if this node does not plan. */
   readonly picture: () => ClusterState | null;
   /** The daemon's user ID, which is root except in tests. */
   readonly uid: number | null;
@@ -46,13 +54,14 @@ export const isPrivileged = (caller: number | null, owner: number | null): boole
   caller !== null && (caller === 0 || caller === owner);
 
 /**
- * Parses the JSON body of one route into a request. The engine checks that the names in it exist.
+ * A POST route of the control socket, which parses a JSON body into an operator request. The
+ * cluster engine checks later that the named nodes and resources exist.
  */
 interface ControlRoute {
   readonly form: string;
   /**
-   * Restricts the route to root and the daemon's user, because it determines commands that the
-   * daemon runs.
+   * If set, only root and the daemon's user may call the route, because the request can change
+   * which commands the daemon runs.
    */
   readonly isOwn?: true;
   /** Returns null if the body does not match the schema. */
@@ -79,7 +88,7 @@ const Flag = v.optional(v.boolean(), false);
 const BanId = v.optional(Value, null);
 const Force = v.optional(v.boolean());
 const FromAgent = v.optional(v.boolean());
-/** The duration of a runtime setting, at most a year. */
+/** The schema for the duration of a runtime setting: milliseconds, at most a year. */
 const Lasts = v.optional(
   v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(366 * 86_400_000)),
 );

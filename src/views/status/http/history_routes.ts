@@ -7,7 +7,10 @@ import { isPrivileged } from "./control.ts";
 export const REVISIONS_PATH = "/control/config/revisions";
 
 export interface RevisionListEntry {
-  /** Identifies the entry on this node. Revision numbers can repeat after a split brain. */
+  /**
+   * The ID of this entry in the node's configuration history. The revision number cannot serve as
+   * an ID, because it can repeat after a split brain.
+   */
   readonly id: number;
   readonly revision: Revision;
 }
@@ -26,7 +29,10 @@ export interface RevisionSource {
   readonly textOf: (id: number) => Promise<Result<string, string>>;
 }
 
-/** Adds the routes. Only root and `owner`, the daemon's user, may read the text of a revision. */
+/**
+ * Adds the routes that list and read configuration revisions. Only root and `owner`, the daemon's
+ * user, may read the text of a revision.
+ */
 export function addRevisionRoutes(
   app: StatusApp,
   history: RevisionSource,

@@ -8,7 +8,10 @@
 import type { NodeStatus } from "../../../engine/node/mod.ts";
 import type { Warning } from "../document.ts";
 
-/** Incremented when a documented field is removed or changes its meaning. */
+/**
+ * The format version of the JSON status. Increment it when a documented field is removed or changes
+ * its meaning.
+ */
 export const STATUS_FORMAT = 1;
 
 type Schema = Readonly<Record<string, unknown>>;
@@ -142,7 +145,10 @@ const GROUP = {
   description: "Name of a group, clone or standalone resource",
 };
 
-/** A health endpoint. It needs no token, and its status code is the result. */
+/**
+ * Builds the OpenAPI description of a health endpoint, which needs no token and reports its result
+ * in the HTTP status code.
+ */
 const probe = (when: string, ofGroup = false): Schema => ({
   get: {
     summary: `Returns 200 ${when}, otherwise 503`,

@@ -32,6 +32,9 @@ function inBraces(labels: Readonly<Record<string, string>>): string {
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
-/** Escapes a label value. Newlines need no rule, because `printable` replaces them. */
+/**
+ * Escapes a label value. Newlines need no escaping here, because `printable` has already replaced
+ * them.
+ */
 const escaped = (value: string): string =>
   printable(value).replaceAll("\\", "\\\\").replaceAll('"', '\\"');

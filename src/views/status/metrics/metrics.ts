@@ -1,4 +1,7 @@
-/** hb's own metrics for Prometheus. `HELP` is the one list of their names. */
+/**
+ * Renders the status as Prometheus metrics under hb's own names. The `HELP` table below lists all
+ * of them.
+ */
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { unreachableServices } from "../warnings/external_checks.ts";
@@ -180,7 +183,8 @@ function figuresOf(
       on.filter(({ state }) => state !== "unknown")
         .map(({ node, state }): MetricSample => [{ device: name, node }, state === "works"])
     ),
-    // Gauges, not counters: the history is bounded, so its counts can fall.
+    // These are gauges, not counters, because old entries leave the fencing history and the counts
+    // can fall.
     hb_fence_attempts: devices.flatMap(({ name: device }) =>
       ["done", "failed", "underWay"].map((result): MetricSample => [
         { device, result },

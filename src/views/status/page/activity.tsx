@@ -1,4 +1,7 @@
-/** A bar for each unit that shows its active nodes during the last 24 hours. */
+/**
+ * The section of the status page with a timeline bar for each resource, group or clone, which shows
+ * its active nodes during the last 24 hours.
+ */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
@@ -77,7 +80,8 @@ function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarP
   const start = end - ACTIVITY_RETENTION;
   const percent = (at: WallTime) =>
     Math.max(0, Math.min(100, (at - start) / ACTIVITY_RETENTION * 100));
-  // Extend the current span to the right edge, which is up to one step in the future.
+  // Extend the latest span to the right edge of the bar. That edge is the current time rounded up
+  // to a multiple of `STEP`.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
   const [x, width] = [percent(from), percent(until) - percent(from)];
   const isWrong = on.length === 0 || on.length > maxActiveNodes(unit, snapshot);

@@ -1,4 +1,7 @@
-/** The latest incident in a few lines. */
+/**
+ * The section of the status page that summarizes the latest incident: its cause, hb's actions and
+ * the downtime.
+ */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { printable } from "../../../base/mod.ts";
 import { formatTime, formatWallTime, joinAbbreviated } from "../format.ts";

@@ -57,7 +57,7 @@ function Advice({ node, deadtime }: { node: NodeView; deadtime: Millis }) {
   return advice === null ? null : <li>{node.name}: {advice}</li>;
 }
 
-/** The height of a chart; deadtime is at the top. */
+/** The height of a heartbeat gap chart in SVG units. A gap of `deadtime` fills the whole height. */
 const HEIGHT = 24;
 
 function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis }) {

@@ -9,8 +9,8 @@ import type { Warning } from "../document.ts";
 export type StatusTone = RowCondition | "note";
 
 /**
- * Paths in a 16×16 box: a circle with a tick, a triangle, an octagon with a cross, a ring, two
- * bars.
+ * The SVG path of each status icon, in a 16×16 box: a circle with a tick (good), a triangle
+ * (moving), an octagon with a cross (bad), a ring (off) and two bars (note).
  */
 const SHAPES: Readonly<Record<StatusTone, string>> = {
   good: "M8 0a8 8 0 1 0 0 16A8 8 0 0 0 8 0M7 12 3 8l1.5-1.5L7 9l4.5-4.5L13 6z",

@@ -6,7 +6,7 @@ import { isMember } from "../queries.ts";
 import type { StatusScreen } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
-/** The maximum number of resources that a card names. */
+/** The maximum number of resources that a node's card on the status page lists by name. */
 const MAX_NAMED = 6;
 
 export function NodesSection({ screen }: { screen: StatusScreen }) {

@@ -54,7 +54,8 @@ const REFRESH = 5;
 const RECENT = 15;
 
 /**
- * The text sections that have their own HTML component. All others are rendered as lists of lines.
+ * The sections of `hb status` that have their own HTML component on the page. All others are
+ * rendered as lists of text lines.
  */
 const CUSTOM_SECTIONS: ReadonlySet<SectionRenderer> = new Set([
   warningsSection,
@@ -186,7 +187,9 @@ const Main = (
   </>
 );
 
-/** The separator of the headline's clauses. It is hidden if the next clause begins a new line. */
+/**
+ * Separates the parts of the headline sentence. It is hidden if the next part begins a new line.
+ */
 const CLAUSE_SEPARATOR = "; ";
 
 function Banner({ screen: { document }, headline: { state, clauses } }: PageProps) {
@@ -278,8 +281,9 @@ function Events({ screen: { document, zone } }: { screen: StatusScreen }) {
 }
 
 /**
- * The guarantees that `hb check` lists. Only the script collapses them, because without it every
- * reload would collapse them again.
+ * Renders the split-brain guarantees that `hb check` lists. The section starts expanded and the
+ * page's script collapses it; otherwise a browser without JavaScript would collapse it again at
+ * every automatic reload.
  */
 function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;
