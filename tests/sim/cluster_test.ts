@@ -32,7 +32,7 @@ const [N1, N2, N3] = settled().names as [
   SimulatedCluster["names"][number],
 ];
 
-Deno.test("simulator: the transport classifies datagrams and can replay a final heartbeat", () => {
+Deno.test("simulator: the transport classifies datagrams and can replay the last heartbeat of a daemon that shut down", () => {
   const cluster = settled();
   const kinds = new Set<string>();
   cluster.transport.onArrival = ({ kind }) => kinds.add(kind);
@@ -65,7 +65,7 @@ Deno.test("simulator: a snapshot rollback restores the host's resources and daem
   assertEquals(cluster.daemons.get(N1)?.node.snapshot(cluster.now).generation, before);
 });
 
-Deno.test("simulator: a cloned host is added, and removed when its time ends", () => {
+Deno.test("simulator: startClonedHost adds a copy of a host, and removes it after the given time", () => {
   const cluster = settled();
   startClonedHost(cluster, N2, 1000);
   assertEquals(cluster.hosts.size, 4);

@@ -1,13 +1,13 @@
 /**
- * The coverage counters parse datagrams. If the format changed unnoticed, they would wrongly report
- * untested situations.
+ * Checks that the simulator's coverage counters can still parse hb's datagrams. After an unnoticed
+ * format change, they would wrongly report situations as untested.
  */
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { parseOrderHeader } from "./checks/coverage.ts";
 
-Deno.test("parseOrderHeader reads the epoch and target generation from an encoded order", () => {
+Deno.test("parseOrderHeader reads the epoch and the target's generation from an encoded order of the DC", () => {
   const epoch = { counter: 7, node: nodeName("n1"), generation: 3 };
   const bytes = encodeMessage({
     to: { node: nodeName("n2"), generation: 5 },

@@ -1,4 +1,7 @@
-/** Runs a fixed part of the enumeration. `deno task sim enumerate` runs all of it. */
+/**
+ * Runs a fixed subset of the enumerated sequences of faults and commands. `deno task sim enumerate`
+ * runs all of them.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   allSequences,
@@ -14,20 +17,20 @@ const SAMPLES = 8;
 const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
-Deno.test("enumeration: half of the sequences of two steps pass on two fenced nodes", () => {
+Deno.test("enumeration: a two-node cluster with fencing passes half of all sequences of two faults or commands", () => {
   const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
   assert(results.length > 150, `only ${results.length} sequences`);
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: a sample of four steps passes on every shape", () => {
+Deno.test("enumeration: every initial cluster passes random sequences of four faults or commands", () => {
   const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: sequences that once failed now pass", () => {
+Deno.test("enumeration: sequences of faults and commands that once revealed bugs now pass", () => {
   const names = [
     "two/maintenance:all,manual-move:n2,end-maintenance:n2",
     "two/maintenance:n1,move:n2,end-maintenance:n1",

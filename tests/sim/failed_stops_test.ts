@@ -1,12 +1,12 @@
 /**
- * A random stop failure seldom coincides with a stop, so this test forces the stops with failing
- * monitors.
+ * Tests failing stops in the simulator. A random stop fault seldom coincides with a stop, so
+ * failing monitors force the stops.
  */
 import { assert, assertEquals } from "@std/assert";
 import { executeRun } from "./run/execute.ts";
 import { generateWorldRun, type RunSpec } from "./generate/run_spec.ts";
 
-/** Small clusters whose faults include a failing stop. */
+/** Seeds that generate small clusters whose faults include a failing stop. */
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
 
 /** Keeps only the failing stops, and extends them to the monitors of all resources on all nodes. */
@@ -26,7 +26,7 @@ function withBrokenAgents(spec: RunSpec): RunSpec {
   return { ...spec, faults };
 }
 
-Deno.test("simulator: the guarantees hold whichever status a stop fails with", () => {
+Deno.test("simulator: no safety or liveness rule is violated, whichever exit status a stop fails with", () => {
   const blocks = SEEDS.flatMap((seed) => {
     const { violation, summary, log } = executeRun(withBrokenAgents(generateWorldRun(seed)), {
       logging: true,

@@ -3,11 +3,14 @@ import { assert, assertEquals } from "@std/assert";
 import { describePairCase, GUARANTEE_COLUMNS, samplePairCases } from "./generate/pair_cases.ts";
 import { runFaultPair } from "./run/fault_pair.ts";
 
-/** The number of cases per column. `deno task sim pairs` runs all of them. */
+/**
+ * The number of sampled cases for each cluster type in `GUARANTEE_COLUMNS`. `deno task sim pairs`
+ * runs all cases.
+ */
 const SAMPLED = 35;
 
 for (const column of GUARANTEE_COLUMNS) {
-  Deno.test(`simulator: the guarantees hold after a permanent fault and one further event (${column})`, () => {
+  Deno.test(`simulator: the failover guarantees hold after a permanent network fault and one further event (${column})`, () => {
     const cases = samplePairCases(column, SAMPLED);
     const runs = cases.map((one) => ({ ...runFaultPair(one), what: describePairCase(one) }));
     const wrong = runs.filter(({ violation }) => violation !== null);

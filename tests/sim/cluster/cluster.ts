@@ -53,8 +53,9 @@ const MAX_EVENTS_PER_INSTANT = 2000;
  */
 const STORM_RATE = 100;
 /**
- * The rate is averaged over this many seconds, because several configuration changes on five nodes
- * exceed it for about a second.
+ * The event rate is averaged over this many seconds to detect a message storm. A shorter window
+ * would give false alarms, because several configuration changes on five nodes exceed `STORM_RATE`
+ * for about a second.
  */
 const STORM_WINDOW = 3;
 
@@ -74,22 +75,28 @@ export class SimulatedCluster {
   /** The trace of the run. Entries are added only while `logging` is true. */
   readonly log: TraceEntry[] = [];
   logging = true;
-  /** If true, each daemon records its inputs, so that a snapshot rollback can replay them. */
+  /**
+   * If true, each daemon records its inputs, so that they can be replayed to simulate the rollback
+   * of a virtual machine to a snapshot.
+   */
   recordsInputs = false;
   readonly #agents = new SimulatedAgents(this);
   readonly #queue = new EventQueue();
-  /** The end of the current storm detection window, and the event count at its start. */
+  /**
+   * The end of the current window for detecting message storms, and the event count at the window's
+   * start.
+   */
   #window = { until: instant(0), events: 0 };
   readonly #random: Random;
-  /** Called after every step of a node. */
+  /** Called each time a node's engine has processed an input. */
   afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
-  /** Called when an agent begins its work, and when it has ended. */
+  /** Called when a resource agent starts, with a null outcome, and again when it exits. */
   onAgent: (name: NodeName, operation: Operation, outcome: Outcome | null) => void = () => {};
   /** Called when a fault ends a running resource. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */
   onWatchdog: (name: NodeName) => void = () => {};
-  /** Called with each effect of a node, before the effect is executed. */
+  /** Called with each effect (I/O request) of a node's engine, before the effect is executed. */
   onEffect: (name: NodeName, effect: Effect) => void = () => {};
 
   constructor(
@@ -129,12 +136,12 @@ export class SimulatedCluster {
     return this.hosts.get(name) as SimulatedHost;
   }
 
-  /** Gives a drifting clock a new random value for each boot. */
+  /** Sets the host's clock to a random value at boot, if the clock drifts. */
   #setClock({ clock }: SimulatedHost): void {
     if (clock.rate !== 1) clock.restart(this.#random.between(1000, 100_000), this.now);
   }
 
-  /** Starts a new generation of the daemon from the state that the previous one saved. */
+  /** Starts a new daemon process on the host, with the state that the previous process saved. */
   start(name: NodeName): void {
     const host = this.host(name);
     if (this.daemons.has(name) || !host.powered || host.isLost || host.frozen !== null) return;
@@ -159,8 +166,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Resumes a daemon after a snapshot rollback, and executes again the effects whose results it had
-   * not received.
+   * Resumes a daemon after its virtual machine was rolled back to a snapshot. Repeats the I/O
+   * requests that were still pending when the snapshot was taken.
    */
   resumeSnapshot(name: NodeName, daemon: SimulatedDaemon, pendingEffects: readonly Effect[]): void {
     this.daemons.set(name, daemon);
@@ -229,7 +236,8 @@ export class SimulatedCluster {
     for (const input of waiting) {
       if (input.kind !== "datagram" && !inputs.includes(input)) this.deliver(name, daemon, input);
     }
-    // As in the daemon, results share a step and other inputs overtake them.
+    // As in the real daemon, the results of agents and disk writes are delivered in one batch,
+    // after the other queued inputs.
     if (inputs.length > 0) this.deliver(name, daemon, { kind: "batch", inputs });
   }
 
@@ -245,8 +253,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Resumes a frozen host. As in the real daemon, an overdue engine wakes before it receives the
-   * queued inputs.
+   * Resumes a frozen host. As in the real daemon, an overdue timer fires before the queued inputs
+   * are delivered.
    */
   thaw(name: NodeName): void {
     const host = this.host(name);
@@ -311,8 +319,8 @@ export class SimulatedCluster {
         return;
       }
       const now = host.clock.at(this.now);
-      // The deadline is still ahead if the clock has paused meanwhile. A smaller difference is a
-      // rounding error.
+      // If the host's clock paused meanwhile, the deadline is still ahead, so wait again. A
+      // difference below 0.001 ms is a rounding error.
       if (deadline - now > 0.001) return this.#queueWake(name, daemon, deadline);
       daemon.wakeAt = instant(-1);
       this.#step(name, daemon, { kind: "wake" }, Math.max(now, deadline) as Instant);
@@ -369,7 +377,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Executes the configured panic action. A custom panic command has no effect in the simulator.
+   * Makes a node fence itself with the configured `panic` action. A custom panic command has no
+   * effect in the simulator.
    */
   #panic(name: NodeName, why: string): void {
     this.note(name, `panics: ${why}`);
@@ -433,7 +442,7 @@ export class SimulatedCluster {
    */
   onHost(name: NodeName, delay: Millis, run: () => void): void {
     const host = this.hosts.get(name);
-    // The host was a clone that has been removed.
+    // The host was a cloned virtual machine that has since been removed.
     if (host === undefined) return;
     const { boots } = host;
     this.at(later(this.now, delay), () => {

@@ -16,7 +16,7 @@ export function configTextOf(file: ClusterConfig): string {
   return text;
 }
 
-/** The interval at which the command polls for the nodes' verdicts. */
+/** The interval at which `hb apply` polls whether each node accepts the new cluster.toml. */
 const POLL: Millis = 200;
 const APPLY_TIMEOUT: Millis = 10_000;
 
@@ -52,7 +52,10 @@ export function applyConfigFile(
 
 const WRITE: Millis = 10;
 
-/** Executes a `file` effect as the daemon does: stages, installs or discards a new cluster.toml. */
+/**
+ * Executes a `file` effect as the daemon does: writes a new cluster.toml to a temporary file,
+ * installs that file, or discards it.
+ */
 export function executeFileEffect(
   cluster: SimulatedCluster,
   name: NodeName,
@@ -84,7 +87,8 @@ export function executeFileEffect(
     if (task.action === "stage") return answer(null);
     cluster.admin.onInstall(name, task.text, task.backup);
     host.file = file;
-    // A crash or a manual edit can come between the rename and the reload.
+    // Reload after a delay, because a crash or a manual edit can occur between the installation of
+    // cluster.toml and the reload.
     afterWrite(() => {
       cluster.reload(name, host.file ?? file);
       answer(null);

@@ -25,15 +25,16 @@ export interface SimulatedDaemon {
   readonly agents: Map<number, Operation>;
   /** The configuration that the daemon's I/O layer uses. */
   working: ClusterConfig;
-  /** The deadline for which a wake is queued. */
+  /** The deadline for which the engine's next timer event (`wake`) is queued. */
   wakeAt: Instant;
   /**
-   * Every input that the daemon has received, for a snapshot rollback. Null if inputs are not
-   * recorded.
+   * Every input that the daemon has received, kept to simulate a rollback of its virtual machine.
+   * Null if inputs are not recorded.
    */
   readonly recordedInputs: RecordedInput[] | null;
   /**
-   * Creates a new engine in this generation's initial state, on which the inputs can be replayed.
+   * Creates a new engine in the state in which this daemon started, so that `recordedInputs` can be
+   * replayed on it.
    */
   readonly recreate: () => Node;
 }
@@ -83,7 +84,8 @@ export function startDaemon(
   { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
 ): SimulatedDaemon {
   const now = clock.at(moment);
-  // Capture the saved state now, because `recreate` must not see this generation's own writes.
+  // Capture the saved state now, because `recreate` must later rebuild the engine as it was at
+  // startup, without this daemon's own writes.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
   const recreate = () =>
     new Node({

@@ -2,12 +2,12 @@
 import type { Random } from "../../../src/base/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 
-/** All failures of OCF 1.1, and one status that it does not define. */
+/** All failure exit statuses of OCF 1.1, and one status (99) that it does not define. */
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
 /**
- * Picks a failure status that does not misreport the resource's state. The agent fault `lies`
- * covers false reports.
+ * Picks an exit status for a failing agent that does not misreport whether the resource runs. False
+ * reports are simulated separately, by the `AgentFault` "lies".
  */
 export function randomFailureStatus(
   random: Random,

@@ -47,7 +47,10 @@ export class ExternalDevices {
   readonly arbiter: ArbiterStore;
   /** The ping nodes that a host cannot reach, as keys such as `10.0.0.1<n1`. */
   readonly unreachablePings = new Set<string>();
-  /** Off by default, because the guarantees must hold if a firewall drops the pings. */
+  /**
+   * If true, running virtual IPs answer pings. False by default, because hb must stay safe if a
+   * firewall drops the pings.
+   */
   virtualIpsAnswer = false;
 
   constructor(
@@ -133,8 +136,8 @@ export class ExternalDevices {
   }
 
   /**
-   * Checks the watchdog with a host timer, because a virtual machine's watchdog pauses with the
-   * machine.
+   * Resets the host if its watchdog is not fed in time. Uses a timer of the host, because a virtual
+   * machine's watchdog pauses with the machine.
    */
   #watch(name: NodeName, wait: number): void {
     this.cluster.onHost(name, wait, () => {

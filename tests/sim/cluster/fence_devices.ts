@@ -18,7 +18,10 @@ export type FenceBehaviour = typeof FENCE_BEHAVIOURS[number];
 export interface FenceCall {
   readonly actsAfter: Millis | null;
   readonly endsAfter: Millis;
-  /** The agent's result. Null if the result follows from the device's action. */
+  /**
+   * The fence agent's result. Null if it depends on what the device does, such as the power state
+   * that it reads.
+   */
   readonly answer: FenceOutcome | null;
 }
 
@@ -29,7 +32,7 @@ export class SimulatedFenceDevices {
 
   constructor(
     private readonly random: Random,
-    /** The maximum duration of a successful call. */
+    /** The maximum duration of a successful call to a fence device. */
     private readonly slowest: Millis,
   ) {}
 
@@ -38,7 +41,7 @@ export class SimulatedFenceDevices {
     this.unreachable.clear();
   }
 
-  /** Returns a random duration for a successful call. */
+  /** Returns a random duration for a successful call to a fence device. */
   duration(): Millis {
     return this.slowest * this.random.next();
   }

@@ -29,24 +29,25 @@ export interface SimulatedDisk {
   writeError: string | null;
   /** When the pending writes will have finished. */
   busyUntil: Instant;
-  /** Operations on cluster.toml wait until then. */
+  /** The time until which the disk is stalled, which delays writes of cluster.toml. */
   stalledUntil: Instant;
 }
 
 export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
   if (disk.writeError === null) [disk.before, disk.saved] = [disk.saved, state];
-  // Removing the marker of the node entries needs no free space.
+  // Even on a full disk, the daemon can invalidate what it has saved about the other nodes, because
+  // deleting a marker file needs no free space.
   else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 
 /** The contents of /run, which survive a daemon restart but not a reboot. */
 interface Runtime {
   lease: InheritedLease | null;
-  /** The latest saved state. It is written here before it reaches the disk. */
+  /** The daemon's latest saved state. It is written to /run before it reaches the disk. */
   saved: SavedState | null;
 }
 
-/** How the agents of one run behave. */
+/** The speed and failure rates of the simulated resource agents in one simulation run. */
 export interface AgentProfile {
   /** The maximum duration of a start, promotion or migration. */
   readonly slowestStart: number;
@@ -59,7 +60,10 @@ export interface AgentProfile {
   readonly scores?: readonly number[];
   /** The probability that a killed agent has already performed its operation. */
   readonly halfDone?: number;
-  /** By resource: the resources that make its stop or demotion fail while they run on the same host. */
+  /**
+   * For each resource, the dependent resources that make its stop or demotion fail while they run
+   * on the same host.
+   */
   readonly dependents?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -107,7 +111,7 @@ export class SimulatedHost {
   readonly busyUntil = new Map<ResourceId, Instant>();
   /** The host's cluster.toml. Null means the cluster's initial configuration. */
   file: ClusterConfig | null = null;
-  /** The installed version of hb. If null, `releaseOf` chooses one for each generation. */
+  /** The installed version of hb. If null, `releaseOf` chooses one at each start of the daemon. */
   release: Release | null = null;
   isConfigReadOnly = false;
   hasStagedFile = false;
@@ -119,20 +123,23 @@ export class SimulatedHost {
   boots = 0;
   /** False while the host is switched off. Its daemon cannot start then. */
   powered = true;
-  /** True if a clone of this host has run under the same node name. */
+  /** True if a copy of this virtual machine has run under the same node name. */
   wasCloned = false;
   /** True if the host has failed permanently. */
   isLost = false;
   frozen: HostFreeze | null = null;
-  /** The boot ID that a snapshot rollback or cloning has imposed. Null after a normal boot. */
+  /**
+   * The boot ID that the host has from a snapshot rollback or from being cloned. Null after a
+   * normal boot.
+   */
   imposedBootId: string | null = null;
   /** When the watchdog will reset the host unless it is fed. Null if the watchdog is not armed. */
   resetAt: Instant | null = null;
   /** If true, agent faults and random start failures are disabled. */
   reliable = false;
   /**
-   * The seed for failure statuses. It is derived from the agents' durations, so that picking a
-   * status does not shift other random values.
+   * The seed for the exit statuses of failing agents. It is derived from the agents' durations, so
+   * that picking a status does not consume the host's random stream.
    */
   #statusSeed = 0;
 
@@ -223,7 +230,10 @@ export class SimulatedHost {
     if (halfDone > 0 && this.random.chance(halfDone)) this.#execute(operation);
   }
 
-  /** The running resource that makes this operation fail, or null. */
+  /**
+   * Returns a dependent resource that still runs on this host and so makes this stop or demotion
+   * fail. Returns null if there is none.
+   */
   blockerOf({ action, resource: { id } }: Operation): string | null {
     if ((action !== "stop" && action !== "demote") || !this.running.has(id)) return null;
     return this.agentProfile.dependents?.[id]?.find((each) =>
@@ -277,7 +287,8 @@ export class SimulatedHost {
         this.promoted.delete(resource.id);
         this.misreported.delete(resource.id);
         return exitOutcome(this.running.has(resource.id) ? 0 : 7);
-      // The resource leaves the source here, and appears on the target with `migrate_from`.
+      // In a live migration, `migrate_to` removes the resource from the source host, and
+      // `migrate_from` makes it run on the target.
       case "migrate_to":
         if (!this.running.has(resource.id)) return exitOutcome(1);
         this.running.delete(resource.id);

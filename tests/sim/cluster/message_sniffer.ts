@@ -19,8 +19,8 @@ import { TEST_KEYS } from "./cluster.ts";
 export interface SniffedMessage {
   readonly from: NodeName;
   /**
-   * Null if the message still lacks fragments, or is a short heartbeat whose full heartbeat was not
-   * seen.
+   * The decoded message. Null if it still lacks fragments, or if it is an abbreviated heartbeat
+   * that refers to a full heartbeat that was not seen.
    */
   readonly message: Message | null;
 }
@@ -28,8 +28,8 @@ export interface SniffedMessage {
 export class MessageSniffer {
   readonly #parts = new Map<string, Uint8Array[]>();
   /**
-   * The full heartbeats that short ones may refer to, by sender, generation and first sequence
-   * number.
+   * The full heartbeats that later abbreviated heartbeats may refer to, by sender, generation and
+   * first sequence number.
    */
   readonly #fullHeartbeats = new Map<string, FullHeartbeat>();
 

@@ -14,7 +14,10 @@ export interface NetworkConditions {
   readonly latest?: number;
 }
 
-/** A higher loss rate counts as a fault, and ends when the faults are repaired. */
+/**
+ * The highest packet loss rate of a healthy network. A higher rate counts as a fault, and ends when
+ * the faults are repaired.
+ */
 const USUAL_LOSS = 0.05;
 
 /** Every simulated path is an IPv6 tunnel with the smallest MTU that hb supports. */
@@ -68,7 +71,8 @@ export class SimulatedNetwork {
   /** Reduces the rates of lost and late datagrams to the usual level. */
   restoreUsualConditions(): void {
     const { loss, late = 0 } = this.conditions;
-    // A datagram that arrives after deadtime is as good as lost.
+    // Limit the rate of late datagrams too, because one that arrives after deadtime is effectively
+    // lost.
     this.conditions = {
       ...this.conditions,
       loss: Math.min(loss, USUAL_LOSS),

@@ -1,4 +1,7 @@
-/** Simulates readiness verifications. They begin with the first `unready` fault, or with `enable`. */
+/**
+ * Simulates the checks by which a node verifies that it could start each resource. They begin with
+ * the first `unready` fault, or with `enable`.
+ */
 import type { Millis, NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 
@@ -9,7 +12,10 @@ export class SimulatedReadiness {
 
   constructor(private readonly cluster: SimulatedCluster) {}
 
-  /** Makes a verification due on every node, now and at each start of a daemon. */
+  /**
+   * Makes every node check whether it could start its resources, now and at each start of its
+   * daemon.
+   */
   enable(): void {
     this.#isEnabled = true;
     for (const [name, daemon] of this.cluster.daemons) {
@@ -17,7 +23,10 @@ export class SimulatedReadiness {
     }
   }
 
-  /** Makes the preflight fail from the next verification on. Returns the repair. */
+  /**
+   * Makes the resource's preflight command fail on the node from now on. Returns a function that
+   * ends the fault.
+   */
   breakOn(node: NodeName, resource: string): () => void {
     this.#broken.add(`${node} ${resource}`);
     return () => this.#broken.delete(`${node} ${resource}`);

@@ -3,7 +3,9 @@ import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/m
 import type { NodeName } from "../../../src/model/mod.ts";
 
 export class SharedDisk {
-  /** The nodes that can write. */
+  /**
+   * The nodes whose SCSI reservation key is registered, and which can therefore write to the disk.
+   */
   readonly keys = new Set<NodeName>();
 
   act({ action, target }: FenceOperation, caller: NodeName): FenceOutcome {
@@ -14,7 +16,8 @@ export class SharedDisk {
       this.keys.add(target);
       return { kind: "done" };
     }
-    // The agent reports "Already OFF" even to a caller that is fenced itself.
+    // If the target's key is already gone, fence_scsi reports "Already OFF", even to a caller that
+    // is fenced itself.
     if (!this.keys.has(target)) return { kind: "done" };
     if (!this.keys.has(caller)) return { kind: "failed", why: "reservation conflict" };
     this.keys.delete(target);

@@ -44,8 +44,8 @@ export interface DatagramFault {
 }
 
 /**
- * The number of datagrams that are saved for replay, per kind and recipient. A further datagram
- * replaces a random one.
+ * The maximum number of datagrams saved for replay, per message kind and recipient. Beyond it, a
+ * new datagram replaces a random saved one.
  */
 const MAX_RECORDED = 60;
 

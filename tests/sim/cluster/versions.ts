@@ -20,14 +20,17 @@ export const NEWER_RELEASE: Release = {
   highest: PROTOCOL_LEVELS.highest + 1,
 };
 
-/** The newer version gives one in this many datagrams an unknown message kind. */
+/**
+ * The simulated newer hb version gives one in this many datagrams a message kind that the older
+ * version does not know.
+ */
 const UNKNOWN_KIND_PERIOD = 50;
 
 const text = { encode: new TextEncoder(), decode: new TextDecoder() };
 
 /**
- * Returns the hb version of one daemon generation. All have the same version if `seed` is
- * undefined.
+ * Returns the hb version that a node runs in the given daemon generation. All nodes run the same
+ * version if `seed` is undefined.
  */
 export function releaseOf(seed: number | undefined, name: NodeName, generation: number): Release {
   if (seed === undefined) return CURRENT_RELEASE;

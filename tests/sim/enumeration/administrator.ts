@@ -40,16 +40,19 @@ type Reply = Effect & { readonly kind: "reply" };
 
 interface Entry {
   readonly setting: ToggleSetting;
-  /** Null if the command failed, but can still take effect. */
+  /**
+   * Whether the setting is on. Null if the command that changed it failed, but may still take
+   * effect.
+   */
   readonly on: boolean | null;
 }
 
 export class Administrator {
-  /** The settings that a command has changed, or may have changed. */
+  /** The runtime settings that a command has changed, or may have changed, by name. */
   readonly entries = new Map<string, Entry>();
   /** The last acknowledged configuration. */
   contents: ConfigVariant;
-  /** The configurations whose change has failed, but can still take effect. */
+  /** Configurations that hb did not acknowledge, but that may still become active. */
   readonly inDoubt: ConfigVariant[] = [];
   /** Called after each acknowledged change. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
@@ -64,7 +67,10 @@ export class Administrator {
     this.contents = site.shape;
   }
 
-  /** The node on which commands run. The last one is seldom the DC. */
+  /**
+   * The node on which the administrator runs commands: the last connected one, because it is seldom
+   * the DC.
+   */
   get node(): NodeName {
     const { connected, runners } = this.site;
     return (connected.findLast((name) => runners.includes(name)) ?? connected[0]) as NodeName;
@@ -83,7 +89,9 @@ export class Administrator {
     return entry !== undefined && entry.on !== false;
   }
 
-  /** Returns true if the command succeeded, without a warning about a full disk. */
+  /**
+   * Runs a command on node `at`. Returns true if it succeeded without a warning about a full disk.
+   */
   submit(request: Request, at: NodeName = this.node): boolean {
     const { site, site: { cluster } } = this;
     const daemon = cluster.daemons.get(at);
@@ -127,7 +135,10 @@ export class Administrator {
     return { ...variantOf(this.site.fileOn(at)), ...change };
   }
 
-  /** Runs a configuration transaction. Returns false if hb refused it. */
+  /**
+   * Changes the configuration through the daemon, as `hb set` does. Returns false if hb refused the
+   * change.
+   */
   commit(contents: ConfigVariant, at: NodeName = this.node): boolean {
     const { site } = this;
     const id = `change${this.#lastId}`;
@@ -150,8 +161,8 @@ export class Administrator {
   }
 
   /**
-   * Copies a file to the connected nodes and reloads them. The change counts as acknowledged if all
-   * load it and have quorum.
+   * Copies a cluster.toml manually to the connected nodes and reloads them. The change counts as
+   * acknowledged if all of them load it and have quorum.
    */
   copy(contents: ConfigVariant): void {
     const { site } = this;

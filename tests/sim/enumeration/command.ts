@@ -1,7 +1,10 @@
 /**
- * deno task sim enumerate [--shape NAME] [--length N] [--shard I/N]   every sequence of up to N steps
- * deno task sim enumerate --sample COUNT [--seed N] [--length N]      random longer sequences
- * deno task sim enumerate SHAPE/STEP,STEP                             the trace of one sequence
+ * The command that tests sequences of steps, each a fault or an administrator's command, on small
+ * clusters.
+ *
+ *     deno task sim enumerate [--shape NAME] [--length N] [--shard I/N]   all of up to N steps
+ *     deno task sim enumerate --sample COUNT [--seed N] [--length N]      random longer sequences
+ *     deno task sim enumerate SHAPE/STEP,STEP                             the trace of one sequence
  *
  * `--all` lists every failing sequence instead of the shortest ones of each kind.
  */

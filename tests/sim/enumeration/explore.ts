@@ -1,14 +1,17 @@
-/** Lists and plays sequences: all of them up to a length, or a seeded sample. */
+/**
+ * Generates and runs sequences of faults and commands: all sequences up to a length, or a seeded
+ * random sample.
+ */
 import { Random } from "../../../src/base/mod.ts";
 import { runSequence, type SequenceResult } from "./play.ts";
 import { type ConfigVariant, INITIAL_CLUSTERS } from "./shapes.ts";
 
 export interface NamedSequenceResult extends SequenceResult {
-  /** For example `three-fenced/stop:n1,upgrade`. */
+  /** The initial cluster and the steps of the sequence, such as `three-fenced/stop:n1,upgrade`. */
   readonly name: string;
 }
 
-/** The part of the work that one process does. `index` begins at 0. */
+/** The share of the sequences that one of `count` parallel processes runs. `index` begins at 0. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
@@ -33,9 +36,10 @@ function contentsOfShape(shape: string): ConfigVariant {
 }
 
 /**
- * The steps that apply depend on the cluster's state, so each sequence supplies its own extensions.
- * A sequence that fails before its last step has ended has none. Shards divide the sequences that
- * are one step shorter than `length`, and every shard plays the still shorter ones to find them.
+ * Runs every sequence of up to `length` steps, depth first. Each run returns the steps that could
+ * follow it, because they depend on the cluster's state; a run that fails early returns none. The
+ * shards divide the sequences of `length - 1` steps among themselves, so every shard must run all
+ * shorter ones.
  */
 export function* allSequences(
   shape: string,

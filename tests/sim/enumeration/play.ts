@@ -1,4 +1,7 @@
-/** Plays one sequence of steps, then loses the active node and repairs the site. */
+/**
+ * Runs one sequence of faults and commands on a simulated cluster, then fails the active node and
+ * finally repairs all faults.
+ */
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
 import { catchViolation } from "../run/result.ts";
 import { formatTraceEntry } from "../cluster/trace.ts";
@@ -10,19 +13,22 @@ import { SimulatedSite } from "./site.ts";
 import { applicableSteps, type SequenceStep } from "./steps.ts";
 
 /**
- * The wait after a command. Other steps use `SHORT_WAIT`, or `LONG_WAIT` if only a timeout can
- * reveal an absent node.
+ * How long the simulation runs after an administrator's command. After other steps it runs for
+ * `SHORT_WAIT`, or for `LONG_WAIT` if a node is absent, which only a timeout can reveal.
  */
 const COMMAND_WAIT: Millis = 1000;
 const SHORT_WAIT: Millis = DEADTIME / 2;
 const LONG_WAIT: Millis = INITDEAD + DEADTIME / 2;
 
-/** Selects the next step by its name, or returns undefined to end the sequence. */
+/**
+ * Selects the next fault or command of a sequence from the applicable `names`, or returns undefined
+ * to end the sequence.
+ */
 export type StepChooser = (names: readonly string[], index: number) => string | undefined;
 
 export interface SequenceResult {
   readonly steps: readonly string[];
-  /** The steps that could follow, after the symmetry reduction. */
+  /** The names of the steps that could extend this sequence, as filtered by `filterStepsByRole`. */
   readonly next: readonly string[];
   readonly violation: string | null;
   readonly events: number;
@@ -91,8 +97,8 @@ class Sequence {
   }
 
   /**
-   * Fails the active node and repairs the site. The other nodes return before the lost one, so that
-   * their knowledge decides the takeover.
+   * Ends the sequence: fails the active node, then repairs all faults. Other absent nodes return
+   * before the failed one, so that the takeover depends only on what they know.
    */
   finish(): void {
     const { site, admin } = this;
@@ -127,7 +133,10 @@ class Sequence {
     this.#checker.checkPlacement();
   }
 
-  /** Injects the worst fault that the guarantee table covers. */
+  /**
+   * Fails the node in the worst way that hb guarantees to survive in this configuration: a hang,
+   * else a network partition, else a power loss.
+   */
   #lose(name: NodeName): void {
     const { site } = this;
     if (site.isHung(name)) return;

@@ -1,12 +1,14 @@
 /**
- * The symmetry reduction. The number of sequences grows with the cube of the number of steps, so the
- * enumeration applies each step only to the nodes in certain roles. Samples apply it to any node.
+ * Limits the number of enumerated sequences, which grows with the cube of the number of possible
+ * steps. Each fault or command is applied only to the nodes in certain roles, such as the active
+ * node (a symmetry reduction). Random samples apply it to any node.
  */
 import type { NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedSite } from "./site.ts";
 import type { SequenceStep } from "./steps.ts";
 
 /**
+ * The roles by which a fault or command selects its target node:
  * - `active`: the running node that has the database, or else the first running node.
  * - `peer`: another running node, preferably the witness.
  * - `successor`: another connected node that may run the database.
@@ -14,13 +16,16 @@ import type { SequenceStep } from "./steps.ts";
  */
 type Role = "active" | "peer" | "successor" | "behind";
 
-/** A step that is not listed applies to every node, such as `start` to every stopped one. */
+/**
+ * The roles of the nodes to which each kind of fault or command is applied. A kind that is not
+ * listed, such as `start`, is applied to every possible node.
+ */
 const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "stop": ["active", "peer"],
   "restart": ["active"],
   "reboot": ["peer"],
   "crash": ["active"],
-  // Each sequence ends with the loss of the active node, which is a hang if fencing is configured.
+  // Hang only the peer: with fencing, every sequence already ends with a hang of the active node.
   "hang": ["peer"],
   "partition": ["active"],
   "fill": ["active", "behind"],
@@ -34,8 +39,8 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
 };
 
 /**
- * Keeps only the steps whose node has one of the step's roles. `last` is the name of the previous
- * step.
+ * Keeps only the steps whose target node has a role that `TARGETS` lists for them. `last` is the
+ * name of the previous step.
  */
 export function filterStepsByRole(
   site: SimulatedSite,
@@ -53,7 +58,7 @@ export function filterStepsByRole(
     behind: site.absent[0] ?? peer,
   };
   return steps.filter(({ name, node }) => {
-    // Nothing was written to the full disk, so the pair of steps has no effect.
+    // Skip freeing a disk directly after filling it, because nothing was written in between.
     if (name === `free:${node}` && last === `fill:${node}`) return false;
     const roles = TARGETS[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;

@@ -1,10 +1,13 @@
 /**
- * Checks one sequence against the hosts' true state and the replies to its commands. The violations
- * are:
+ * Checks one sequence of faults and commands against the hosts' true state and hb's replies. The
+ * violations are:
  *
- * - `split brain`: the database runs on two hosts, although the guarantee table covers every fault.
- * - `lost`: hb acts against an acknowledged change, or no longer has it after the repair.
- * - `needless`: see `checks/harm.ts`; or hb fences a node that it knew to be off.
+ * - `split brain`: the database runs on two hosts, although hb's guarantees cover every fault that
+ *   occurred.
+ * - `lost`: hb acts against an acknowledged change, or no longer has it after all faults are
+ *   repaired.
+ * - `needless`: hb stops or fences without a cause (`checks/harm.ts`), or fences a node that it
+ *   knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
 import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
@@ -26,7 +29,10 @@ import {
 import { configForVariant, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "./shapes.ts";
 import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
 
-/** The time that hb may need beyond the wait after each step. */
+/**
+ * The extra time that hb gets to reach the expected state, after the usual wait that follows a
+ * fault or command.
+ */
 const GRACE_PERIOD: Millis = 4 * DEADTIME;
 
 export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): boolean =>
@@ -38,15 +44,20 @@ export class SequenceChecker {
   readonly #knownOff = new Set<NodeName>();
   /** Absent nodes that may have left the database running because of maintenance. */
   readonly #mayRun = new Set<NodeName>();
-  /** Nodes that have not met their peers since a cold start (`wait_for_all`). */
+  /**
+   * Nodes that have had no contact with their peers since a cold start, and so may be blocked by
+   * `wait_for_all`.
+   */
   readonly #waiting = new Set<NodeName>();
   /** Nodes that have had no chance to receive the last acknowledged change. */
   readonly #uninformed = new Set<NodeName>();
-  /** True after a fault for which the guarantee table allows a split brain. */
+  /**
+   * True after a fault against which this configuration does not guarantee split-brain prevention.
+   */
   #isOutsideTable = false;
   /**
-   * The two-node window: one of two nodes has run alone while only its peer had an acknowledged
-   * change. Without a third vote it cannot know of that change.
+   * True once a node of a two-node cluster has run alone while only its peer had an acknowledged
+   * change. Without a third vote, the node cannot know of that change.
    */
   #hasRunUninformed = false;
   #mayHaveForked = false;
@@ -91,7 +102,10 @@ export class SequenceChecker {
     };
   }
 
-  /** Only the faults and settings that persist can explain a stop during the next step. */
+  /**
+   * Resets the justifications for resource stops before the next fault or command: only the faults
+   * and settings that still persist count.
+   */
   beforeStep(): void {
     const { site, admin } = this;
     this.#harm.expireCauses();
@@ -105,7 +119,10 @@ export class SequenceChecker {
     }
   }
 
-  /** Must be called after the cluster has had time to react to a step. */
+  /**
+   * Throws if the database runs nowhere although a node could run it. Must be called after the
+   * cluster has had time to react to a fault or command.
+   */
   afterStep(): void {
     const { site } = this;
     const { connected, absent } = site;
@@ -123,13 +140,19 @@ export class SequenceChecker {
     throw new Violation(`unavailable: ${DB} runs nowhere, although a node could run it`);
   }
 
-  /** Must be called after all faults are repaired. */
+  /**
+   * Throws if a node lacks an acknowledged setting or configuration. Must be called after all
+   * faults are repaired.
+   */
   checkChanges(): void {
     if (this.site.waitUntil(() => this.#lostChange() === null, GRACE_PERIOD)) return;
     throw new Violation(`lost: ${this.#lostChange()}`);
   }
 
-  /** Must be called after all maintenance has ended. */
+  /**
+   * Throws if the database stays on two hosts, or on a banned or standby node. Must be called after
+   * all maintenance has ended.
+   */
   checkPlacement(): void {
     const { site } = this;
     const misplaced = (): NodeName | undefined => site.active.find((name) => this.#isBarred(name));
@@ -149,7 +172,10 @@ export class SequenceChecker {
     this.#harm.onFault(fault);
   }
 
-  /** An override ends with the proxy's boot, and requires that starting nodes reach the proxy. */
+  /**
+   * Tracks a quorum override when a node starts. The override ends if the node that holds it
+   * (`#proxy`) restarts, and it prevents split brain only if the starting node can reach that node.
+   */
   #checkOverride(starting: NodeName): void {
     const { site } = this;
     if (starting === this.#proxy) this.#proxy = null;
@@ -173,15 +199,15 @@ export class SequenceChecker {
     this.#harm.onEffect(name, effect);
   }
 
-  /** A shutdown is known only if the final heartbeat could reach another node. */
+  /** Records a node's shutdown as known to the others, if its final heartbeat could reach them. */
   #onExit(name: NodeName): void {
     const { connected, isolated } = this.site;
     if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
   }
 
   /**
-   * Called when another node fails or shuts down, because an absent node could then regain quorum
-   * unnoticed.
+   * Forgets which nodes are known to be off. Called when another node fails or shuts down, because
+   * an absent node could then regain quorum unnoticed.
    */
   forgetOffNodes(): void {
     this.#knownOff.clear();
@@ -209,7 +235,8 @@ export class SequenceChecker {
   /** Names the acknowledged change that forbids a start or stop, or returns null. */
   #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
     const { admin } = this;
-    // A node that has missed the setting stops its resources when it loses its lease.
+    // Allow a stop on a node that has missed the latest change, because it stops its resources when
+    // it loses its lease.
     if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
@@ -242,7 +269,8 @@ export class SequenceChecker {
   #couldRun(): boolean {
     const { site, admin } = this;
     const { connected, absent, config } = site;
-    // A node that has missed an addition rejects the new node's heartbeats, and so its vote.
+    // A node that missed the addition of a new node rejects the new node's heartbeats, and so
+    // cannot count its vote.
     const voters = connected.filter((name) =>
       connected.every((peer) => hasNode(site.fileOn(name), peer))
     );
@@ -253,7 +281,8 @@ export class SequenceChecker {
       connected.some((name) => name === this.#proxy);
     if (!hasQuorum || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
-    // Maintenance pauses the monitor, so hb must assume that the database still runs there.
+    // Maintenance pauses the monitor, so hb must assume that a manually stopped database still runs
+    // on that node.
     if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&
@@ -264,7 +293,8 @@ export class SequenceChecker {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
-    // In the two-node window, the node can still obey a setting that has ended.
+    // A node of a two-node cluster that ran alone and missed a change may still obey a ban or
+    // standby that has ended.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) =>

@@ -1,4 +1,7 @@
-/** The clusters that the enumeration starts from, and every configuration that its steps produce. */
+/**
+ * The initial clusters on which sequences of faults and commands are tested, and the cluster.toml
+ * for each variant that these commands can produce.
+ */
 import {
   type ClusterConfig,
   type Millis,
@@ -21,8 +24,8 @@ export interface ConfigVariant {
   readonly witness: NodeName | null;
   readonly fencing: boolean;
   /**
-   * The number of edits so far. It is encoded in the start timeout, so each start reveals which
-   * file it follows.
+   * The number of configuration edits so far. It is added to the resource's start timeout, so that
+   * each start reveals which version of cluster.toml it used.
    */
   readonly edit: number;
 }
@@ -55,7 +58,7 @@ export function configForVariant({ nodes, witness, fencing, edit }: ConfigVarian
     LINK_TOML,
     `[[resource]]\nname = "${DB}"\nagent = "ocf:sim:db"`,
     `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`,
-    // A fenced host stays off, so that only a step brings it back.
+    // Fence with "off", so that a fenced host returns only when the test sequence starts it.
     ...fencing ? ['[fencing]\naction = "off"', ...runners.map(deviceTable)] : [],
   ];
   const key = lines.join();

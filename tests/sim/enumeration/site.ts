@@ -1,4 +1,7 @@
-/** The hosts of one sequence: their true state, and the faults and host operations of the steps. */
+/**
+ * The simulated hosts on which one sequence of faults and commands runs: their true state, and
+ * operations such as stop, crash and isolate.
+ */
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
@@ -35,7 +38,7 @@ export class SimulatedSite {
   readonly stoppedManually = new Set<NodeName>();
   /** Called before a daemon shuts down, restarts or hangs, and before a command. */
   onFault: (fault: Fault) => void = () => {};
-  /** Called when a daemon starts without a lease, or resumes. */
+  /** Called when a daemon starts without an inherited lease, or resumes after a hang. */
   onColdStart: (name: NodeName) => void = () => {};
   /**
    * The parsed configuration files, which spare the hosts from parsing the files that they receive.
@@ -60,7 +63,7 @@ export class SimulatedSite {
     return this.config.nodes.map(({ name }) => name);
   }
 
-  /** The members that may run resources. */
+  /** The cluster nodes that may run resources: all but the witness. */
   get runners(): readonly NodeName[] {
     return this.members.filter((name) => name !== this.shape.witness);
   }
@@ -82,7 +85,10 @@ export class SimulatedSite {
     return this.members.filter((name) => !connected.includes(name));
   }
 
-  /** True if the connected nodes are a majority, or one of two. */
+  /**
+   * True if the connected nodes have enough votes for quorum: a majority, or one node of a two-node
+   * cluster.
+   */
   get hasVotes(): boolean {
     return this.connected.length >= this.members.length - 1;
   }
@@ -122,7 +128,10 @@ export class SimulatedSite {
     return file;
   }
 
-  /** Returns false if the condition is still not met after `limit`. */
+  /**
+   * Runs the simulation until `isMet` returns true. Returns false if that has not happened after
+   * `limit`.
+   */
   waitUntil(isMet: () => boolean, limit: Millis): boolean {
     for (let waited = 0; waited < limit; waited += POLL) {
       if (isMet()) return true;
@@ -131,7 +140,7 @@ export class SimulatedSite {
     return isMet();
   }
 
-  /** Starts the daemon, and its host if that is off. */
+  /** Starts the daemon, first powering on its host if necessary. */
   start(name: NodeName): void {
     this.cluster.external.devices.behaviours.delete(fenceDeviceOf(name) as FenceDeviceName);
     this.cluster.host(name).powered = true;
@@ -160,7 +169,10 @@ export class SimulatedSite {
     this.cluster.cutPower(name, "a step");
   }
 
-  /** The host's fence device loses power too, as a management controller does. */
+  /**
+   * Cuts the power of the host and of its fence device, as happens to an IPMI controller in a power
+   * failure.
+   */
   crash(name: NodeName): void {
     this.powerOff(name);
     this.cluster.external.devices.behaviours.set(fenceDeviceOf(name) as FenceDeviceName, "fails");
@@ -188,14 +200,20 @@ export class SimulatedSite {
     this.isolated.delete(name);
   }
 
-  /** One file system holds the state directory and /etc. */
+  /**
+   * Fills or frees the host's disk. This affects both hb's state directory and /etc, which share
+   * one file system.
+   */
   setFull(name: NodeName, isFull: boolean): void {
     const host = this.cluster.host(name);
     host.disk.writeError = isFull ? "No space left on device" : null;
     host.isConfigReadOnly = isFull;
   }
 
-  /** Leaves a healthy host without hb's state. */
+  /**
+   * Simulates a reinstallation: the host loses hb's saved state, and its disk and network faults
+   * end.
+   */
   reinstall(name: NodeName): void {
     wipeSavedState(this.cluster, name, "disk");
     this.setFull(name, false);

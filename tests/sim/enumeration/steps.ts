@@ -1,4 +1,7 @@
-/** The steps of a sequence, and the states in which each one applies. */
+/**
+ * The faults and commands (steps) from which test sequences are built, and the cluster states in
+ * which each one is possible.
+ */
 import { type NodeName, unitName } from "../../../src/model/mod.ts";
 import { NEWER_RELEASE } from "../cluster/versions.ts";
 import { type Administrator, MAINTENANCE, type ToggleSetting, UNMANAGE } from "./administrator.ts";
@@ -6,7 +9,7 @@ import { DB, DEADTIME, HOSTS } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 export interface SequenceStep {
-  /** For example `stop:n1`. */
+  /** The step's verb and target node, such as `stop:n1`. */
   readonly name: string;
   /** The node that the step applies to. Null if it applies to the whole cluster. */
   readonly node: NodeName | null;
@@ -24,7 +27,7 @@ const lossIf = stepOfKind("loss");
 const returnIf = stepOfKind("return");
 const commandIf = stepOfKind("command");
 
-/** The steps that apply now. */
+/** Returns the faults and commands that are possible in the cluster's current state. */
 export function applicableSteps(
   site: SimulatedSite,
   admin: Administrator,
@@ -113,7 +116,8 @@ function settingSteps(site: SimulatedSite, admin: Administrator): readonly Seque
     ...runners.flatMap((node) => [
       ...toggle(maintenanceOf(node), active.includes(node)),
       ...toggle({ kind: "standby", node }, active.includes(node)),
-      // A replication handler bans the node that is down.
+      // An absent node can be banned too, as a database's replication handler does when its peer is
+      // down.
       ...toggle({ kind: "ban", node }, active.includes(node) || absent.includes(node)),
     ]),
   ];
@@ -146,13 +150,17 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
 function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
-    // The command also adds fencing, because a node that misses that change can cause a split brain.
+    // The `set` step also enables fencing, because a node that misses that change can cause a split
+    // brain.
     ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
     ...commandIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
   ];
 }
 
-/** Follows the order and the refusals of `hb node add` and `hb node remove`. */
+/**
+ * Returns the steps that add or remove a node. They act in the same order, and are refused in the
+ * same cases, as `hb node add` and `hb node remove`.
+ */
 function membershipSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { members, connected, cluster } = site;
   const add = (node: NodeName): void => {

@@ -34,8 +34,9 @@ export function generateAddressRemovalRun(seed: number): RunSpec {
 }
 
 /**
- * Removes a running resource, which stands in for a virtual IP, and attempts a repair after
- * `delay`. Unlike in the daemon, a stop does not cancel the repair.
+ * Simulates the removal of a virtual IP by taking away a running resource, and lets the daemon try
+ * to restore it after `delay`. Unlike in the real daemon, a stop of the resource does not cancel
+ * that attempt.
  */
 export function removeAddress(
   cluster: SimulatedCluster,

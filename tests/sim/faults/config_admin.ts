@@ -1,6 +1,7 @@
 /**
  * Changes the configuration as an administrator does, by command and by editing files. Every change
- * adds a marker and none removes one, so a file that loses a marker has lost a change.
+ * adds a unique node attribute (its marker) and none removes one, so a cluster.toml that loses a
+ * marker has lost a change.
  */
 import { hashOfText } from "../../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
@@ -15,29 +16,40 @@ import { Violation } from "../checks/violation.ts";
 const POLL: Millis = 25;
 const COMMAND_TIMEOUT: Millis = 4000;
 const CONVERGENCE_LIMIT: Millis = 40_000;
-/** The next change overwrites this backup. */
+/** The suffix of the ordinary backup of cluster.toml, which the next change overwrites. */
 const ROUTINE_BACKUP = ".old";
 
 export class ConfigAdmin {
   readonly #ledger = new ChangeLedger();
-  /** The text that each host's daemon loaded last. */
+  /** The text of the cluster.toml that each host's daemon loaded last. */
   readonly #loaded = new Map<NodeName, string>();
-  /** The marker of each manual edit, by the edit's number. */
+  /**
+   * The node attribute (marker) that each manual edit adds to cluster.toml, by the edit's number.
+   */
   readonly #edits = new Map<number, string>();
-  /** Each host's text after its last manual edit. */
+  /** The text of each host's cluster.toml after its last manual edit. */
   readonly #edited = new Map<NodeName, string>();
-  /** True if a manual edit may have made the files differ in a way that hb must not resolve. */
+  /**
+   * True if a manual edit may have left the nodes with conflicting cluster.toml files, which hb
+   * must not resolve by itself.
+   */
   #mayConflict = false;
   /**
-   * True if a daemon started with an installed file that its saved state lacked, and treated it as
-   * a manual edit.
+   * True if a daemon restarted after hb had installed a cluster.toml but before it had recorded
+   * that in its saved state. The daemon then treats the file as manually edited.
    */
   #hasUnsavedInstall = false;
-  /** Each host's text after its last installation by hb. */
+  /** The text of the last cluster.toml that hb installed on each host. */
   readonly #installed = new Map<NodeName, string>();
-  /** The markers that each change with `--force` has merged, by the change's own marker. */
+  /**
+   * For each `hb apply --force`, the earlier changes that its file includes. Changes are identified
+   * by the node attribute (marker) that they add.
+   */
   readonly #forced = new Map<string, readonly string[]>();
-  /** The backup of each node that has lost a fork and has not logged the loss yet. */
+  /**
+   * The backup suffix of each node whose cluster.toml was replaced by a conflicting one from its
+   * peer, and which has not logged a warning yet.
+   */
   readonly #unreportedForks = new Map<NodeName, string>();
 
   constructor(private readonly cluster: SimulatedCluster) {}
@@ -68,7 +80,10 @@ export class ConfigAdmin {
     failOn(this.#ledger.refusedIn(name, text));
   }
 
-  /** hb is about to replace the host's cluster.toml, and to save it with the suffix `backup`. */
+  /**
+   * Throws if hb is about to lose a change that it must keep by replacing the host's cluster.toml
+   * with `text`. `backup` is the suffix under which hb saves the old file.
+   */
   onInstall(name: NodeName, text: string, backup: string): void {
     const before = this.#fileOf(name);
     this.#installed.set(name, text);
@@ -77,7 +92,8 @@ export class ConfigAdmin {
     const isManual = this.#edited.get(name) === before;
     if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
     for (const marker of lost) this.#ledger.finish(marker, "superseded");
-    // A forced file also replaces a change that commits after the administrator has merged the files.
+    // `hb apply --force` may overwrite a change that committed only after the administrator had
+    // merged the nodes' files.
     const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
     if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
     if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
@@ -131,7 +147,10 @@ export class ConfigAdmin {
     return null;
   }
 
-  /** Runs `hb set`, or `hb apply --force` with the union of all files. Returns the new marker. */
+  /**
+   * Adds a unique node attribute (marker) with `hb set`, and returns its name. With `force`, uses
+   * `hb apply --force` and also includes the markers of all nodes' files.
+   */
   #change(name: NodeName, force = false): string {
     const { cluster } = this;
     const id = this.#ledger.begin();
@@ -192,16 +211,24 @@ export class ConfigAdmin {
     }
   }
 
-  /** Resolves conflicting files by applying their union. */
+  /**
+   * Resolves conflicting cluster.toml files with `hb apply --force` of a file that includes the
+   * changes of all of them.
+   */
   #merge(name: NodeName): void {
-    // A node that is fenced before it saves its side of a fork treats that file as a manual edit.
+    // Files can also conflict without a manual edit: a partitioned node that is fenced before it
+    // records its own change treats that cluster.toml as manually edited.
     const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
     const mayConflict = this.#mayConflict ||
       (this.#hasUnsavedInstall && this.#isFork(first, second));
     if (mayConflict && this.#divergence() !== null) this.#change(name, true);
   }
 
-  /** Until one of two partitioned nodes is fenced, both can commit. hb keeps only one revision. */
+  /**
+   * Returns true if each of two cluster.toml texts has a change that the other lacks, in a two-node
+   * cluster without an arbiter. Both nodes can commit during a partition until one is fenced, and
+   * hb keeps only one of the files.
+   */
   #isFork(one: string, other: string): boolean {
     const { nodes, arbiter } = this.cluster.config;
     return nodes.length === 2 && arbiter === null &&
@@ -229,7 +256,10 @@ export class ConfigAdmin {
   }
 }
 
-/** The markers of `source` that `text` lacks. */
+/**
+ * Returns the changes, identified by their marker attributes, that the cluster.toml `source` has
+ * and `text` lacks.
+ */
 const missingFrom = (text: string, source: string): readonly string[] =>
   markersIn(source).filter((marker) => !markersIn(text).includes(marker));
 

@@ -1,6 +1,6 @@
 /**
- * The faults and administrator commands that a run can contain. Each includes its own duration, so
- * the shrinker can remove any one of them.
+ * The faults and administrator commands that a simulation run can contain. Each includes its own
+ * duration, so any one of them can be removed when a failing run is minimized.
  */
 import type { Fault as PromisedFault } from "../../../src/config/mod.ts";
 import type {
@@ -18,9 +18,9 @@ import type { FenceBehaviour } from "../cluster/fence_devices.ts";
 import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
 import type { AgentFault } from "../cluster/host.ts";
 
-/** The actions of `config_admin.ts`. */
+/** An administrator's actions that change cluster.toml. `config_admin.ts` performs them. */
 export type ConfigChangeFault =
-  /** `hb set` adds a value. */
+  /** An administrator adds a node attribute with `hb set`. */
   | { readonly kind: "set"; readonly node: NodeName }
   /** A manual edit of cluster.toml. Edits with the same number add the same value. */
   | {
@@ -31,7 +31,10 @@ export type ConfigChangeFault =
   }
   /** `hb apply --force` resolves conflicting manual edits, if there are any. */
   | { readonly kind: "merge"; readonly node: NodeName }
-  /** The host loses its state. If `stale` is set, it also returns with the first cluster.toml. */
+  /**
+   * The host is reinstalled and loses hb's saved state. If `stale` is set, it also returns with the
+   * cluster's initial cluster.toml.
+   */
   | {
     readonly kind: "reinstall";
     readonly node: NodeName;
@@ -44,7 +47,7 @@ export type Fault =
   | ServiceFault
   /** The directory of cluster.toml is read-only. */
   | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
-  /** No write completes during this time. */
+  /** The node's disk stalls: no write completes for the duration `for`. */
   | { readonly kind: "slowDisk"; readonly node: NodeName; readonly for: Millis }
   /** The host crashes, and boots again after `for`. */
   | { readonly kind: "crash"; readonly node: NodeName; readonly for: Millis }
@@ -72,16 +75,19 @@ export type Fault =
     readonly link?: LinkName;
     readonly for: Millis;
   }
-  /** The resource's preflight fails on the node. */
+  /** The resource's preflight command, which checks whether it could start, fails on the node. */
   | {
     readonly kind: "unready";
     readonly node: NodeName;
     readonly resource: ResourceId;
     readonly for: Millis;
   }
-  /** The path silently drops larger packets. */
+  /** The network path silently drops packets that are larger than `mtu`. */
   | { readonly kind: "mtu"; readonly way: NetworkPath; readonly mtu: number; readonly for: Millis }
-  /** The node receives no heartbeats, and during the first `pingsFor` no ping replies either. */
+  /**
+   * The node receives no heartbeats. For the first `pingsFor` milliseconds, it receives no ping
+   * replies either.
+   */
   | {
     readonly kind: "deaf";
     readonly node: NodeName;
@@ -89,7 +95,8 @@ export type Fault =
     readonly for: Millis;
   }
   /**
-   * An old datagram is delivered to the node again. It may be from or for an earlier generation.
+   * An old datagram is delivered to the node again. Its sender or its recipient may have restarted
+   * since it was sent.
    */
   | {
     readonly kind: "replay";
@@ -122,7 +129,7 @@ export type Fault =
    * `for`.
    */
   | { readonly kind: "revert"; readonly node: NodeName; readonly for: Millis }
-  /** A clone of the host starts under the same node name. */
+  /** A copy of the virtual machine starts under the same node name. */
   | { readonly kind: "twin"; readonly node: NodeName; readonly for: Millis }
   /** An administrator starts a service that cluster.toml does not define yet. */
   | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
@@ -178,7 +185,7 @@ export type Fault =
   }
   | { readonly kind: "arbiterDown"; readonly for: Millis }
   | { readonly kind: "arbiterCut"; readonly node: NodeName; readonly for: Millis }
-  /** The arbiter's store expires the lease early. */
+  /** The arbiter's etcd lease expires early. */
   | { readonly kind: "arbiterForgets" }
   | {
     readonly kind: "pingLost";
@@ -204,8 +211,8 @@ export interface ScheduledFault {
 }
 
 /**
- * Returns the rows of the guarantee table that must cover this fault. A stall of up to a quarter of
- * `deadtime` does not count as a hang.
+ * Returns the fault classes of hb's guarantee table (`guaranteesOf`) to which this fault belongs. A
+ * stall of up to a quarter of `deadtime` does not count as a hang.
  */
 export function guaranteeRowsOf(
   fault: Fault,
@@ -223,7 +230,8 @@ export function guaranteeRowsOf(
       return fault.stall * MAX_STALL_FACTOR <= deadtime / 4 ? [] : ["hang"];
     case "freeze":
       return ["vmPause"];
-    // A rollback revives resources that now run elsewhere, even if the node was fenced.
+    // hb guarantees nothing after a snapshot rollback, which revives resources that now run
+    // elsewhere, even if the node was fenced.
     case "revert":
       return ["unpromised"];
     case "cut":
@@ -375,7 +383,8 @@ export const formatPaths = (ways: readonly NetworkPath[]): string =>
   ways.map(({ from, to }) => `${from}>${to}`).join(" ");
 
 /**
- * Returns the nodes that a fault refers to. The shrinker drops the fault if it removes one of them.
+ * Returns the nodes that a fault refers to. If one of them is removed while a failing run is
+ * minimized, the fault is removed too.
  */
 export function nodesInFault(fault: Fault): readonly NodeName[] {
   if ("way" in fault) return [fault.way.from, fault.way.to];

@@ -7,7 +7,10 @@ import type { RunContext } from "../generate/unscheduled_run.ts";
 import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
 import type { SimulatedHost } from "../cluster/host.ts";
 
-/** Adds a check to every resource, and freezes services shortly before the other faults. */
+/**
+ * Generates a run in which every resource has a health check, and services freeze shortly before
+ * the other faults.
+ */
 export function generateFrozenServiceRun(seed: number): RunSpec {
   const random = new Random(seed).fork();
   const spec = generateWorldRun(seed);

@@ -58,8 +58,8 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
 }
 
 /**
- * Rebuilds a daemon by replaying its first inputs. Also returns the effects whose results it had
- * not yet received.
+ * Rebuilds a daemon's earlier state by replaying its first `inputCount` inputs. Also returns the
+ * I/O requests that were still pending at that point.
  */
 function replayInputs(
   { recreate, recordedInputs, working }: SimulatedDaemon,
@@ -102,7 +102,8 @@ export function startClonedHost(cluster: SimulatedCluster, name: NodeName, wait:
   cluster.host(name).wasCloned = true;
   Object.assign(host.disk, disk);
   host.file = cluster.host(name).file;
-  // Generations follow the wall clock, so the original's next one must be higher than the clone's.
+  // Real generation numbers follow the wall clock, so the original host's next generation must be
+  // higher than the clone's.
   disk.generation += 1;
   host.imposedBootId = "boot of the clone";
   cluster.clones.set(clone, name);

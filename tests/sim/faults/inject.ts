@@ -218,7 +218,8 @@ function die(
   cluster.onLoss(name, victim);
   promoted.delete(victim);
   cluster.note(name, `${victim} dies`);
-  // The daemon detects half of the deaths immediately, and the others with the next monitor.
+  // In half of the cases the daemon is notified at once that the process has ended. Otherwise the
+  // next monitor detects it.
   if (nth % 2 === 1) return;
   notifyDaemon(cluster, name, { kind: "processEnded", resource: victim });
 }
@@ -238,7 +239,8 @@ function injectAgentFault(
   agentFaults.set(key, how);
   after(cluster, wait, () => {
     agentFaults.delete(key);
-    // After half of the start faults, notify the daemon that the address's interface is up again.
+    // When a start fault ends, notify the daemon in half of the cases that the resource's network
+    // interface is up again.
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
     notifyDaemon(cluster, node, {
       kind: "addressInterface",

@@ -10,7 +10,7 @@ import {
 import type { Request } from "../../../src/engine/node/mod.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 
-/** These policies keep a failed resource down until a cleanup. */
+/** These `on_fail` policies keep a failed resource down until `hb cleanup`. */
 const HOLDING: readonly (OnFail | undefined)[] = ["block", "stop", "standby"];
 
 const isHeldOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
@@ -18,7 +18,10 @@ const isHeldOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
     .some((policy) => HOLDING.includes(policy));
 
 export class SimulatedOperator {
-  /** The resources of each node whose stop has failed, or was reported falsely. */
+  /**
+   * For each node, the resources whose stop failed, or whose agent falsely reported a successful
+   * stop.
+   */
   readonly #unstopped = new Map<NodeName, Set<ResourceId>>();
 
   constructor(private readonly context: RunContext) {}

@@ -47,8 +47,8 @@ export function quorateCoreOf(
     const names = part.map(({ name }) => name);
     if (names.some((one) => names.some((other) => broken.has(`${one}>${other}`)))) continue;
     if (!part.some(({ name, witness }) => !witness && !unfit.includes(name))) continue;
-    // A node that may run nothing can still keep the arbiter's vote, unless it is connected to this
-    // set.
+    // A node in `unfit` that is outside this set may keep the arbiter's vote, so the set cannot
+    // count on that vote.
     const isFree = unfit.every((name) => names.includes(name) || lasting.dead.includes(name));
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;

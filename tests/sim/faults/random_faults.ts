@@ -1,4 +1,4 @@
-/** Injects random faults one at a time, for the loads `groups` and `mixture`. */
+/** Injects random faults one at a time, for the simulator workloads `groups` and `mixture`. */
 import type { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, later, type NodeName, unitsOf } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";

@@ -1,4 +1,7 @@
-/** The load `deaf`: one node of a pair receives nothing, while hosts reboot and daemons restart. */
+/**
+ * Generates runs for the workload `deaf`: one node of a two-node cluster receives no heartbeats,
+ * while hosts reboot and daemons restart.
+ */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { detectsIsolation, later, type NodeName, nodeName } from "../../../src/model/mod.ts";
@@ -53,7 +56,8 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Sch
   const pingsFor = hasPing ? random.pick([0, random.between(1, length), length, length]) : 0;
   const deaf: ScheduledFault = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
   if (length < LONG_FAULT || random.chance(0.3)) return [deaf];
-  // A reboot is safe only if the node that receives nothing does not gain quorum after it.
+  // Reboot a host only if the node that receives no heartbeats cannot gain quorum as a result,
+  // which would be unsafe.
   const mayReboot = pingsFor === length ? NAMES : pingsFor === 0 ? [peerOf(node)] : [];
   const fault = random.pick<Fault>([
     { kind: "kill", node: random.pick(NAMES), for: 50 },
@@ -78,7 +82,8 @@ export function expectPeerToServe(
     cluster.at(later(cluster.now, after), () => {
       if (isWrong()) throw new Violation(`${peer} ${what} while ${fault.node} is isolated`);
     });
-  // A daemon that ends within the first lease may not have reported its isolation.
+  // If the isolated node's daemon ends before its lease expires, it may not have told its peer that
+  // it is isolated, so the peer may stop resources.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
   cluster.at(later(cluster.now, DEADTIME * LEASE_FRACTION), () => {

@@ -11,7 +11,7 @@ export type ServiceFault =
   & (
     /** The service runs, but its health check fails. A restart does not help. */
     | { readonly kind: "backendDown" }
-    /** After a start, the health check fails for `takes`. */
+    /** After each start, the service fails its health check for `takes` milliseconds. */
     | { readonly kind: "slowStart"; readonly takes: Millis }
     /** The agent's start exits with `status`. */
     | { readonly kind: "startsFail"; readonly status: number }
@@ -23,7 +23,7 @@ export type ServiceFault =
 export class ServiceFaults {
   readonly #active = new Set<ServiceFault>();
 
-  /** Returns a function that ends the fault. */
+  /** Activates the fault, and returns a function that ends it. */
   add(fault: ServiceFault): () => void {
     this.#active.add(fault);
     return () => this.#active.delete(fault);

@@ -1,4 +1,4 @@
-/** Selects the generator for each load. */
+/** Selects the run generator for each simulator workload. */
 import { generateAddressRemovalRun } from "../faults/address_removals.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { generateReceiveLossRun } from "../faults/receive_loss.ts";
@@ -19,7 +19,10 @@ import { generateFocusedRun } from "./focused.ts";
 import { generateFrozenServiceRun } from "../faults/frozen_services.ts";
 import { generateWorldRun, type RunSpec } from "./run_spec.ts";
 
-/** Generates the run for a load and a seed. Throws if hb rejects the generated configuration. */
+/**
+ * Generates the simulation run for a workload and a seed. Throws if hb rejects the generated
+ * configuration.
+ */
 export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
   switch (load) {
     case "world":
@@ -76,7 +79,10 @@ export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
   }
 }
 
-/** The loads that `versions` builds on, chosen because they restart daemons and break links. */
+/**
+ * The workloads that are also run with two versions of hb, chosen because they restart daemons and
+ * break links.
+ */
 const BETWEEN_VERSIONS = ["world", "lasting", "replays", "astray", "wipes", "harsh"] as const;
 
 function inTwoVersions(seed: number): RunSpec {
@@ -86,8 +92,8 @@ function inTwoVersions(seed: number): RunSpec {
 }
 
 /**
- * Generates a `world` run in which most groups and ungrouped resources may run on two nodes while
- * they move.
+ * Generates a run of the `world` workload in which most groups and ungrouped resources may run on
+ * two nodes while they move.
  */
 function withOverlapping(seed: number): RunSpec {
   const spec = generateWorldRun(seed);

@@ -1,4 +1,4 @@
-/** Lists the simulator's loads (fault profiles), and generates configurations for them. */
+/** Lists the simulator's workloads ("loads"), and generates configurations for them. */
 import { parseConfig } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -6,8 +6,8 @@ import { generateMixtureToml } from "./mixture.ts";
 import { clusterTable, type GeneratedClusterShape, LINK_TOML } from "./shape.ts";
 
 /**
- * The loads that choose each fault during the run. `groups` has only groups of plain resources.
- * `mixture` adds clones, constraints, attributes and options.
+ * The simulator workloads that choose each fault during the run. `groups` has only groups of plain
+ * resources. `mixture` adds clones, constraints, attributes and options.
  */
 export type UnscheduledLoad = "groups" | "mixture";
 export type SimulatorLoad = UnscheduledLoad | ScheduledLoad;

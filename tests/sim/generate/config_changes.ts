@@ -45,8 +45,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
   const files = drawFiles(random, base, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
-  // A lease of only three keepalives correctly expires after two lost heartbeats, so such runs get
-  // no packet loss.
+  // If a lease lasts only about three keepalives, two lost heartbeats correctly make it expire, so
+  // such runs get no packet loss.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
   const spec: RunSpec = {
@@ -88,8 +88,8 @@ function drawFiles(
 }
 
 /**
- * Returns true if `last` has the right cluster name, and the nodes that it keeps have a majority in
- * `file`.
+ * Returns true if a cluster can change directly from the configuration `file` to `last`: the
+ * cluster name is right, and the nodes that remain have a majority of the votes in `file`.
  */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
   const votes = file.nodes.filter(({ name }) => hasNode(last, name))
@@ -128,8 +128,8 @@ class Rollout {
       if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + pace / 2, pace));
       const read = Math.max(at, ...scheduled.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
-        // The riskiest time is after all nodes have read the file, but before all have entered
-        // joint consensus.
+        // Inject half of the faults at the riskiest time: after all nodes have read the new
+        // cluster.toml, but before all have entered joint consensus.
         const when = random.chance(0.5)
           ? read + 300 * random.next()
           : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);
@@ -142,8 +142,8 @@ class Rollout {
   }
 
   /**
-   * Returns the steps that roll out file `nth`. On a host that the file removes, hb is only
-   * stopped.
+   * Returns the actions that distribute version `nth` of cluster.toml. A host that this version
+   * removes does not get the file; hb is only stopped there.
    */
   #roll(nth: number, at: number, pace: number): readonly ScheduledFault[] {
     const { random, files } = this;

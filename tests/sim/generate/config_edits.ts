@@ -61,8 +61,8 @@ const withNode = (
 });
 
 /**
- * Removes a node. It seldom leaves two nodes without an arbiter, because they cannot distinguish a
- * partition from a crash.
+ * Removes a random node. It seldom leaves only two nodes without an arbiter, because two nodes
+ * cannot distinguish a partition from a crash.
  */
 function withoutOne(random: Random, file: ClusterConfig): ClusterConfig {
   const fewest = file.arbiter === null && random.chance(0.8) ? 3 : 2;
