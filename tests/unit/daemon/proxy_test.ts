@@ -1,4 +1,4 @@
-/** Only webhooks obey the proxy variables. */
+/** Tests that only webhook requests follow `http_proxy` and the related environment variables. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { Webhooks } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
@@ -11,14 +11,15 @@ import { arbiterConfig } from "./etcd_members.ts";
 
 testInOwnProcess(
   import.meta,
-  "the arbiter and other nodes bypass a proxy, and webhooks use it",
+  "requests to the arbiter and to other nodes bypass an HTTP proxy, and webhook requests use it",
   async () => {
     const serve = (handler: (request: Request) => Response) =>
       Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, handler);
     const proxied: (string | null)[] = [];
     await using proxy = serve(({ headers }) => {
       proxied.push(headers.get("proxy-authorization"));
-      // A pooled connection would outlive the proxy, and fail with another error than a new one.
+      // Close the connection. A pooled one would outlive the proxy, and the later request would
+      // then fail with an error other than "connection refused".
       return new Response("", { status: 403, headers: { connection: "close" } });
     });
     await using server = serve(() => new Response("{}"));
@@ -49,7 +50,7 @@ testInOwnProcess(
   },
 );
 
-Deno.test("a webhook's proxy follows its scheme and no_proxy", () => {
+Deno.test("a webhook's proxy is chosen by the URL's scheme and by no_proxy", () => {
   const env = new Map([
     ["https_proxy", "secure:3128"],
     ["ALL_PROXY", "socks5://any:1080"],

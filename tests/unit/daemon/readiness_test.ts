@@ -1,4 +1,7 @@
-/** Readiness verification against real files and programs. */
+/**
+ * Tests readiness verification, which checks whether a standby node could start a resource, against
+ * real files and programs.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { hostFacts } from "../../../src/host/facts/host.ts";
 import { PrivateRun } from "../../../src/daemon/checks/readiness/private_run.ts";
@@ -14,7 +17,11 @@ const LOADED = "LoadState=loaded";
 const execStart = (path: string, ignore = "no"): string =>
   `${LOADED}\nExecStart={ path=${path} ; argv[]=${path} -x ; ignore_errors=${ignore} ; pid=0 }`;
 
-/** The verdict on a standby node for a unit with these properties. DIR/shared is cluster storage. */
+/**
+ * Returns whether a standby node is ready to start a systemd service for which `systemctl show`
+ * prints `properties`. In them, DIR stands for a temporary directory, and DIR/shared is a mount
+ * that the cluster manages.
+ */
 async function verdict(properties: string, ...lines: readonly string[]): Promise<string> {
   const directory = await Deno.realPath(await Deno.makeTempDir());
   try {

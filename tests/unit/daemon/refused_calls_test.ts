@@ -1,4 +1,7 @@
-/** The daemon logs each call of a Pacemaker tool that it refuses to an agent. */
+/**
+ * Tests that the daemon logs a warning if it refuses an agent's call of a Pacemaker tool such as
+ * attrd_updater.
+ */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { AgentLog } from "../../../src/engine/executor/mod.ts";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
@@ -7,7 +10,7 @@ import type { Instant } from "../../../src/model/mod.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
-/** Returns the warnings that the calls cause if the engine refuses every change. */
+/** Returns the warnings that these tool calls cause if the engine refuses every change. */
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
   const log = new AgentLog();
   const warnings: string[] = [];
@@ -26,18 +29,18 @@ async function warningsOf(resource: string, ...calls: readonly string[]): Promis
   return warnings;
 }
 
-Deno.test("a repeated refusal is logged once, with the command and the reason", async () => {
+Deno.test("an agent's tool call that is refused repeatedly is logged once, with the command and the reason", async () => {
   assertEquals(await warningsOf("pg", "attrd_updater -n lsn -U 1", "attrd_updater -n lsn -U 2"), [
     "Agent call refused (pg): attrd_updater -n lsn -U 1 exited with 1: attrd_updater: no space",
   ]);
 });
 
-Deno.test("an unset attribute and an administrator's mistake are not logged", async () => {
+Deno.test("neither an agent's query of an unset attribute nor an administrator's invalid tool call is logged as refused", async () => {
   assertEquals(await warningsOf("pg", "attrd_updater -Q -n unset", "crm_node -n"), []);
   assertEquals(await warningsOf("", "crm_node --bogus"), []);
 });
 
-Deno.test("a logged refusal contains no secrets", async () => {
+Deno.test("the log message for a refused tool call contains no secrets", async () => {
   for (
     const call of [
       "crm_node --Geheim1",
@@ -52,7 +55,7 @@ Deno.test("a logged refusal contains no secrets", async () => {
   }
 });
 
-Deno.test("only root can mark a control request as an agent's", async () => {
+Deno.test("only root can mark a control request as coming from a resource agent", async () => {
   const askers: HttpCaller[] = [];
   const handler = withToolEndpoint((_, asker) => {
     askers.push(asker);

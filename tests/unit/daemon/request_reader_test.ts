@@ -29,7 +29,7 @@ Deno.test("a small request does not allocate a buffer for the maximum body size"
   assert(Math.max(...sizes) < MAX_REQUEST_BYTES / 4);
 });
 
-Deno.test("pipelined bodies arrive intact while the buffer grows", async () => {
+Deno.test("pipelined request bodies arrive intact while the read buffer grows", async () => {
   const bodies = [2, 8196, 8197, 0, MAX_REQUEST_BYTES, 5].map((size) =>
     "".padEnd(size, `${size},`)
   );
@@ -44,7 +44,7 @@ Deno.test("pipelined bodies arrive intact while the buffer grows", async () => {
   }
 });
 
-Deno.test("a request head may have 8 KiB and no more", async () => {
+Deno.test("an HTTP request's headers are accepted up to 8 KiB and rejected above that", async () => {
   for (const [size, isAccepted] of [[8192, true], [8193, false], [20_000, false]] as const) {
     const head = "GET / HTTP/1.1\r\nHost: a\r\nCookie: ".padEnd(size, "x");
     assertEquals((await connect(`${head}\r\n\r\n`).reader.next())?.ok, isAccepted);

@@ -1,4 +1,7 @@
-/** Tests the restart hint, which lets a restarted daemon send a heartbeat immediately. */
+/**
+ * Tests the restart hint, a file that a daemon leaves so that its successor can send a heartbeat
+ * before it has parsed the configuration.
+ */
 import { assertEquals } from "@std/assert";
 import {
   type RestartHint,

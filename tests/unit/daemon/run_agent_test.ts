@@ -86,7 +86,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "the catalog reads timeouts from real agents' meta-data, and reports a missing agent",
+  name: "AgentCatalog reads timeouts from real agents' meta-data, and reports a missing agent",
   ignore: !HAS_AGENTS,
   fn: () =>
     onHost(async (host) => {
@@ -360,7 +360,7 @@ Deno.test("a child in another session is killed when its agent times out", () =>
     await eventually(() => !alive(strayOf(dir)), "it is dead");
   }));
 
-Deno.test("a process from a timed-out start is killed only after the stop, because it may be the service", () =>
+Deno.test("a process that a timed-out start left behind is killed only after the stop action, because it may be the service", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "start");
     const ended: Outcome[] = [];

@@ -15,7 +15,10 @@ const LOOPBACK = { hostname: "127.0.0.1", port: 0 };
 const OK = "HTTP/1.1 200 OK\r\n";
 const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
 
-/** Serves one response, and keeps the connection open until hb closes it. */
+/**
+ * Runs an HTTP check against a server that responds with `parts` and keeps the connection open
+ * until hb closes it. Returns the check's result and the request that it sent.
+ */
 async function exchange(parts: Iterable<string>, options: Partial<CheckRequest> = {}) {
   using listener = Deno.listen(LOOPBACK);
   const http = `http://localhost:${listener.addr.port}/a?b`;
@@ -156,7 +159,7 @@ Deno.test("a command check distinguishes a failure from a command that cannot ru
   assertEquals((await run(["true"], { user: "no-such-user" })).cause, "setup");
 });
 
-Deno.test("SIGCONT reaches only the processes of the service", async () => {
+Deno.test("resumeService sends SIGCONT only to the stopped processes of the given service", async () => {
   const marks = [crypto.randomUUID(), crypto.randomUUID()];
   const children = marks.map((HB_RUN) =>
     new Deno.Command("sh", { args: ["-c", "kill -STOP $$; exec sleep 600"], env: { HB_RUN } })
@@ -174,17 +177,23 @@ Deno.test("SIGCONT reaches only the processes of the service", async () => {
   }
 });
 
-namespaceTest("a check of an absent virtual IP tests the local instance", async () => {
-  await using namespaces = await TestNamespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
-  const child = new URL("./local_check_child.ts", import.meta.url).pathname;
-  const output = await namespaces.sh([
-    `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
-  ]);
-  assertEquals(output.trim().split("\n"), [
-    "passed: connected",
-    "failed: connection refused",
-    "passed: connected on loopback; 192.0.2.2 is not on this node",
-    "passed: listening; no request sent because 192.0.2.2 is not on this node",
-    "failed: connection refused on loopback; 192.0.2.2 is not on this node",
-  ]);
-});
+namespaceTest(
+  "a health check of a virtual IP that is not on this node tests the local service instead",
+  async () => {
+    await using namespaces = await TestNamespaces.open(
+      ["a"],
+      "ip -n a addr add 192.0.2.1/32 dev lo",
+    );
+    const child = new URL("./local_check_child.ts", import.meta.url).pathname;
+    const output = await namespaces.sh([
+      `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
+    ]);
+    assertEquals(output.trim().split("\n"), [
+      "passed: connected",
+      "failed: connection refused",
+      "passed: connected on loopback; 192.0.2.2 is not on this node",
+      "passed: listening; no request sent because 192.0.2.2 is not on this node",
+      "failed: connection refused on loopback; 192.0.2.2 is not on this node",
+    ]);
+  },
+);

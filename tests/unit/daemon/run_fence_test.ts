@@ -50,7 +50,7 @@ case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 const calls = async (dir: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(`${dir}/calls`)).trim().split("\n");
 
-Deno.test("a fence agent gets its options on standard input, with the plug under the name it declares", () =>
+Deno.test("a fence agent gets its options on standard input, with the target under whichever of `plug` and `port` the agent declares", () =>
   inDirectory(async (dir, host) => {
     for (
       const [parameters, plugs] of [
@@ -73,14 +73,14 @@ Deno.test("a fence agent gets its options on standard input, with the plug under
     }
   }));
 
-Deno.test("a fence agent with unreadable meta-data gets the plug as both plug and port", () =>
+Deno.test("a fence agent with unreadable meta-data gets the target in both the `plug` and `port` options", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
     assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
     assertEquals((await calls(dir)).slice(1, 4), ["nodename=n2", "plug=plug-7", "port=plug-7"]);
   }));
 
-Deno.test("a fence device's monitor passes no target", () =>
+Deno.test("a fence agent's monitor action is called without a target node", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["action", "plug"], ALL));
     assertEquals(await runFence(fenceOperationFor(device, "monitor"), host), DONE);
@@ -232,7 +232,7 @@ function watched(host: FenceHost) {
   return { runner, next, took };
 }
 
-Deno.test("an agent's own timeouts are disabled unless the parameters set one", () =>
+Deno.test("a fence agent's internal timeouts are disabled unless the device's parameters set a timeout", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug", "disable_timeout"], ALL));
     for (const name of ["ip", "power_timeout", "disable_timeout"]) {
@@ -245,7 +245,7 @@ Deno.test("an agent's own timeouts are disabled unless the parameters set one", 
     ]);
   }));
 
-Deno.test("fence_scsi receives a key that stays the same across versions", () =>
+Deno.test("fence_scsi receives a reservation key that stays the same across hb versions", () =>
   inDirectory(async (dir, host) => {
     await agent(dir, metadata(["plug", "key"], ALL));
     await Deno.rename(`${dir}/bin/fence_test`, `${dir}/bin/fence_scsi`);

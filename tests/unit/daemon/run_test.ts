@@ -112,27 +112,30 @@ supervisorTest(
   },
 );
 
-supervisorTest("a program that exits leaves no abort listener", async ({ life }) => {
-  const listeners = new Set<unknown>();
-  const { prototype } = AbortSignal;
-  const { addEventListener, removeEventListener } = prototype;
-  prototype.addEventListener = function (...args: Parameters<typeof addEventListener>): void {
-    listeners.add(args[1]);
-    addEventListener.apply(this, args);
-  };
-  prototype.removeEventListener = function (...args: Parameters<typeof addEventListener>): void {
-    listeners.delete(args[1]);
-    removeEventListener.apply(this, args);
-  };
-  try {
-    const programs = life();
-    programs.start([run("once", "exit 100")]);
-    await eventually(() => programs.views[0]?.state === "over", "the program exits");
-    assertEquals(listeners.size, 0);
-  } finally {
-    Object.assign(prototype, { addEventListener, removeEventListener });
-  }
-});
+supervisorTest(
+  "a supervised program that exits leaves no listener on the AbortSignal",
+  async ({ life }) => {
+    const listeners = new Set<unknown>();
+    const { prototype } = AbortSignal;
+    const { addEventListener, removeEventListener } = prototype;
+    prototype.addEventListener = function (...args: Parameters<typeof addEventListener>): void {
+      listeners.add(args[1]);
+      addEventListener.apply(this, args);
+    };
+    prototype.removeEventListener = function (...args: Parameters<typeof addEventListener>): void {
+      listeners.delete(args[1]);
+      removeEventListener.apply(this, args);
+    };
+    try {
+      const programs = life();
+      programs.start([run("once", "exit 100")]);
+      await eventually(() => programs.views[0]?.state === "over", "the program exits");
+      assertEquals(listeners.size, 0);
+    } finally {
+      Object.assign(prototype, { addEventListener, removeEventListener });
+    }
+  },
+);
 
 supervisorTest(
   "a reconfiguration restarts changed programs, keeps unchanged ones and stops removed ones",

@@ -16,7 +16,7 @@ import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { withUnknownFields } from "../../support/unknown_fields.ts";
 
 const WALL = 1_700_000_000_000;
-/** Files that real versions of hb wrote in this format. Never regenerate them. */
+/** State files in format 1 that real versions of hb wrote. Never regenerate them. */
 const FORMAT_1 = Deno.readTextFileSync(new URL("saved/state.json.format1", import.meta.url));
 const EARLY = Deno.readTextFileSync(new URL("saved/state.json.format1-early", import.meta.url));
 
@@ -27,8 +27,8 @@ function read(text: string): SavedState {
 }
 
 /**
- * Opens a state directory that contains these files. `found` holds the directory's files
- * afterwards.
+ * Opens a state directory that contains these files, and saves a state in it. In the result,
+ * `found` holds the directory's files afterwards.
  */
 async function start(files: Readonly<Record<string, string>>) {
   const directory = await Deno.makeTempDir();
@@ -144,7 +144,7 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
   }
 });
 
-Deno.test("counters at their maximum are read, and a state that exceeds it is saved in a readable form", () => {
+Deno.test("saved counters at their maximum are read back, and a state with larger counters is still saved as a readable file", () => {
   const { settings, ...rest } = read(FORMAT_1);
   const stamp = { counter: MAX_SAVED_STAMP, by: nodeName("n1") };
   const state = {

@@ -1,4 +1,7 @@
-/** Tests the checks of sbd against a directory that imitates /proc and the sbd command. */
+/**
+ * Tests hb's checks of the sbd daemon, using a fake /proc and a fake sbd command in a temporary
+ * directory.
+ */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { runFence } from "../../../src/daemon/fence/run_fence.ts";
 import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";
@@ -66,7 +69,7 @@ for (const [expected, files, device = DEVICE] of CASES) {
     }));
 }
 
-Deno.test("sbd stays trusted when its disk fails, but not when it closes the watchdog", () =>
+Deno.test("a running sbd still counts as usable for fencing when its disk watcher exits, but not when it closes the watchdog", () =>
   onHost({}, async (root) => {
     let next = Promise.withResolvers<string | null>();
     const monitor = new SbdMonitor(N1, ([report]) => next.resolve(report!.problem), root);
@@ -85,7 +88,7 @@ Deno.test("sbd stays trusted when its disk fails, but not when it closes the wat
     }
   }));
 
-Deno.test("a poison pill that is already on the disk does not end the call early", () =>
+Deno.test("fencing with fence_sbd still waits for the reset if the agent reports that the node is already off", () =>
   onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
     const start = performance.now();
     await runFence(fenceOperationFor(fencing(DEVICE).devices[0]!, "off", 1000), fenceHostIn(root));

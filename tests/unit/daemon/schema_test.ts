@@ -4,7 +4,10 @@ import { INHERITED_LEASE } from "../../../src/model/mod.ts";
 import { SAVED_STATE } from "../../../src/engine/node/mod.ts";
 import { assertSchema } from "../../support/schema_golden.ts";
 
-/** Raise this version if an older hb should ignore the lease file instead of misreading it. */
+/**
+ * The version of the lease file's format. Raise it if an older hb should ignore the file instead of
+ * misreading it.
+ */
 const LEASE_FORM = 1;
 
 Deno.test("the saved state's schema changes only with a new format number, or by optional fields", () =>

@@ -40,7 +40,7 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
   );
 });
 
-Deno.test("whole frames may interleave with fragments, and a datagram with a lost fragment is dropped", () => {
+Deno.test("an unfragmented serial datagram may arrive between the fragments of another, and a datagram with a lost fragment is dropped", () => {
   fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
     const pieces = encodeSerialFrames(long, 20);
     const [whole] = encodeSerialFrames(short) as [Uint8Array];
@@ -100,7 +100,8 @@ async function withNullModem(
     await act(...ends, modem);
   } finally {
     for (const { link } of ends) link.close();
-    // The reader must notice the close before its pseudo-terminal disappears.
+    // Give each link's reader time to notice that the link is closed before its pseudo-terminal
+    // disappears.
     await new Promise((resolve) => setTimeout(resolve, 50));
     modem.close();
   }
@@ -178,7 +179,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a serial link does not carry event transfers",
+  name: "a serial link does not carry the messages that fetch a peer's event log",
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>

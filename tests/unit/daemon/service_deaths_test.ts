@@ -45,7 +45,7 @@ Deno.test("the exit of the process in a PID file is reported once", LASTING, asy
   await Deno.remove(dir, { recursive: true });
 });
 
-Deno.test("a process that exits right after its monitor is reported once", async () => {
+Deno.test("a service process that exits right after a successful monitor is reported once", async () => {
   const process = new Deno.Command("true").spawn();
   await process.status;
   const pidFile = await Deno.makeTempFile();
@@ -55,7 +55,8 @@ Deno.test("a process that exits right after its monitor is reported once", async
     ["lsb:web", "monitor", 0, 1],
     // A unit with Type=oneshot has no main process.
     ["systemd:web", "monitor", 0, 0],
-    // The service may not have replaced its stale PID file yet.
+    // No exit is reported after a start, because the service may not have replaced its stale PID
+    // file yet.
     ["lsb:web", "start", 0, 0],
   ] as const;
   for (const [agent, action, mainPid, expected] of cases) {

@@ -43,8 +43,10 @@ export class Softdog implements AsyncDisposable {
   }
 
   /**
-   * @param prefix a wrapper command that runs the server in a mount namespace, which must end with
-   * the server or with the test.
+   * Starts the process that serves the fake watchdog device.
+   *
+   * @param prefix a wrapper command that runs that process in a mount namespace. The namespace must
+   * end when the process or the test does.
    */
   static async open(prefix: readonly string[] = ["unshare", "--mount"]): Promise<Softdog> {
     const dir = await Deno.makeTempDir();
@@ -177,7 +179,10 @@ class Device {
 
 const emit = (event: SoftdogEvent) => console.log(event);
 
-/** struct fuse_attr: 1 is the directory, 2 the device. */
+/**
+ * Encodes a `struct fuse_attr` for the inode `node`. Inode 1 is the root directory, and inode 2 is
+ * the watchdog device.
+ */
 function attributes(node: bigint): Uint8Array {
   const bytes = new DataView(new ArrayBuffer(88));
   bytes.setBigUint64(0, node, true);
@@ -215,7 +220,8 @@ function answer(device: Device, request: DataView<ArrayBuffer>): Uint8Array | nu
       return joined(new Uint8Array(16), attributes(node));
     case OPEN: {
       const refused = device.open();
-      // FOPEN_DIRECT_IO
+      // A `struct fuse_open_out` with the flag FOPEN_DIRECT_IO, so that writes bypass the page
+      // cache.
       return refused < 0 ? refused : Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0);
     }
     case WRITE:

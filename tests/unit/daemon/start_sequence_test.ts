@@ -1,5 +1,6 @@
 /**
- * Tests `staleBefore`: a start treats a systemd service that was running before this time as stale.
+ * Tests the `staleBefore` time of a start operation. A systemd service that was already running
+ * before that time counts as stale, and is restarted instead of adopted.
  */
 import { assertEquals } from "@std/assert";
 import type { InterpretedResult } from "../../../src/engine/executor/mod.ts";
@@ -7,7 +8,10 @@ import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";
 import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
 
-/** Returns a function that runs an operation of one second, and returns its `staleBefore`. */
+/**
+ * Probes the resources app and db as stopped. Returns a function that simulates a further
+ * one-second operation and returns its `staleBefore` time.
+ */
 function probedSequence() {
   let now = 0;
   const sequence = new StartSequence(() => now);
@@ -28,13 +32,13 @@ function probedSequence() {
   return run;
 }
 
-Deno.test("a start adopts a unit that an earlier start of the takeover has activated", () => {
+Deno.test("consecutive starts share one staleBefore time, so a systemd unit that an earlier start activated is adopted", () => {
   const run = probedSequence();
   assertEquals(run(5000, "app", "start", "done"), 5000);
   assertEquals(run(9000, "db", "start", "done"), 5000);
 });
 
-Deno.test("a long pause or a stop begins a new sequence of starts", () => {
+Deno.test("a start gets a new staleBefore time after a long pause or a stop", () => {
   const run = probedSequence();
   run(5000, "app", "start", "done");
   assertEquals(run(60_000, "db", "start", "done"), 60_000);

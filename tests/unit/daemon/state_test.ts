@@ -66,10 +66,13 @@ const STATE: SavedState = {
   },
 };
 
-/** fcntl(2). */
+/** The fcntl(2) command that duplicates a file descriptor. */
 const F_DUPFD = 0;
 
-/** Returns null if the descriptor has been closed in the meantime. */
+/**
+ * Returns the target of a link in /proc/self/fd, or null if that descriptor has been closed in the
+ * meantime.
+ */
 function linkOf(path: string): string | null {
   try {
     return Deno.readLinkSync(path);
@@ -110,7 +113,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
     }
   }));
 
-Deno.test("a reserved generation is saved, and a start that does not use it gets a greater one", () =>
+Deno.test("a generation reserved for the next daemon is saved, and a next daemon that does not use it gets a greater one", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.reserveNextGeneration(), WALL + 1);
@@ -123,7 +126,7 @@ Deno.test("a reserved generation is saved, and a start that does not use it gets
     await next.store.close();
   }));
 
-Deno.test("a daemon that sent an early heartbeat keeps that generation and loads the saved state", () =>
+Deno.test("a daemon that sent a heartbeat before opening its state keeps that heartbeat's generation and loads the saved state", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.reserveNextGeneration();
@@ -248,7 +251,7 @@ Deno.test("a saved state survives a round trip through its file format", () => {
   assertEquals(read.value, STATE);
 });
 
-Deno.test("a name such as prototype survives a round trip, and the file has no control characters", () => {
+Deno.test('a resource or attribute named "prototype" is saved and read back intact, and the state file has no control characters', () => {
   const [vip] = Object.values(STATE.resources);
   assert(vip !== undefined);
   const running = resource("ocf:x:y", { prototype: "1", length: "2" });
@@ -294,7 +297,7 @@ Deno.test("a full disk is reported without preventing the start, and saves succe
     }
   }));
 
-Deno.test("a lost or outdated state file is recovered from its runtime copy after a kill", () =>
+Deno.test("after the daemon is killed, a lost or outdated state file is recovered from its copy in the runtime directory", () =>
   inDirectory(async (directory) => {
     const copies = `${directory}-copies`;
     const openWithCopies = async () => {

@@ -120,8 +120,8 @@ testInOwnProcess(
         idle.push(connection);
       }
       assertEquals((await ask(port, "/livez"))[0], 200);
-      // The server may keep eight connections from this host. The client ends are also in this
-      // process.
+      // The limit counts the test's own client sockets, which are in the same process, and the
+      // eight connections that the server may keep from one host.
       await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();

@@ -1,6 +1,6 @@
 /**
- * Tests the scan for stray virtual IPs, and which resources it covers. tests/system/hosts covers
- * systemd's units.
+ * Tests the scan for strays: virtual IPs and services that are active on a node where hb did not
+ * start them. tests/system/hosts tests the scan against a real systemd.
  */
 import { assertEquals } from "@std/assert";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
@@ -28,7 +28,7 @@ function found(agent: string, params: Readonly<Record<string, string>>): readonl
     .map((stray) => `${stray.name} ${stray.interface}`);
 }
 
-Deno.test("the scan finds virtual IPs, except those kept for direct routing", () => {
+Deno.test("the scan for stray virtual IPs finds them, but ignores copies on loopback and tunnel interfaces that serve direct routing", () => {
   assertEquals(found("hb:vip", { address: "10.0.0.9/32 FD00:0::9/64" }), [
     "10.0.0.9/24 eth0",
     "fd00::9/64 eth0",
@@ -40,7 +40,7 @@ Deno.test("the scan finds virtual IPs, except those kept for direct routing", ()
   ]);
 });
 
-Deno.test("a repeated scan needs one query for all units and their sockets", async () => {
+Deno.test("a repeated scan for stray services calls systemctl once for all units and their sockets", async () => {
   const queries: (readonly string[])[] = [];
   const scanner = new UnitScanner((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);
@@ -55,7 +55,7 @@ Deno.test("a repeated scan needs one query for all units and their sockets", asy
   assertEquals(queries.slice(2), [["a.service", "b.service", "a.socket"]]);
 });
 
-Deno.test("the scan for stray copies skips clones", () => {
+Deno.test("the scan for stray resources skips clones", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip nginx"],

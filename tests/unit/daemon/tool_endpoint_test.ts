@@ -1,4 +1,7 @@
-/** Tests which user a tool call is attributed to, and which calls the daemon handles itself. */
+/**
+ * Tests which user the daemon records for a call of a Pacemaker tool such as attrd_updater, and
+ * which of those calls it handles itself.
+ */
 import { assertEquals } from "@std/assert";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";

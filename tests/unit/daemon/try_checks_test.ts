@@ -1,4 +1,4 @@
-/** Trials of health checks, with real programs. */
+/** Tests `tryChecks`, which runs a list of health checks on demand, with real programs. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { tryChecks } from "../../../src/daemon/checks/probe/try_checks.ts";
 import type { CheckTrial } from "../../../src/engine/node/mod.ts";
@@ -8,7 +8,7 @@ const trial = (command: readonly string[], fall = 1, timeout = 60_000): CheckTri
   virtualIps: new Set(),
 });
 
-Deno.test("tryChecks returns the results in the order of the trials", async () => {
+Deno.test("tryChecks returns the results in the order in which the checks were given", async () => {
   const results = await tryChecks([
     trial(["sleep", "0.1"]),
     trial(["sh", "-c", "echo no database; exit 2"]),
@@ -19,7 +19,7 @@ Deno.test("tryChecks returns the results in the order of the trials", async () =
   assertEquals(results[1]?.detail, "exit status 2: no database");
 });
 
-Deno.test("tryChecks repeats a failed attempt only if the check tolerates a failure", async () => {
+Deno.test("tryChecks repeats a failed attempt only if the check's `fall` is greater than 1", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const failsOnce = (name: string) => ["sh", "-c", '! mkdir "$0"', `${directory}/${name}`];
@@ -30,7 +30,7 @@ Deno.test("tryChecks repeats a failed attempt only if the check tolerates a fail
   }
 });
 
-Deno.test("tryChecks cancels slow and queued checks at its limit, without a verdict", async () => {
+Deno.test("tryChecks cancels running and queued checks when its overall time limit expires", async () => {
   const results = await tryChecks(Array.from({ length: 20 }, () => trial(["sleep", "60"])), 300);
   assertEquals(results.map(({ cause }) => cause), Array(20).fill("cancelled"));
   assertMatch(results[0]?.detail ?? "", /did not finish within/);

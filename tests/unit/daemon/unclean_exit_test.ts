@@ -42,23 +42,29 @@ const BAD_FILES: Readonly<Record<string, string>> = {
 };
 
 for (const [fault, text] of Object.entries(BAD_FILES)) {
-  daemonTest(`a restart uses the saved configuration if the file ${fault}`, async (room) => {
-    await startAndKill(room);
-    await room.write(text);
-    const daemon = room.start();
-    const { code, line } = nagiosResultOf(
-      await room.until("the resource is adopted", isDummyActive),
-    );
-    assertEquals(code, 1);
-    assertStringIncludes(line, "Configuration file refused on n1");
-    await room.write(SINGLE_NODE_CONFIG);
-    daemon.kill("SIGHUP");
-    await room.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
-    await room.write(text);
-    daemon.kill("SIGHUP");
-    await room.until("the reload is refused", ({ rejected }) => rejected?.[0] === "configuration");
-    assertEquals(running(room), ["dummy"]);
-  });
+  daemonTest(
+    `a restarted daemon uses the last accepted configuration if cluster.toml ${fault}`,
+    async (room) => {
+      await startAndKill(room);
+      await room.write(text);
+      const daemon = room.start();
+      const { code, line } = nagiosResultOf(
+        await room.until("the resource is adopted", isDummyActive),
+      );
+      assertEquals(code, 1);
+      assertStringIncludes(line, "Configuration file refused on n1");
+      await room.write(SINGLE_NODE_CONFIG);
+      daemon.kill("SIGHUP");
+      await room.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
+      await room.write(text);
+      daemon.kill("SIGHUP");
+      await room.until(
+        "the reload is refused",
+        ({ rejected }) => rejected?.[0] === "configuration",
+      );
+      assertEquals(running(room), ["dummy"]);
+    },
+  );
 }
 
 daemonTest("a daemon that cannot start stops the managed resources in order", async (room) => {
@@ -72,14 +78,17 @@ daemonTest("a daemon that cannot start stops the managed resources in order", as
   assertEquals(said.match(/\b(db|dummy)\b/g), ["db", "dummy"], said);
 });
 
-daemonTest("a local stop ignores maintenance that no peer has acknowledged", async (room) => {
-  await startAndKill(room, ["maintenance", { on: true }]);
-  const file = `${room.dir}/run/kept/state.json`;
-  const saved = JSON.parse(await Deno.readTextFile(file));
-  await Deno.writeTextFile(file, JSON.stringify({ ...saved, unacknowledged: ["dummy"] }));
-  const { code, said } = await waitForDaemonExit(room.start(room.socket, "--cleanup=local"));
-  assertEquals([code, running(room)], [0, []], said);
-});
+daemonTest(
+  "--cleanup=local stops resources despite a maintenance mode that no peer has acknowledged",
+  async (room) => {
+    await startAndKill(room, ["maintenance", { on: true }]);
+    const file = `${room.dir}/run/kept/state.json`;
+    const saved = JSON.parse(await Deno.readTextFile(file));
+    await Deno.writeTextFile(file, JSON.stringify({ ...saved, unacknowledged: ["dummy"] }));
+    const { code, said } = await waitForDaemonExit(room.start(room.socket, "--cleanup=local"));
+    assertEquals([code, running(room)], [0, []], said);
+  },
+);
 
 for (const mode of ["handover", "local"]) {
   const cleanUp = (room: DaemonSandbox) =>
@@ -110,7 +119,8 @@ daemonTest("a second process never stops the resources of a running daemon", asy
 
 daemonTest("SIGTERM during start-up stops the resources", async (room) => {
   await startAndKill(room);
-  // The daemon removes this file before it loads the engine.
+  // The daemon removes the file next-life before it loads the engine, so the removal shows that
+  // start-up is in progress.
   const file = `${room.dir}/run/next-life`;
   await Deno.writeTextFile(file, "");
   const daemon = room.start();

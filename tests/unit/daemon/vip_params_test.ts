@@ -61,7 +61,7 @@ Deno.test("the prefix length is the configured one, else the subnet's, else 32",
   assertEquals(added("172.16.0.1"), [32, null]);
 });
 
-Deno.test("the first IPv4 address of a list is the source address", () => {
+Deno.test("with source = true, the first IPv4 address in a virtual IP's list becomes the source address", () => {
   const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" }, "n1");
   const told = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
   assertEquals(told, [[6, 64, false], [4, null, true], [4, 24, false]]);
@@ -75,7 +75,7 @@ Deno.test("an invalid address is rejected, and the error quotes it", () => {
   }
 });
 
-Deno.test("conflict accepts warn or refuse, and defaults to warn", () => {
+Deno.test("a virtual IP's `conflict` parameter accepts warn or refuse, and defaults to warn", () => {
   const conflict = (params: Record<string, string>) => {
     const read = readVipParams({ address: "10.0.0.5", ...params }, "n1");
     return read.ok ? read.value[0]?.conflict : read.problem;
@@ -106,7 +106,7 @@ Deno.test("an IPv6 virtual IP uses the interface with the most specific matching
   assertEquals(found, ["eth1", "eth0", undefined]);
 });
 
-Deno.test("the lack of gratuitous ARP is reported on InfiniBand, but not on a tunnel", () => {
+Deno.test("the inability to send gratuitous ARP is reported on InfiniBand, but not on a tunnel", () => {
   const params = readVipParams({ address: "10.0.0.5/24" }, "n1");
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;

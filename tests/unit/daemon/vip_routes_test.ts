@@ -17,7 +17,7 @@ const PLAIN = { address: "10.9.0.100/24", interface: "eth0" };
 const ROUTED = { ...PLAIN, routes: "blackhole 10.3.0.0/16" };
 const EMFILE = 24;
 
-Deno.test("an unreadable interface list is reported, and a missing interface is not", () => {
+Deno.test("removing routes reports an error if the interface list is unreadable, but not if the route's interface is missing", () => {
   const routes = parseRoutes("10.2.0.0/16 dev hb-absent");
   assert(routes.ok);
   assertEquals(removeRoutes(routes.value), []);
@@ -25,23 +25,26 @@ Deno.test("an unreadable interface list is reported, and a missing interface is 
   assertMatch(removeRoutes(routes.value).join(), /^Cannot remove route 10\.2.*Too many open files/);
 });
 
-namespaceTest("a reload reports a route that it cannot remove, and succeeds", async () => {
-  await using spaces = await TestNamespaces.open(["host"], LAN);
-  await using host = new NamespaceChild(spaces, "host");
-  await using limited = new NamespaceChild(spaces, "host", [
-    "setpriv",
-    "--bounding-set=-net_admin",
-  ]);
-  await host.ask({ kind: "vip", action: "start", params: ROUTED });
-  const reload = await limited.ask({
-    kind: "vip",
-    action: "reload",
-    params: PLAIN,
-    before: ROUTED,
-  });
-  assertMatch(reload.output, /^Cannot remove route blackhole 10\.3\.0\.0\/16: /);
-  assertEquals(reload.status, 0);
-});
+namespaceTest(
+  "a virtual IP's reload reports a route that it cannot remove, but still succeeds",
+  async () => {
+    await using spaces = await TestNamespaces.open(["host"], LAN);
+    await using host = new NamespaceChild(spaces, "host");
+    await using limited = new NamespaceChild(spaces, "host", [
+      "setpriv",
+      "--bounding-set=-net_admin",
+    ]);
+    await host.ask({ kind: "vip", action: "start", params: ROUTED });
+    const reload = await limited.ask({
+      kind: "vip",
+      action: "reload",
+      params: PLAIN,
+      before: ROUTED,
+    });
+    assertMatch(reload.output, /^Cannot remove route blackhole 10\.3\.0\.0\/16: /);
+    assertEquals(reload.status, 0);
+  },
+);
 
 namespaceTest("a stop removes the routes before the address", async () => {
   await using spaces = await TestNamespaces.open(["host"], LAN);

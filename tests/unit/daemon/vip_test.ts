@@ -19,7 +19,10 @@ const HOSTS = ["host1", "host2", "host3"];
 const ask = (child: NamespaceChild, action: AgentAction, params: Record<string, string>) =>
   child.ask({ kind: "vip", action, params });
 
-/** Repeats the monitor until it returns notes, and returns them. */
+/**
+ * Repeats the virtual IP's monitor until its result has notes, such as an address conflict, and
+ * returns them.
+ */
 async function waitForNotes(child: NamespaceChild, params: Record<string, string>) {
   let { notes } = await ask(child, "monitor", params);
   await eventually(async () => {
@@ -64,7 +67,7 @@ namespaceTest("the monitor detects a virtual IP that was removed externally", as
 });
 
 namespaceTest(
-  "the interface is chosen by subnet, and operations handle it being down or deleted",
+  "a virtual IP's interface is chosen by subnet, and monitor, stop and start give correct results if it is down or deleted",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -284,8 +287,8 @@ const deleteNeighbor = (spaces: TestNamespaces, address: string) =>
   spaces.sh([`ip -n host3 neigh del ${address} dev eth0 2>/dev/null || true`]);
 
 /**
- * Starts a second address and waits for four of its gratuitous ARP packets. By then, any repeat for
- * an earlier address would have arrived.
+ * Starts a second virtual IP and waits for four of its gratuitous ARP packets. By then, any
+ * repeated gratuitous ARP for the first virtual IP would have arrived.
  */
 async function waitForLaterArp(spaces: TestNamespaces, host: NamespaceChild): Promise<void> {
   const address = "10.9.0.101";
@@ -324,7 +327,7 @@ namespaceTest(
   },
 );
 
-/** The same network with IPv6 addresses. */
+/** A script that builds the three-host network `LAN` and gives each host an IPv6 address. */
 const IPV6 = `${LAN}
   for i in 1 2 3; do
     ip -n host$i addr add fd00:9::$i/64 dev eth0 nodad
@@ -406,7 +409,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "the source route inherits onlink and the MTU, and regains its precedence",
+  "the route that makes a virtual IP the source address copies onlink and the MTU from the default route, and a monitor puts it first again",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -422,14 +425,17 @@ namespaceTest(
   },
 );
 
-namespaceTest("preferred_lft = 0 keeps the host's own IPv6 source address", async () => {
-  await using spaces = await TestNamespaces.open(HOSTS, IPV6);
-  await using host = new NamespaceChild(spaces, "host1");
-  const params = { ...FLOATING, interface: "eth7", interfaces: "n1=eth0", preferred_lft: "0" };
-  assertEquals((await ask(host, "start", params)).status, 0);
-  assertStringIncludes(await spaces.sh(["ip -n host1 addr show deprecated"]), FLOATING.address);
-  assertStringIncludes(await spaces.sh(["ip -n host1 route get fd00:9::101"]), "src fd00:9::1 ");
-});
+namespaceTest(
+  "with preferred_lft = 0, the host does not use an IPv6 virtual IP as its source address",
+  async () => {
+    await using spaces = await TestNamespaces.open(HOSTS, IPV6);
+    await using host = new NamespaceChild(spaces, "host1");
+    const params = { ...FLOATING, interface: "eth7", interfaces: "n1=eth0", preferred_lft: "0" };
+    assertEquals((await ask(host, "start", params)).status, 0);
+    assertStringIncludes(await spaces.sh(["ip -n host1 addr show deprecated"]), FLOATING.address);
+    assertStringIncludes(await spaces.sh(["ip -n host1 route get fd00:9::101"]), "src fd00:9::1 ");
+  },
+);
 
 namespaceTest(
   "a probe finds addresses whose netlink notification is lost or never sent",

@@ -3,7 +3,7 @@ import { takeWatchdogReset } from "../../../src/daemon/fence/watchdog_reset.ts";
 import { type Event, nodeName } from "../../../src/model/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
-Deno.test("a watchdog reset is reported once per boot, and begins the last incident", async () => {
+Deno.test("a reboot by the watchdog is reported once per boot, and is the first step in the latest incident's timeline", async () => {
   const runtime = await Deno.makeTempDir();
   const sysfs = `${runtime}/sysfs`;
   const bootWith = (status: number): Event | null => {

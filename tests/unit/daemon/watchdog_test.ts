@@ -6,7 +6,10 @@ import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
 
-/** A Watchdog on a fake device with adjustable traits. It logs every device call and event. */
+/**
+ * A `Watchdog` on a fake device whose behaviour tests can change. The fixture logs every device
+ * call and event.
+ */
 class WatchdogFixture {
   time = 0;
   problem: string | null = null;
@@ -275,7 +278,7 @@ Deno.test("a watchdog without magic close counts as armed only with nowayout", (
   }
 });
 
-Deno.test("a timeout that the driver lengthens is reported with the requested one", () => {
+Deno.test("if the watchdog driver lengthens the timeout, both the actual and the requested timeout are reported", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.shortest = 30;
   fixture.watchdog.feed();

@@ -19,7 +19,7 @@ const watched = (): readonly number[] =>
 
 testInOwnProcess(
   import.meta,
-  "an exit is reported once and closes no other file, even if a child shares the pidfd",
+  "a process exit is reported once, and a reused descriptor number is not closed, even if a child shares the pidfd",
   async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
     const deaths = new ProcessExitWatcher();
@@ -28,7 +28,7 @@ testInOwnProcess(
     deaths.watch(process.pid, () => ended += 1);
     const [own = -1] = watched().filter((fd) => !others.includes(fd));
     assert(own >= 0);
-    // Duplicate the descriptor, as a child holds it between fork and exec.
+    // Duplicate the pidfd, to imitate a forked child that still holds it before its exec.
     const held = libc().fcntl(own, F_DUPFD, 0);
     process.kill("SIGKILL");
     await process.status;

@@ -1,8 +1,8 @@
-/** The standard input of fence agents and sendmail. */
+/** Tests how hb passes standard input to programs such as fence agents and sendmail. */
 import { assertEquals } from "@std/assert";
 import { runProgram } from "../../../src/host/process/program.ts";
 
-Deno.test("a program reads its whole input from a pipe, which SELinux permits", async () => {
+Deno.test("a program's standard input is a pipe, as SELinux requires, and delivers the whole input", async () => {
   const args = ["-c", "test -p /dev/stdin && wc -c"];
   for (const size of [0, 10, 200_000]) {
     const outcome = await runProgram(

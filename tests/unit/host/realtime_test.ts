@@ -24,7 +24,11 @@ Deno.test("mapped files, the heap and the stack are locked in memory, but V8's m
   ]);
 });
 
-/** Reports the scheduling policies of a process like the daemon, of its threads and of its agents. */
+/**
+ * Runs a process that requests real-time priority as the daemon does. Returns whether the request
+ * was refused, and the scheduling policies of its threads and of a program that it runs as an
+ * agent.
+ */
 async function policies(prefix: readonly string[] = []) {
   const script = `
     import { becomeRealtime, stayInMemory } from "${
@@ -76,7 +80,8 @@ Deno.test("all threads get real-time priority if /proc belongs to another PID na
 });
 
 Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async () => {
-  // A process that already has the priority may keep it without the capability.
+  // chrt sets the real-time priority before CAP_SYS_NICE is dropped, because a process may keep
+  // that priority without the capability.
   const prefix = ["chrt", "--rr", "2", "setpriv", "--bounding-set=-sys_nice"];
   const { wasRefused } = await policies();
   assertEquals((await policies(wasRefused ? [] : prefix)).agents, "0\n0\n");

@@ -10,7 +10,10 @@ while [ "$1" != -- ]; do shift; done
 case $3 in *"id -u"*) ;; *) eval "$3" ;; esac
 `;
 
-/** A terminal that closes after Ctrl-C sends SIGHUP during the cleanup. */
+/**
+ * A fake `rm` that receives SIGHUP before it runs, as it would if the terminal closed during the
+ * cleanup after Ctrl-C.
+ */
 const RM = '#!/bin/sh\nkill -HUP $$; exec /bin/rm "$@"';
 
 const MODULE = import.meta.resolve("../../../src/host/process/root_shell.ts");

@@ -17,7 +17,7 @@ class Fixture {
     };
   }
 
-  /** Returns the tasks of the next turn of the event loop. */
+  /** Runs one turn of the event loop, and returns the names of the tasks that ran in it. */
   async turn(): Promise<readonly string[]> {
     this.#sleeping.shift()?.();
     await new Promise((resolve) => setTimeout(resolve, 0));
@@ -25,7 +25,7 @@ class Fixture {
   }
 }
 
-Deno.test("each turn runs one slice, and a stop overtakes all queued work", async () => {
+Deno.test("each event loop turn runs 10 ms of queued work, and a resource stop overtakes queued starts and monitors", async () => {
   const fixture = new Fixture();
   for (const action of ["monitor", "start"] as const) {
     for (let at = 0; at < 1000; at++) fixture.queue.add(priorityOf(action), fixture.task(action));
@@ -35,7 +35,7 @@ Deno.test("each turn runs one slice, and a stop overtakes all queued work", asyn
   assertEquals(await fixture.turn(), ["stop", ...Array(9).fill("start")]);
 });
 
-Deno.test("a promise chain cannot extend its slice", async () => {
+Deno.test("a promise chain cannot extend the work queue's 10 ms time slice", async () => {
   const fixture = new Fixture();
   void (async () => {
     for (let at = 0; at < 1000; at++) await fixture.queue.run("change", fixture.task("start"));
