@@ -40,7 +40,7 @@ function database(): Rig {
   return rig;
 }
 
-Deno.test("a ban of a group or any member moves the group and blocks a move back", async () => {
+Deno.test("banning a group or one of its members moves the group, and hb move cannot bring it back until the ban is cleared", async () => {
   for (const name of ["web", "vip", "nginx"]) {
     const rig = web();
     assertMatch(
@@ -71,7 +71,7 @@ Deno.test("banning the last eligible node warns; bans survive restarts and expir
   assertEquals(activeOn(rig, "nginx"), [N3]);
 });
 
-Deno.test("a ban of the promoted role demotes, and an agent's ban stops the instance", async () => {
+Deno.test("banning the promoted role demotes the instance, while a crm_resource ban without a role stops it", async () => {
   const rig = database();
   assertMatch(await hb(rig, N1, "ban dbs --promoted"), /^\[0\]/);
   assertEquals([promoted(rig), activeOn(rig, "db")], [[N2], [N1, N2, N3]]);
@@ -117,7 +117,7 @@ Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --
   );
 });
 
-Deno.test("an older node prevents new bans and causes a warning about existing ones", () => {
+Deno.test("a node that runs an older hb prevents new bans and causes a warning about existing bans", () => {
   const rig = database();
   submitRequest(rig, N1, FENCE_PEER);
   const current = engineOf(rig, N1).snapshot(rig.now);

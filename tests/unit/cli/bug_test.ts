@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-/** A fake world whose `readFile` throws, to simulate an internal error. */
+/** Fake command I/O whose `readFile` throws, to simulate an internal error. */
 const broken = (environment: FakeWorldSetup["environment"] = {}) =>
   fakeWorld({
     environment,

@@ -33,7 +33,7 @@ Deno.test("hb runs its own commands if it is invoked by a name that is not a too
   }
 });
 
-Deno.test("a tool delegates to hb commands, but keeps the original tool's exit statuses", async () => {
+Deno.test("an emulated tool such as crm runs hb commands, but keeps the original tool's exit statuses", async () => {
   const standby = await called("crm", "node standby n2");
   assertEquals(standby.requests, [{ kind: "standby", node: n2, on: true }]);
   assertEquals((await called("crm", "resource stop web", [])).status, 1);

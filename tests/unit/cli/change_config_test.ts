@@ -14,8 +14,9 @@ const CONCURRENT = `# Another change.\n${BEFORE}`;
 const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
 
 /**
- * Runs a command against a fake daemon that gives each attempt the next of `states`. After the
- * first attempt, the active configuration is `CONCURRENT`.
+ * Runs a command against a fake daemon. `states` lists the outcome of each successive attempt to
+ * change the configuration. After the first attempt, the active configuration becomes `CONCURRENT`,
+ * as if someone else had changed it.
  */
 async function run(
   args: readonly string[],
@@ -74,7 +75,7 @@ Deno.test('a failed change prints "Nothing was changed" only if the cluster refu
   }
 });
 
-Deno.test("a change on one node of two warns unless the peer has shut down cleanly", async () => {
+Deno.test("hb set warns that its change may be superseded if the only peer is unreachable, but not if the peer shut down cleanly", async () => {
   for (const because of ["silent", "left"] as const) {
     const { snapshot: before, ...rest } = statusDocumentOf();
     const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
@@ -84,14 +85,14 @@ Deno.test("a change on one node of two warns unless the peer has shut down clean
   }
 });
 
-Deno.test("a revision that a reload has replaced is not reported as active", async () => {
+Deno.test("hb set fails if a node reloads a different cluster.toml in place of the committed revision", async () => {
   const { code, errors } = await run(SET, ["committed"], "replaced");
   assertEquals(code, 1);
   assertMatch(errors, /Revision 2 is committed, but.*n1 has loaded a different cluster.toml/);
   assertNotMatch(errors, /keeps trying/);
 });
 
-Deno.test("the --without-quorum preview accepts the removal of lost nodes, but no rename", async () => {
+Deno.test("hb apply --dry-run --without-quorum accepts removing lost nodes, but not renaming the cluster", async () => {
   const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
     const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
     const world = fakeWorld({
@@ -109,7 +110,7 @@ Deno.test("the --without-quorum preview accepts the removal of lost nodes, but n
   assertEquals<unknown>(await preview(BEFORE.replace("shop", "mall"), "--without-quorum"), unsafe);
 });
 
-Deno.test("hb set and hb check warn if a peer still has the two-node configuration", async () => {
+Deno.test("hb set and hb check warn of split brain if a peer still uses the old two-node configuration after a node was added", async () => {
   const plain = statusDocumentOf();
   const loaded = { number: 1, digest: "0", parent: null, who: null, node: n2, when: 0, what: "" };
   const revisions = { loaded, installs: [], changes: [], discarded: null, twoNodePeer: n2 };

@@ -21,7 +21,10 @@ interface Draft {
   readonly more?: string;
 }
 
-/** The cluster.toml of the cluster in `documents.ts`, with the changes in `draft`. */
+/**
+ * Returns the cluster.toml of the fixture cluster in `documents.ts`, with the values that `draft`
+ * overrides.
+ */
 const toml = (draft: Draft = {}): string => {
   const members = draft.members ?? ["vip", "nginx"];
   return `[cluster]
@@ -85,7 +88,7 @@ Deno.test("a change of keepalive and deadtime is safe, applies cluster-wide and 
   assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
 });
 
-Deno.test("changes that each node applies on its own reload are listed under their own heading", async () => {
+Deno.test("hb check --against groups the changes that take effect on each node as soon as that node reloads", async () => {
   const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
   const { code, compared } = await check(toml(), after);
   assertEquals([code, compared], [
@@ -136,7 +139,7 @@ Deno.test("renaming the cluster or changing a link's port is reported as unsafe 
   );
 });
 
-Deno.test("the preview lists the resource actions that the change causes in the current state", async () => {
+Deno.test("hb check --against lists the resource actions that the new configuration would cause", async () => {
   const scene = () => running(statusDocumentOf());
   const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());
   assertEquals(vip.code, 0);
@@ -158,7 +161,7 @@ Deno.test("the preview lists the resource actions that the change causes in the 
   assertMatch(away.compared, /vip: move n1 -> n2.*\n {4}nginx: move n1 -> n2/);
 });
 
-Deno.test("the preview does not print parameter values, which may be secret", async () => {
+Deno.test("hb check --against does not print parameter values, which may be secret", async () => {
   const after = toml({ nginx: "", more: "" }).replace(
     'agent = "lsb:nginx"',
     [
@@ -171,7 +174,7 @@ Deno.test("the preview does not print parameter values, which may be secret", as
   assertEquals(text.includes("hunter22"), false);
 });
 
-Deno.test("the preview names a stopped resource whose agent or parameters change", async () => {
+Deno.test("hb check --against names a stopped resource whose agent or parameters change", async () => {
   const stopped = (more: string): string => toml({ nginx: `target_role = "stopped"\n${more}` });
   const before = stopped('params = { a = "1", b = "2" }');
   const changes = {
@@ -185,7 +188,7 @@ Deno.test("the preview names a stopped resource whose agent or parameters change
   assertMatch(reordered.compared, /^No difference/);
 });
 
-Deno.test("removing a fence device lists the weakened guarantees with their reasons", async () => {
+Deno.test("hb check --against lists the split-brain guarantees that removing a fence device weakens", async () => {
   const fenced = toml({ more: '[[fence]]\nname = "hand"\nagent = "manual"\n' });
   const { code, compared } = await check(fenced, toml());
   assertEquals(code, 0);
@@ -212,7 +215,7 @@ Deno.test("hb check --against fails if the daemon is stopped or either configura
   assertEquals((await check(toml(), "[clutser]\n")).code, 78);
 });
 
-Deno.test("the preview predicts no resource action merely because a node is offline", async () => {
+Deno.test("hb check --against predicts no resource action merely because a node is offline", async () => {
   const down = statusDocumentOf({
     nodes: [localNodeView(), peerView({ name: n2, standing: "offline", because: "silent" })],
   });
@@ -220,14 +223,14 @@ Deno.test("the preview predicts no resource action merely because a node is offl
   assertEquals(/Resource actions/.test(compared), false, compared);
 });
 
-Deno.test("the preview lists a change that is already pending", async () => {
+Deno.test("hb check --against lists an earlier configuration change that is still pending", async () => {
   const next = { changes: ["nodes", "deadtime"], awaited: [] };
   const waiting = statusDocumentOf({ config: { outdated: false, next, keyless: [] } });
   const { compared } = await check(toml(), toml(), running(waiting));
   assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
 });
 
-Deno.test("the comparison names a stopped resource that is added or removed", async () => {
+Deno.test("hb check --against names a stopped resource that is added or removed", async () => {
   const more = '[[resource]]\nname = "spare"\nagent = "systemd:spare"\ntarget_role = "stopped"';
   assertStringIncludes((await check(toml(), toml({ more }))).compared, "resource spare is added");
   assertStringIncludes((await check(toml({ more }), toml())).compared, "resource spare is removed");

@@ -22,7 +22,7 @@ resource mysql {
   on other { address 127.0.0.2:7788; }
 }\n`;
 
-Deno.test("hb check and the readiness verification warn unless DRBD can report an outdated replica to hb", async () => {
+Deno.test("hb check and the failover readiness check warn if DRBD's fencing policy or handlers are not set up for hb", async () => {
   const directory = await Deno.makeTempDir();
   const conf = `${directory}/drbd.conf`;
   const parsed = parseConfig(
@@ -75,7 +75,7 @@ Deno.test("hb check and the readiness verification warn unless DRBD can report a
   }
 });
 
-Deno.test("hb check names the settings that prevent a DRBD secondary from missing its ban", async () => {
+Deno.test("hb check suggests a fix if an outdated DRBD secondary could start without learning that it is banned", async () => {
   const drbd = '[[resource]]\nname = "drbd"\nagent = "ocf:linbit:drbd"\n' +
     'params = { drbd_resource = "r0", drbdconf = "/dev/null" }\n';
   const fence = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/false"]\n';

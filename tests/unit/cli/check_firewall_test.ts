@@ -1,4 +1,7 @@
-/** `hb check` with firewalld's listings. tests/system/hosts/install_test.ts uses the real firewalld. */
+/**
+ * Tests `hb check` against canned firewall-cmd output. tests/system/hosts/install_test.ts uses the
+ * real firewalld.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -29,7 +32,7 @@ async function warnings(runtime: string, link = UCAST, permanent = runtime, stat
   return world.printed.filter((line) => /firewall/.test(line)).join("\n");
 }
 
-Deno.test("hb check accepts each way of opening the port", async () => {
+Deno.test("hb check accepts each way of opening the heartbeat port in firewalld", async () => {
   const fields = [
     OPEN,
     "ports: 22/tcp 690-699/udp",
@@ -46,7 +49,7 @@ Deno.test("hb check accepts each way of opening the port", async () => {
   }
 });
 
-Deno.test("hb check names the zone that blocks a link", async () => {
+Deno.test("hb check names the firewalld zone that blocks a heartbeat link", async () => {
   const cases = [
     ["public", zone("public", "source-ports: 694/udp", "ports: 694/tcp 1694/udp")],
     ["public", zone("public", 'rich rules: \n\trule port port="694" protocol="udp" drop')],
@@ -63,7 +66,7 @@ Deno.test("hb check names the zone that blocks a link", async () => {
   assertMatch(await warnings(zone("public", OPEN), `${BCAST}\nport = 695`), /695\/udp is closed/);
 });
 
-Deno.test("hb check reports a rule that is not permanent, and a failed query", async () => {
+Deno.test("hb check warns if the firewalld rule is not permanent or firewall-cmd times out", async () => {
   assertMatch(
     await warnings(zone("public", OPEN), UCAST, zone("public")),
     /next reload or reboot: .*run: firewall-cmd --permanent --zone=public --add-port=694\/udp$/,

@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-Deno.test("hb check warns of a stopped sbd, a shared watchdog and the onoff method", async () => {
+Deno.test("hb check warns if sbd is stopped, hb also uses the watchdog, or fence_sbd has method=onoff", async () => {
   const text = `${example.replace("{ devices", '{ method = "onoff", devices')}[watchdog]\n`;
   const world = fakeWorld({ files: { "/c.toml": text } });
   await main(["check", "/c.toml", "--node", "node1"], world);
@@ -14,7 +14,7 @@ Deno.test("hb check warns of a stopped sbd, a shared watchdog and the onoff meth
   assertMatch(output, /warning: Unsafe SBD method/);
 });
 
-Deno.test("SBD's guarantees exclude a paused virtual machine and power-up without the peer", () => {
+Deno.test("with SBD and no wait_for_all, only a paused VM risks split brain, and only booting without the peer risks an outage", () => {
   const text = example.replace("[cluster]", "[cluster]\nwait_for_all = false");
   const promises = guaranteesOf(parseConfig(text, "c.toml").config!);
   assertEquals(promises.filter((row) => !row.atMostOne).map((row) => row.fault), ["vmPause"]);

@@ -38,7 +38,7 @@ Deno.test("--keys checks the given keys file instead of the configured one", asy
   assertMatch(world.printed.join("\n"), /^\/bad:1:\d+: error: /m);
 });
 
-Deno.test("a short split-brain verdict follows the warnings", async () => {
+Deno.test("hb check prints a short summary of split-brain protection after the warnings", async () => {
   const lines = (await check(toml(["n1", "n2", "n3"]))).text.split("\n");
   assertEquals(lines.slice(lines.findLastIndex((line) => line.includes(": warning: ")) + 1, -1), [
     "Split-brain protection: incomplete. A resource may run on two nodes if:",
@@ -52,12 +52,12 @@ Deno.test("a short split-brain verdict follows the warnings", async () => {
   assertStringIncludes(fenced.text, "Split-brain protection: covers all 8 types of fault.");
 });
 
-Deno.test("host errors precede warnings and suppress the verdict", async () => {
+Deno.test("hb check prints errors about this host before warnings, and then omits the split-brain summary", async () => {
   const { text } = await check(toml(["a", "b"]), "--node", "n1");
   assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
 });
 
-Deno.test("--verbose shows each guarantee with its reason and remedies", async () => {
+Deno.test("hb check --verbose shows the split-brain guarantee for a fault, with its reason and remedies", async () => {
   const { text } = await check(toml(["n1", "n2"]), "--verbose");
   assertStringIncludes(
     text,
@@ -116,7 +116,7 @@ Deno.test("hb check reports that it skips the host checks on a host that is not 
   assertStringIncludes(text, "host checks skipped because this host is not a cluster node");
 });
 
-Deno.test("--node checks the host as that node", async () => {
+Deno.test("hb check --node NAME runs the host checks as if this host had that name", async () => {
   const { code, text } = await check(toml(["a", "b"]), "--node", "n1");
   assertEquals(code, 78);
   assertMatch(text, /error: Cannot find this node in the file: this host is called n1/);
@@ -161,7 +161,7 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
   assertMatch(world.printed.join("\n"), /warning: db can never be promoted: .* only start, stop/);
 });
 
-Deno.test("--print writes the configuration with defaults to stdout and the verdict to stderr", async () => {
+Deno.test("hb check --print writes the configuration with defaults to stdout and the check result to stderr", async () => {
   const { code, text, complaints } = await check(toml(["n1", "n2"]), "--print");
   assertEquals(code, 0);
   assertStringIncludes(text, '\ndeadtime = "10s"\n');

@@ -14,7 +14,7 @@ import { engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
 
-/** The result of a trial depends on the port in its URL. */
+/** The simulated result of a health check, by the port in its URL. */
 const RESULTS: Readonly<Record<string, CheckResult>> = {
   "8080": { verdict: "passed", cause: null, detail: "HTTP status 200" },
   "81": { verdict: "failed", cause: "refused", detail: "connection refused" },
@@ -23,7 +23,7 @@ const RESULTS: Readonly<Record<string, CheckResult>> = {
 };
 
 class TrialRig extends Rig {
-  /** The node on which each trial ran, in order. */
+  /** The nodes on which a changed health check was tried, in order. */
   readonly triedOn: NodeName[] = [];
 
   override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
@@ -36,7 +36,7 @@ class TrialRig extends Rig {
     super.deliver(name, daemon, { ...input, checks });
   }
 
-  /** The check's URL in the configuration of each node. */
+  /** The health check's URL in each node's active configuration. */
   get urls(): readonly (string | undefined)[] {
     return this.names.map((name) =>
       engineOf(this, name).clusterState(this.now).config.resources.at(-1)?.check?.http
@@ -95,7 +95,7 @@ Deno.test("a dry run tries the changed health check and changes nothing", async 
   assertEquals(rig.names.map((name) => rig.host(name).hasStagedFile), [false, false]);
 });
 
-Deno.test("--force accepts a failing check with a warning", async () => {
+Deno.test("--force applies a changed health check that fails, with a warning", async () => {
   const edit = (text: string): string => text.replace(ORIGINAL, url(81));
   for (const line of [`${setPort(81)} --force`, "apply /new.toml --force"]) {
     const rig = cluster();
@@ -120,14 +120,14 @@ Deno.test("a failing new health check only warns if the current check fails too"
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
 });
 
-Deno.test("a health check trial only warns if it is inconclusive or the resource is unmanaged", async () => {
+Deno.test("a changed health check is applied with a warning if its trial run is inconclusive or the resource is unmanaged", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
   await hb(rig, n2, "unmanage web");
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*is unmanaged/s);
 });
 
-Deno.test("the check of a stopped resource is accepted with a warning", async () => {
+Deno.test("a changed health check of a stopped resource is applied untested, with a warning", async () => {
   const rig = cluster();
   await hb(rig, n2, "stop web");
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*app was not tried: .* is not running/s);
@@ -154,7 +154,7 @@ Deno.test("pcs refuses a shorter monitor interval if the health check then fails
   assertMatch(await hb(rig, n2, `${update} --force`), /^\[0\].*is forced/s);
 });
 
-Deno.test("a check with a role is tried only on instances in that role", async () => {
+Deno.test("a changed health check with role = promoted is tried only on the promoted instance", async () => {
   const more = ['[[clone]]\nname = "apps"\nof = "app"\npromotable = true'];
   const rig = cluster({ groups: [], alone: ["app"], more }, ', role = "promoted"');
   rig.sendRequest(n2, {

@@ -26,7 +26,7 @@ const cibadmin = (rig: Rig, node: NodeName, options: string, xml: string): Promi
 const allowed = (rig: Rig): readonly string[] | undefined =>
   engineOf(rig, N3).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("cibadmin creates a ban once, patches it only if it is unchanged, and deletes it", async () => {
+Deno.test("cibadmin refuses to create a ban twice or to apply an outdated patch, and deleting a ban is idempotent", async () => {
   const rig = cluster();
   const original = onlyOn(N1, N2, "backup.example.com");
   const patch = (node: NodeName) =>
@@ -59,7 +59,7 @@ Deno.test("cibadmin waits for a new DC, and retries until its timeout", async ()
   assertEquals(allowed(rig), [member]);
 });
 
-Deno.test("an unreachable node fails crmadmin -S, and is not expected down until it is fenced", async () => {
+Deno.test("crmadmin -S fails for an unreachable node, and the CIB shows expected=down for it only after fencing", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, N2, "tool crmadmin -t 3600ms -S n3"), /^\[0\].*: ok$/);
   isolateNode(rig, N3);
@@ -94,7 +94,7 @@ Deno.test("cibadmin immediately refuses XML that is not a valid ban", async () =
   assertEquals([allowed(rig), rig.now - start < 1000], [undefined, true]);
 });
 
-Deno.test("drbd-attr finds its attributes by the node ID", async () => {
+Deno.test("the XPath query of DRBD's drbd-attr agent finds node attributes by the ID from crm_node -i", async () => {
   const rig = cluster();
   for (const node of [N1, N2]) await hb(rig, node, `tool attrd_updater -n drbd:event-${node} -U 1`);
   const id = (await hb(rig, N2, "tool crm_node -i")).slice("[0] ".length);

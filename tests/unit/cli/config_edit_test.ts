@@ -10,7 +10,11 @@ const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const AFTER = BEFORE.replace("10s", "20s");
 const EDITOR = "sed -i 's/10s/20s/'";
 
-/** @param activeLater the active configuration from the moment the editor opens. */
+/**
+ * Runs `hb config edit`.
+ * @param activeLater the configuration that becomes active when the editor opens, to simulate a
+ * concurrent change.
+ */
 async function edit(
   environment: Record<string, string>,
   answers: boolean[] = [],
@@ -49,13 +53,13 @@ Deno.test("hb config edit opens a private file in $VISUAL, and removes it if unc
   assertEquals((await edit({ VISUAL, EDITOR })).result, { code: 0, kept: null, sent: [] });
 });
 
-Deno.test("hb config edit keeps the draft if the cluster refuses the change", async () => {
+Deno.test("hb config edit keeps the edited temporary file if the cluster refuses the change", async () => {
   const { result, output } = await edit({ EDITOR });
   assertEquals(result, { code: 1, kept: AFTER, sent: [AFTER] });
   assertStringIncludes(output, '-deadtime = "10s"\n+deadtime = "20s"');
 });
 
-Deno.test("a declined edit is previewed and kept, but not sent", async () => {
+Deno.test("hb config edit keeps the edited file and sends nothing if the user declines after the preview", async () => {
   const { result, output } = await edit({ EDITOR }, [false]);
   assertEquals(result, { code: 1, kept: AFTER, sent: [] });
   assertStringIncludes(output, "deadtime 10s -> 20s");
@@ -75,7 +79,7 @@ Deno.test("an edit does not overwrite a concurrent change", async () => {
   assertStringIncludes(output, "changed while you were editing");
 });
 
-Deno.test("hb config edit keeps the draft and sends nothing if the editor fails", async () => {
+Deno.test("hb config edit keeps the edited temporary file and sends nothing if the editor fails", async () => {
   const { result } = await edit({ EDITOR: `${EDITOR} "$1"; false` });
   assertEquals(result, { code: 1, kept: AFTER, sent: [] });
 });

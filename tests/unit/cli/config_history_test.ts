@@ -42,7 +42,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   return { code, output: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("history lists each revision and names the missing ones", async () => {
+Deno.test("hb config history lists each revision and names those that are missing on this node", async () => {
   const { output } = await hb("history", stored(2, 3, 7));
   assertMatch(output, /^3 +2023-11-1\d \d\d:\d\d:20 +alice \(uid 1001\) +n2 +change 3$/m);
   assertStringIncludes(output, "Revisions missing on this node: 1, 4-6\n");
@@ -52,7 +52,7 @@ Deno.test("history lists each revision and names the missing ones", async () => 
   });
 });
 
-Deno.test("a revision that lost a conflict stays available under its own label", async () => {
+Deno.test("a configuration revision that a conflicting one superseded stays available under a label such as 2.2", async () => {
   for (const next of [2, 3]) {
     const revisions: readonly Stored[] = [...stored(1), [
       revisionOf(2, { digest: "lost" }),
@@ -64,7 +64,7 @@ Deno.test("a revision that lost a conflict stays available under its own label",
   }
 });
 
-Deno.test("diff compares revisions, the active configuration and the file", async () => {
+Deno.test("hb config diff compares stored revisions, the active configuration and the file on disk", async () => {
   for (
     const [line, from, to] of [["diff", 13, 20], ["diff 1", 11, 13], ["diff 2 1", 12, 11], [
       "diff 1 file",
@@ -108,7 +108,7 @@ webhook = "https://chat.example.org/${secret}8"
 headers = { X-Id = "${secret}9" }
 `;
 
-Deno.test("diff shows that a secret changed without printing it", async () => {
+Deno.test("hb config diff shows that a secret changed without printing it", async () => {
   const revisions: readonly Stored[] = [[revisionOf(1), withSecrets("sesame")]];
   const file = withSecrets("hunter");
   const { output } = await hb("diff", revisions, { file });
@@ -127,12 +127,12 @@ Deno.test("diff shows that a secret changed without printing it", async () => {
   assertNotMatch(invalid.output, /hunter/);
 });
 
-Deno.test("rollback selects the parent or the given revision", async () => {
+Deno.test("hb config rollback returns to the previous revision, or to the given one", async () => {
   assertStringIncludes((await hb("rollback --dry-run", stored(1, 2, 3))).output, "13s -> 12s");
   assertStringIncludes((await hb("rollback 1 --dry-run", stored(1, 2, 3))).output, "13s -> 11s");
 });
 
-Deno.test("an unavailable revision is refused with the reason", async () => {
+Deno.test("hb config rollback and diff explain why a requested revision is unavailable", async () => {
   for (
     const [line, revisions, code, reason] of [
       ["rollback", stored(1), 1, "no earlier revision"],

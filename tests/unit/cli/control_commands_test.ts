@@ -120,7 +120,7 @@ Deno.test("hb move reports that the resource moved back, and why", async () => {
   ]);
 });
 
-Deno.test("hb move ignores the leftover state of a previous move", async () => {
+Deno.test("hb move does not mistake a stop left over from a previous move for a failure of its own move", async () => {
   const late = statusDocumentOf({
     units: [
       unit(
@@ -144,7 +144,7 @@ Deno.test("hb move prints the reason if the engine refuses the request", async (
   ]);
 });
 
-Deno.test("a refusal that already names the action is printed without a second prefix", async () => {
+Deno.test("hb move does not repeat the prefix 'Cannot move' if the daemon's refusal already has it", async () => {
   const refusal = "Cannot move web: n2 is in standby; first run: hb online n2";
   const { complaints } = await order("move web n2", { documents: [onN1], refusal });
   assertEquals(complaints, [refusal]);

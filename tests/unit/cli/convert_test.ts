@@ -32,7 +32,8 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   assertEquals([status, world.complaints.join("")], [0, ""]);
   const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => world.written.get(path));
   assertEquals([toml?.mode, keys?.mode], [0o640, 0o600]);
-  // The Heartbeat secret is kept as a comment, so it is not an accepted key.
+  // The Heartbeat secret is kept only as a comment in the keys file, so hb does not accept it as a
+  // key.
   assertStringIncludes(keys?.text ?? "", "# heartbeat-1 30313233343536373839616263646566");
   assertEquals(parseKeys(keys?.text ?? "", "keys").keys?.length, 1);
 
@@ -43,7 +44,7 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   assertEquals((await run("/etc/ha.d --force -o /new", there)).world.written.size, 2);
 });
 
-Deno.test("hb convert prints each remark with its position and exits with a matching status", async () => {
+Deno.test("hb convert prints each conversion problem with its file position, and exits with a status that matches its severity", async () => {
   const table: readonly (readonly [string, number, string])[] = [
     ["\trealtime off", 0, ""],
     ["  tipc eth0", 1, "/etc/ha.d/ha.cf:6:3: to be decided: tipc eth0: "],
@@ -93,7 +94,8 @@ Deno.test("hb convert infers both ucast addresses if it runs on one of the two n
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
   const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
   assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
-  // Otherwise the addresses are left for the administrator to fill in.
+  // If the virtual IP is on another network, the ucast addresses are left for the administrator to
+  // fill in.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
 });
 

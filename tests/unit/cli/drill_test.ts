@@ -51,7 +51,7 @@ const NOWHERE = statusDocumentOf({
   ],
 });
 
-/** A cluster that takes 200 ms for a move. */
+/** Returns fake I/O for a cluster in which a move takes 200 ms, and the list of requested moves. */
 function rehearsal(changes: Partial<SystemIo> = {}, first: StatusDocument = ON_N1) {
   const moves: string[] = [];
   const clock = fakeWorld();
@@ -59,7 +59,8 @@ function rehearsal(changes: Partial<SystemIo> = {}, first: StatusDocument = ON_N
   const world = fakeWorld({
     changes: {
       confirm: () => true,
-      // The probing client runs concurrently with the command, so yield to the event loop.
+      // hb drill's downtime measurement runs concurrently with the moves, so yield to the event
+      // loop.
       pause: async (length) => {
         await clock.pause(length);
         await new Promise((resolve) => setTimeout(resolve, 0));

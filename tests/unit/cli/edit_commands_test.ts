@@ -39,7 +39,7 @@ async function after(
 
 const namesIn = (text: string): string => listConfigObjects(text).map(({ name }) => name).join(" ");
 
-Deno.test("commands build a configuration, and their inverses restore the original text", async () => {
+Deno.test("the add commands build a cluster.toml, and the matching remove commands restore the original text", async () => {
   const built = await after(
     EMPTY,
     `resource add app ${AGENT} port=080 --group web --set operation.start.timeout=1m`,
@@ -143,7 +143,7 @@ Deno.test("generated constraint names stay valid after a similar constraint is r
   assertEquals((await hb(text, ["completion", "constraints"])).output, "location-a-n1-2");
 });
 
-Deno.test("values with quotes, newlines or TOML syntax stay text", async () => {
+Deno.test("parameter values that contain quotes, newlines or TOML syntax are stored as plain strings", async () => {
   const values = [
     "1 }\npriority = 9\nutilization = { a = 1",
     "1, y = 2",
@@ -166,7 +166,7 @@ Deno.test("values with quotes, newlines or TOML syntax stay text", async () => {
   assertEquals([code, sent], [78, undefined]);
 });
 
-Deno.test("hb set finds tables by number, and accepts lists", async () => {
+Deno.test("hb set can address a resource by its position in cluster.toml, and accepts a list as the value", async () => {
   const text = await after(ABC, "set resource.2.priority 700", 'set resource.a.prefer ["n2"]');
   assertEquals(readTomlValue(text, ["resource", "b", "priority"]), 700);
   assertEquals(readTomlValue(text, ["resource", "a", "prefer"]), ["n2"]);
@@ -199,7 +199,7 @@ Deno.test("an invalid edit command reports the cause, sends nothing and prints n
   }
 });
 
-Deno.test("constraints and preferred nodes move to a clone and back", async () => {
+Deno.test("hb clone add transfers a resource's constraints and preferred nodes to the clone, and hb clone remove transfers them back", async () => {
   const plain = await after(ABC, "set resource.a.prefer n2", "constraint add order a:start b");
   const cloned = await after(
     plain,

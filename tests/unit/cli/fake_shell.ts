@@ -4,8 +4,8 @@ import { BUILD } from "../../../src/cli/build_info.ts";
 import type { RootShell } from "../../../src/host/mod.ts";
 
 /**
- * Maps a script fragment to the reply for any script that contains it: an output, an exit status or
- * a callback.
+ * The fake shell's replies. Each key is a substring to find in a script; its value is the output,
+ * the exit status, or a callback that receives the script's input.
  */
 export type ShellReplies = Readonly<Record<string, string | number | ((input: string) => void)>>;
 
@@ -28,7 +28,10 @@ const bareHost = (number: string): ShellReplies => ({
   "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
 });
 
-/** `overrides` take precedence over the replies of a host without a cluster. */
+/**
+ * Returns a fake root shell that replies like a host without a cluster, except for the scripts that
+ * `overrides` matches.
+ */
 export function fakeShell(number: string, overrides: ShellReplies): RootShell {
   const replies = [overrides, bareHost(number)].flatMap((one) => Object.entries(one));
   return {

@@ -14,7 +14,7 @@ import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 export interface FakeWorld extends SystemIo {
   readonly printed: string[];
   readonly complaints: string[];
-  /** The requests that reached the engine. */
+  /** The requests that the fake daemon received. */
   readonly requests: NodeRequest[];
   /** Files that were written, by path. */
   readonly written: Map<string, NewFile>;
@@ -36,7 +36,7 @@ export interface FakeWorldSetup {
    * The cluster state that the daemon provides for planning. If absent, the daemon provides none.
    */
   readonly picture?: ClusterState;
-  /** If set, the engine refuses every request with this reason. */
+  /** If set, the fake daemon refuses every request with this reason. */
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;

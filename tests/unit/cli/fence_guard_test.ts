@@ -36,12 +36,12 @@ Deno.test("a command that would make two nodes share a fence plug or controller 
   }
 });
 
-Deno.test("allow_shared_plug overrides the refusal, and an existing conflict blocks no change", async () => {
+Deno.test("allow_shared_plug lets two nodes share a fence plug, and an already shared plug does not block unrelated changes", async () => {
   assertNotEquals((await hb(EMPTY, `${ADD} --set allow_shared_plug=true --timeout=1ms`)).sent, []);
   assertNotEquals((await hb(withPlugs(7), "set defaults.stickiness 5 --timeout=1ms")).sent, []);
 });
 
-Deno.test("hb fence test fails for a shared plug", async () => {
+Deno.test("hb fence test fails if two nodes share one fence plug", async () => {
   const { code, output } = await hb(EMPTY, "fence test pdu --config shared");
   assertEquals(code, 1);
   assertMatch(output, /status of n2 .* failed: Wrong fence target/);

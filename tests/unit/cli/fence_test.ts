@@ -82,7 +82,7 @@ Deno.test("hb fence fails if the request ends without any device being called", 
   assertEquals([code, complaints], [1, [why]]);
 });
 
-Deno.test("hb fence names the remedy if the devices would switch another node", async () => {
+Deno.test("hb fence explains the fix if the node's fence plug would also power off another node", async () => {
   const devices = FENCING.devices.map((device) => ({
     ...device,
     conflicts: [{ device: device.name, target: n2, plug: "7", victim: n1 }],
@@ -151,7 +151,7 @@ Deno.test("hb fence confirm waits until the cluster considers the node off", asy
   assertEquals([code, said], [0, ["n2 is confirmed off after 0.1 s"]]);
 });
 
-Deno.test("a confirmation that the cluster discards is not reported as a success", async () => {
+Deno.test("hb fence confirm fails if the cluster never records the node as fenced", async () => {
   const pending = [
     offline({ stopEvidence: "leaseExpired" }),
     offline({ stopEvidence: "assumed" }),
@@ -167,7 +167,7 @@ Deno.test("a confirmation that the cluster discards is not reported as a success
   }
 });
 
-Deno.test("a confirmation fails if the node returns before it takes effect", async () => {
+Deno.test("hb fence confirm fails if the node sends heartbeats again before the confirmation takes effect", async () => {
   const { code, complaints } = await type("fence confirm n2 --yes", {
     documents: [unclean(), unclean(), statusDocumentOf()],
   });
@@ -175,7 +175,7 @@ Deno.test("a confirmation fails if the node returns before it takes effect", asy
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("a confirmation succeeds with a daemon that reports no stop evidence", async () => {
+Deno.test("hb fence confirm succeeds once the node is offline if the daemon's status has no stopEvidence field", async () => {
   const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
   assertEquals(code, 0);
 });

@@ -1,4 +1,7 @@
-/** hb's own commands read their options as getopt does, although @std/cli follows minimist. */
+/**
+ * hb's own commands must parse options as getopt does, although the parser that they use (@std/cli)
+ * follows minimist's rules.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import { version } from "../../../src/cli/version.ts";

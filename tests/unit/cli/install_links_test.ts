@@ -35,7 +35,7 @@ function host(failure: string | null = null) {
   };
 }
 
-Deno.test("hb install links only unused names, and uninstall removes only those links", async () => {
+Deno.test("hb install symlinks only the tool names that no other program uses, and uninstall removes only those symlinks", async () => {
   const { links, world, job } = host();
   await createLinks(job);
   const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];
@@ -52,7 +52,7 @@ Deno.test("a dry run creates no link", async () => {
   assertEquals(Object.fromEntries(links), EXISTING);
 });
 
-Deno.test("a read-only /usr causes a warning", async () => {
+Deno.test("hb install warns if it cannot create symlinks because /usr is read-only", async () => {
   const { world, job } = host("read-only file system");
   await createLinks(job);
   assertMatch(world.complaints.join("\n"), /^warning: Cannot link \/usr\/sbin\/hb .*read-only/);

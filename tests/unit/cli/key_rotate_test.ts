@@ -1,4 +1,4 @@
-/** `hb key rotate` with scripted hosts. */
+/** Tests `hb key rotate` against fake hosts with scripted SSH replies. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseKeys, printKey } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -78,7 +78,7 @@ class Hosts {
   }
 }
 
-Deno.test("hb key rotate resumes after any step, and the nodes always accept each other", async () => {
+Deno.test("hb key rotate resumes after an interruption at any step, and every node accepts every signing key throughout", async () => {
   const rig = cluster();
   const steps = 3 * 2 * NAMES.length;
   const lastWrite = steps - NAMES.length;
@@ -108,7 +108,7 @@ Deno.test("hb key rotate changes nothing unless every node is ready", async () =
   await refuses({}, /all nodes must be online/);
 });
 
-Deno.test("hb key rotate stops after a round if another program has changed a keys file", async () => {
+Deno.test("hb key rotate stops before reloading the daemons if another program has changed a keys file", async () => {
   const hosts = new Hosts(cluster());
   assertMatch(await hosts.rotate({ replies: { "keys.part": "" } }), /^\[1\].*another program/s);
   assertEquals(hosts.changes, NAMES.length);

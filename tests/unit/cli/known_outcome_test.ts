@@ -72,7 +72,7 @@ Deno.test("a command waits for a slow stop of a dependent resource", async () =>
   assertEquals(activeOn(rig, "web"), [n2]);
 });
 
-Deno.test("hb standby waits for the promotion score that a later monitor sets", async () => {
+Deno.test("hb standby waits for the new promotion even if the agent sets the promotion score only in a later monitor", async () => {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const rig = Rig.settled({ nodes: 2, alone: ["db"], defaults: ['monitor = "5s"'], more });
   const score = { kind: "attribute", name: "master-db", value: "10", scope: "reboot" } as const;
@@ -87,7 +87,7 @@ Deno.test("hb standby waits for the promotion score that a later monitor sets", 
   assertMatch(await hb(rig, n2, "standby n1", { pause }), /^\[0\].*dbs is now promoted on n2/);
 });
 
-Deno.test("commands report a service that runs although its health check fails", async () => {
+Deno.test("hb start, move, restart and standby mention a failing health check of the service that they started", async () => {
   const check = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
   const nginx = ['agent = "ocf:heartbeat:Dummy"', check];
   const rig = new ServiceRig({

@@ -1,4 +1,7 @@
-/** `hb node` against simulated engines. `deno task membership-test` runs it on booted hosts. */
+/**
+ * Tests `hb node` on a simulated cluster. `deno task membership-test` tests it on real booted
+ * hosts.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -17,12 +20,12 @@ const members = (rig: Rig): readonly NodeName[] =>
   engineOf(rig, n1).snapshot(rig.now).nodes.map(({ name }) => name);
 
 /**
- * Runs a command on n1 and matches its output. SSH fails unless `host` provides the replies of the
- * destination.
+ * Runs a command on n1 and matches its output against `pattern`. `host` scripts the replies of the
+ * SSH destination; without it, SSH fails.
  */
 async function expect(rig: Rig, line: string, pattern: RegExp, host?: ShellReplies): Promise<void> {
   const output = await hb(rig, n1, line, {
-    // Each transaction needs its own ID.
+    // Vary the random bytes, because each configuration change needs a unique ID.
     randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
     readFile: () => Promise.resolve(ok(KEYS)),
     openRootShell: (name) =>
@@ -86,7 +89,7 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
   }
 });
 
-Deno.test("hb node remove refuses the active node while a fail count bans the other node", async () => {
+Deno.test("hb node remove refuses to remove the active node while a fail count keeps its resources off the other node", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "move web n2", DONE);
   rig.host(n1).agentFaults.set("start nginx", "fails");
@@ -99,7 +102,7 @@ Deno.test("hb node remove refuses the active node while a fail count bans the ot
 });
 
 for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] as const) {
-  Deno.test(`adding node ${nodes} beside ${dead.length} dead nodes stops no resource`, async () => {
+  Deno.test(`adding node n${nodes} while ${dead.length} other nodes are dead stops no resource`, async () => {
     const rig = Rig.settled({ ...WEB, nodes }, 3);
     const added = nodeName(`n${nodes}`);
     await expect(rig, `move web ${active}`, DONE);
@@ -114,7 +117,7 @@ for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] 
   });
 }
 
-Deno.test("with fencing, hb node add gives the second node a device and starts it after the commit", async () => {
+Deno.test("with fencing, hb node add gives the second node a fence device, and starts hb on it only after the configuration is committed", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
   rig.host(n1).isConfigReadOnly = true;
@@ -154,20 +157,20 @@ Deno.test("hb node add resets a former member, but refuses a node of another clu
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
 
-Deno.test("hb node warns if one node remains, but not about a node that has never started", async () => {
+Deno.test("hb node remove warns if only one node remains, and hb node add does not warn that the new node may still be running", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));
 });
 
-Deno.test("hb node add reports a standby that outlived the node's removal", async () => {
+Deno.test("hb node add reports that a re-added node is still in standby from before its removal", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "standby n2", DONE);
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\].*hb online n2/s, newHost(rig, n2));
 });
 
-Deno.test("hb node remove refuses in maintenance mode, which hides manual starts", async () => {
+Deno.test("hb node remove refuses in maintenance mode, because hb would not notice manually started resources", async () => {
   for (const command of ["maintenance on", "maintenance on n2"]) {
     const rig = Rig.settled({ ...WEB, nodes: 2 });
     await expect(rig, command, DONE);
@@ -181,7 +184,7 @@ Deno.test("hb node remove refuses in maintenance mode, which hides manual starts
   }
 });
 
-Deno.test("hb node names the remedies for a lost quorum", async () => {
+Deno.test("hb node remove refuses to cause a loss of quorum, and without quorum add and remove suggest --without-quorum", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   crash(rig, n3);
   await expect(rig, "node remove n2 --yes", /^\[1\].*would lose quorum/s);
@@ -191,7 +194,7 @@ Deno.test("hb node names the remedies for a lost quorum", async () => {
   }
 });
 
-Deno.test("hb node remove accepts the confirmation of a node that this daemon never saw", async () => {
+Deno.test("hb node remove accepts a node that is confirmed off, even if the local daemon has never received its heartbeats", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   crash(rig, n1, n2);
   rig.start(n1);
@@ -228,7 +231,7 @@ Deno.test("hb fence confirm succeeds for a node that shut down cleanly", async (
   }
 });
 
-Deno.test("hb node add refuses a node that another node's fence plug is named after", async () => {
+Deno.test("hb node add refuses a node whose name is already another node's fence plug", async () => {
   const more = ['[[fence]]\nname = "vms"\nagent = "fence_virsh"\nnodes = { n1 = "n1", n2 = "n3" }'];
   const rig = Rig.settled({ ...WEB, nodes: 2, more });
   await expect(rig, "node add n3 --yes", /^\[1\].*Wrong fence target/s, newHost(rig, n3));

@@ -1,4 +1,4 @@
-/** `hb fence confirm --override-quorum` against simulated engines. */
+/** Tests `hb fence confirm --override-quorum` on a simulated cluster. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";

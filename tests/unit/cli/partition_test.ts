@@ -53,7 +53,7 @@ Deno.test("an isolated node accepts commands for itself and warns that the other
   assertEquals(rig.runsOn(N1), []);
 });
 
-Deno.test("a command reports an unknown result if a partition precedes its acknowledgement", async () => {
+Deno.test("a command reports an unknown result if its node is isolated before the peers acknowledge the change", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   rig.afterStep = () => {
     if (engineOf(rig, N3).snapshot(rig.now).wishes.targetRoles["web"] === undefined) return;
@@ -72,7 +72,7 @@ Deno.test("hb stop does not report success while an unfenced node may run the re
   }
 });
 
-Deno.test("the later command wins after the partition of two nodes heals", async () => {
+Deno.test("if the two nodes receive conflicting commands during a partition, the later command wins once it heals", async () => {
   for (
     const [earlier, later] of [["stop web", "start web"], ["ban web n1", "clear web"], [
       "unmanage web --no-wait",

@@ -1,4 +1,7 @@
-/** `pcs cluster` against simulated engines and scripted hosts. tests/system/hosts has the real runs. */
+/**
+ * Tests `pcs cluster` on a simulated cluster with scripted SSH replies. tests/system/hosts tests it
+ * on real hosts.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -7,7 +10,7 @@ import { Rig, WEB } from "../engine/node/rig.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 
-/** Runs pcs on n1. SSH fails for a host without replies. */
+/** Runs pcs on n1. `hosts` scripts the SSH replies of each host; SSH to any other host fails. */
 const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, ShellReplies>> = {}) =>
   hb(rig, nodeName("n1"), `tool pcs ${line}`, {
     hostname: () => "n1",
@@ -47,7 +50,7 @@ Deno.test("pcs cluster stop refuses to lose quorum or to stop the wrong host", a
   assertEquals(stopped, ["n2", "n3"]);
 });
 
-Deno.test("pcs host auth reports each host", async () => {
+Deno.test("pcs host auth reports for each host whether SSH works", async () => {
   const output = await pcs(
     Rig.settled({ ...WEB, nodes: 2 }),
     "host auth n7 n8 -u hacluster -p Secret",

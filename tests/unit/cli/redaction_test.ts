@@ -15,7 +15,10 @@ import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from ".
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 
-/** Each secret begins with "Hush". Only the agents' meta-data declares `pin` private. */
+/**
+ * A configuration in which every secret begins with "Hush". The parameter `pin` is secret only
+ * because the agent's meta-data declares it private.
+ */
 const TOML = `${EMPTY}
 [[template]]
 name = "base"
@@ -119,7 +122,7 @@ const TOOLS: readonly (readonly [string, readonly string[]])[] = [
   ["crm configure show", ["HushArgument", ...OF_IPMI, ...OF_DB]],
 ];
 
-Deno.test("the tools redact secrets unless --show-secrets is given", async () => {
+Deno.test("pcs, crm, cibadmin and crm_resource redact secrets unless --show-secrets is given", async () => {
   for (const [line, secrets] of TOOLS) {
     assertEquals(secretsIn(await hb(`tool ${line}`)), [], line);
     const shown = await hb(`tool ${line} --show-secrets`);
@@ -127,7 +130,7 @@ Deno.test("the tools redact secrets unless --show-secrets is given", async () =>
   }
 });
 
-Deno.test("the tools give agents and DRBD's handlers the real parameters", async () => {
+Deno.test("the Pacemaker tools print unredacted parameters if a resource agent or DRBD handler calls them", async () => {
   for (const variable of ["OCF_RESOURCE_INSTANCE", "DRBD_RESOURCE"]) {
     for (const [line, secrets] of TOOLS) {
       const shown = await hb(`tool ${line}`, { environment: { [variable]: "db" } });
@@ -185,7 +188,7 @@ Deno.test("the archive of hb report contains no secret", async () => {
   assertEquals(secretsIn(report), []);
 });
 
-Deno.test("a preview names each object whose secret changes, and prints no secret", async () => {
+Deno.test("hb check --against reports a change to any secret without printing the secret", async () => {
   for (const secret of secretsIn(TOML)) {
     const inForce = TOML.replace(new RegExp(`${secret}\\b`), "HushOld");
     const preview = await hb("check /etc/hb/cluster.toml --against running", { inForce });
@@ -201,7 +204,7 @@ Deno.test("redactConfig and redactToml redact the same values", () => {
   );
 });
 
-Deno.test("a redacted secret is reported if redacted output is used as input", async () => {
+Deno.test("hb reports an error if the redaction placeholder **** is used as a configuration value", async () => {
   const { problems } = parseConfig(await hb("config"), "cluster.toml");
   assertStringIncludes(
     problems.map(({ message }) => message).join(),

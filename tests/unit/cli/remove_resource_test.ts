@@ -19,7 +19,7 @@ for (
     "tool crm -F configure delete nginx",
   ]
 ) {
-  Deno.test(`hb ${line} returns after the stop`, async () => {
+  Deno.test(`hb ${line} returns only after the resource has stopped`, async () => {
     const rig = cluster();
     assertMatch(await hb(rig, n2, line), /^\[0\]/);
     assertEquals(rig.runsOn(n1), ["vip"]);
@@ -38,7 +38,7 @@ for (
   });
 }
 
-Deno.test("a removal reports a stop that outlasts its timeout", async () => {
+Deno.test("hb resource remove fails if the resource has not stopped within --timeout", async () => {
   assertMatch(
     await hb(cluster(), n2, "resource remove nginx --timeout 2s"),
     /^\[1\].*have not stopped yet: nginx on n1/s,

@@ -29,8 +29,8 @@ async function order(typed: string, scene: FakeWorldSetup) {
 }
 
 /**
- * The group web, with the target role, management and maintenance of `changes` applied to every
- * member.
+ * Returns the status of the group `web`. The target role and the managed and maintenance flags in
+ * `changes` also apply to every member.
  */
 function web(
   places: readonly ResourceOnNode[],
@@ -172,7 +172,7 @@ Deno.test("hb restart fails if the resource is not running", async () => {
   assertEquals([code, complaints], [1, ["Cannot restart web: it is not running"]]);
 });
 
-Deno.test("hb unmanage waits for running operations, and hb manage only for the setting", async () => {
+Deno.test("hb unmanage waits for running operations to finish, while hb manage waits only until the setting is active", async () => {
   const unmanaged = (busy: "start" | null) =>
     statusDocumentOf({ units: [web([reportOnNode(n1, "started", { busy })], { managed: false })] });
   const off = await order("unmanage web", {

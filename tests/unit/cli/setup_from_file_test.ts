@@ -1,4 +1,4 @@
-/** The checks and the plan of `hb setup --config`. */
+/** Tests the host checks and the planned steps of `hb setup --config`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { SystemIo } from "../../../src/cli/world.ts";
@@ -58,7 +58,7 @@ async function expect(
   return output;
 }
 
-Deno.test("hb setup --config plans nodes in different subnets", async () => {
+Deno.test("hb setup --config --dry-run accepts nodes in different subnets and prints the planned steps", async () => {
   const line = `${SETUP} --dry-run`;
   await expect(0, line, "node2.example.com: enable and start hb");
   await expect(0, line, "There is no new/keys", {}, { "new/cluster.toml": CONFIG });
@@ -68,7 +68,7 @@ Deno.test("hb setup --config plans nodes in different subnets", async () => {
   });
 });
 
-Deno.test("hb setup --no-start writes both files beside a running cluster, and starts nothing", async () => {
+Deno.test("hb setup --no-start writes cluster.toml and the keys file while an old cluster is running, and starts nothing", async () => {
   const written: string[] = [];
   const oldCluster: ShellReplies = {
     "for unit in pacemaker": 1,
@@ -93,7 +93,7 @@ Deno.test("Ctrl-C ends hb setup after the current step, and explains how to resu
   });
 });
 
-Deno.test("hb setup --config refuses before it changes a host", async () => {
+Deno.test("hb setup --config rejects invalid files and unsuitable hosts before it changes any host", async () => {
   const line = `${SETUP} --yes`;
   const cases: readonly (readonly [string, ShellReplies, Record<string, string>?])[] = [
     ["Cannot read new/cluster.toml", {}, {}],

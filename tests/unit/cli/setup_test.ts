@@ -1,4 +1,7 @@
-/** The checks and the plan of `hb setup`. tests/system/hosts/setup_test.ts executes plans on real hosts. */
+/**
+ * Tests the host checks and the planned steps of `hb setup`. tests/system/hosts/setup_test.ts runs
+ * those steps on real hosts.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../../src/cli/build_info.ts";
 import { exampleConfigFile } from "../../../src/cli/install/installed_files.ts";
@@ -54,7 +57,7 @@ const PACKAGED: ShellReplies = {
   "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
 };
 
-Deno.test("hb setup plans the README's cluster and waits for confirmation", async () => {
+Deno.test("the README's hb setup command prints its planned steps and changes nothing without confirmation", async () => {
   const [command = ""] = codeBlocks(
     sectionText(readPage("README.md"), "## Set up two nodes"),
     "sh",
@@ -64,7 +67,7 @@ Deno.test("hb setup plans the README's cluster and waits for confirmation", asyn
   await expect(1, line, "add --yes\nNothing was changed");
 });
 
-Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
+Deno.test("hb setup adapts the generated configuration and its steps to the service and the hosts", async () => {
   const cases: readonly (readonly [string, string, ShellReplies?])[] = [
     [VIP, 'members = ["vip"]'],
     [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],
@@ -87,7 +90,7 @@ Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
   for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
 });
 
-Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", () => {
+Deno.test("the timers that hb setup writes detect faults within 2 s and keep the split-brain guarantees of the default timers", () => {
   const members = [1, 2, 3].map((number): SetupNode => ({
     name: `node${number}`,
     interface: "eth0",

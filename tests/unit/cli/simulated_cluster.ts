@@ -12,7 +12,10 @@ import { fakeWorld } from "./fake_world.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 
-/** Submits a request as the control socket does, and advances the time until the reply. */
+/**
+ * Submits a request to a node as the control socket does, and advances simulated time until the
+ * reply. Returns the reason for a refusal, or null.
+ */
 export function submitRequest(rig: Rig, name: NodeName, request: Request): string | null {
   const replies: (string | null)[] = [];
   rig.onEffect = (_name, effect) => {

@@ -1,5 +1,5 @@
 /**
- * `hb why`: which incident it selects. `tests/sim/scenarios/cases` covers the wording of the
+ * Tests which incident `hb why` selects. `tests/sim/scenarios/cases` covers the wording of the
  * timeline.
  */
 import { assertEquals, assertMatch } from "@std/assert";

@@ -234,7 +234,7 @@ Deno.test("no tool fails silently on unknown or missing arguments", async () => 
   }
 });
 
-Deno.test("the force options of crm and crm_resource override a readiness refusal", async () => {
+Deno.test("the force options of crm and crm_resource are passed to hb, to override its check that another node is ready", async () => {
   await check([
     ["crm -F resource move vip", "hb move vip --force"],
     ["crm resource ban vip n1 force", "hb ban vip n1 --force"],
@@ -246,7 +246,8 @@ Deno.test("the force options of crm and crm_resource override a readiness refusa
     const answers = [
       await summarize(`${command} -f`, current),
       await summarize(command, current),
-      // This node runs an older daemon, which would reject the force field.
+      // This status has no readiness data, as from an older daemon, which would reject the force
+      // field.
       await summarize(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);

@@ -3,7 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./call_tool.ts";
 
-Deno.test("PAF reads the clone's notify attribute from its primitive", async () => {
+Deno.test("crm_resource returns a clone's notify attribute when queried for its primitive, as the PAF agent requires", async () => {
   const units = TOOL_SNAPSHOT.units!.map((unit) => ({
     ...unit,
     clone: unit.clone && { ...unit.clone, notify: true },

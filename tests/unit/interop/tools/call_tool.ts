@@ -16,7 +16,8 @@ const N1 = localNodeView().name;
 const N2 = peerView().name;
 
 /**
- * pg is promoted on n1 and unpromoted on n2, and vip runs on n1. Each node has its own attributes.
+ * The fixture cluster's status: pg is promoted on n1 and unpromoted on n2, and vip runs on n1. Each
+ * node has its own attributes.
  */
 export const TOOL_SNAPSHOT: Partial<Snapshot> = {
   properties: { "no-quorum-policy": "stop", pg_REPL_INFO: "n1|1" },
@@ -59,7 +60,7 @@ export const TOOL_SNAPSHOT: Partial<Snapshot> = {
   ],
 };
 
-/** The cluster.toml of the same cluster. */
+/** The cluster.toml of the cluster that `TOOL_SNAPSHOT` describes. */
 export const TOOL_CONFIG = `
 [cluster]
 name = "shop"

@@ -62,7 +62,7 @@ Deno.test("a refused command names the cause and changes nothing", async () => {
   }
 });
 
-Deno.test("an edit also resets the runtime setting that would override the new value", async () => {
+Deno.test("a crm configuration edit also resets the runtime setting that would override the new value", async () => {
   const wishes = {
     ...statusDocumentOf({}).snapshot.wishes,
     maintenance: true,
@@ -85,7 +85,7 @@ Deno.test("crm resource bans, clears, and shows IPaddr2's parameters of an hb:vi
   assertEquals((await callTool("crm resource param vip show ip")).said, ["10.0.0.100"]);
 });
 
-Deno.test("every clear command removes the constraint that a converted ban left", async () => {
+Deno.test("the clear commands of pcs, crm and crm_resource remove a cli-ban constraint that was converted from Pacemaker", async () => {
   const config = `${TOOL_CONFIG}[[location]]
 name = "cli-ban-vip-on-n2"
 resource = "vip"

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { callTool } from "./call_tool.ts";
 
-Deno.test("crm accepts a unique prefix of a level or a command", async () => {
+Deno.test("crm accepts any unique prefix of a subcommand, as in crm res sto", async () => {
   for (
     const [typed = "", command = ""] of [
       ["crm conf prop maintenance-mode=true", "maintenance on"],

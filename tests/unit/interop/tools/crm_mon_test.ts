@@ -106,7 +106,7 @@ Deno.test("crm_mon on a terminal keeps updating, unless -1 or XML output is requ
   assertEquals((await callTool("crm_mon -X", watched)).hb, []);
 });
 
-Deno.test("crm_mon does not call a resource stopped while an unclean node may run it", async () => {
+Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an unclean node may run it", async () => {
   const scene = { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
   const text = (await callTool("crm_mon -1rR", { scene })).said.join("\n");
   assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");

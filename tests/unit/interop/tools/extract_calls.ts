@@ -6,7 +6,9 @@
 const TOOL = "crm_(?:attribute|diff|error|failcount|master|mon|node|resource|rule|shadow|" +
   "simulate|standby|ticket|verify)|attrd_updater|cibadmin|crmadmin|pacemakerd|stonith_admin";
 
-/** Prose that mentions a tool has no option or variable after the name. */
+/**
+ * Matches a tool name followed by an option or a variable, which excludes mere mentions in prose.
+ */
 const CALL = new RegExp(`(?<![\\w$])(${TOOL})"?\\s+(?=-|\\$)`, "g");
 const HOLDS_TOOL = new RegExp(`^(?:[^\\s(\`]*/)?(?:${TOOL})\\b`);
 const ASSIGNMENT = /^\s*(?:local |my \$)?(\w+)\s*(\+?)=\s*"?(.*?)"?;?$/;
@@ -20,7 +22,8 @@ const UNKNOWN = "UNKNOWN";
 export function extractToolCalls(source: string): readonly (readonly string[])[] {
   const lines = logicalLines(source);
   const variables = new Map<string, string>();
-  // A function may use a command variable that is assigned further down.
+  // Collect the variables that hold commands first, because a function may use one that is assigned
+  // further down.
   for (const line of lines) assign(line, variables);
   return lines.flatMap((line) => {
     if (assign(line, variables)) return [];
@@ -54,7 +57,10 @@ const logicalLines = (source: string): readonly string[] =>
     .replaceAll("crm_mon_no_validation ", "crm_mon ")
     .split("\n");
 
-/** Returns true if the line assigns a command or an XPath. */
+/**
+ * If the line assigns a tool command or an XPath to a variable, records it in `variables` and
+ * returns true.
+ */
 function assign(line: string, variables: Map<string, string>): boolean {
   const [, name = "", append, value = ""] = ASSIGNMENT.exec(line) ?? [];
   if (name !== "xpath" && !HOLDS_TOOL.test(value)) return false;

@@ -9,7 +9,10 @@ import { CONTROL_CHARACTERS, hostileText } from "../../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../../views/status/documents.ts";
 import { callTool, TOOL_CONFIG } from "./call_tool.ts";
 
-/** The separators in the line of a resource or an attribute. Any further tab fails the tests. */
+/**
+ * Matches the tabs that crm_mon itself prints in a resource or attribute line. Any other tab fails
+ * the tests.
+ */
 const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;
 
 interface ToolOutput {

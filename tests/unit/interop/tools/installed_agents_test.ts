@@ -23,7 +23,10 @@ const callsIn = (directory: string): readonly AgentCall[] =>
     return isFile ? extractToolCalls(sourceOf(path)).map((words) => ({ agent: name, words })) : [];
   });
 
-/** The MySQL agents use command variables that their library defines. */
+/**
+ * Reads an agent's source. For the MySQL agents it prepends mysql-common.sh, which defines the
+ * variables that hold their tool commands.
+ */
 function sourceOf(path: string): string {
   const source = Deno.readTextFileSync(path);
   return source.includes("/mysql-common.sh")
@@ -31,7 +34,10 @@ function sourceOf(path: string): string {
     : source;
 }
 
-/** The table under "Unsupported calls": the first column has calls, and the second has agents. */
+/**
+ * Parses the manual's table "Unsupported calls", whose first column lists tool calls and whose
+ * second lists agents.
+ */
 function documentedCalls(): readonly AgentCall[] {
   const table = sectionText(readPage("docs/operate/resources.md"), "### Unsupported calls");
   const codeIn = (cell = ""): string[] => cell.split("`").filter((_, index) => index % 2 === 1);

@@ -193,7 +193,7 @@ Deno.test("pcs resource meta resets the runtime setting that would override the 
   assertMatch(cluster.effects.join("; "), /^run pcs resource meta vip; start vip/);
 });
 
-Deno.test("-f never contacts the cluster, and a push is one change", async () => {
+Deno.test("pcs -f FILE never contacts the cluster, and cib-push applies all its edits as one change", async () => {
   const cluster = new Cluster();
   await cluster.pcs("cluster cib f");
   cluster.queries = 0;
@@ -238,7 +238,7 @@ Deno.test("pcs cluster cib-push refuses to undo a concurrent change", async () =
   assertNotMatch(cluster.text, /gone/);
 });
 
-Deno.test("listings show the ids that other commands accept, and no secrets", async () => {
+Deno.test("pcs listings show the ids that other pcs commands accept, and no secrets", async () => {
   const cluster = new Cluster();
   await cluster.pcs("resource create a App text=1 --group g");
   await cluster.pcs("constraint colocation add g with master pg-clone -5");
@@ -289,7 +289,7 @@ const COMMENTED = TOOL_CONFIG.replace(
   '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"',
 );
 
-Deno.test("every kind of batch file keeps comments, hb's own keys and passwords", async () => {
+Deno.test("pushing any format of pcs batch file preserves cluster.toml's comments, hb-specific keys and passwords", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
     (cluster) => cluster.pcs("cluster cib f"),
     (cluster) => cluster.pcs("cluster cib f --config"),
@@ -332,7 +332,10 @@ Deno.test("pcs cluster cib prints XML without secrets", async () => {
 
 type Substitution = readonly [from: string | RegExp, to: string];
 
-/** Saves a batch file with `save`, and edits it as sed would. */
+/**
+ * Saves a batch file by running the pcs command `save`, then applies text substitutions to it as
+ * sed would.
+ */
 async function editedBatch(save: string, ...edits: readonly Substitution[]): Promise<Cluster> {
   const cluster = new Cluster();
   cluster.text = COMMENTED;
@@ -363,7 +366,7 @@ Deno.test("a sed-style edit of an XML batch file has the same effect as on plain
   }
 });
 
-Deno.test("an edit of the XML changes only the edited values", async () => {
+Deno.test("pushing a batch file with edited XML changes only the edited values in cluster.toml", async () => {
   for (const save of ["cluster cib f", "cluster cib f --config", "cluster cib"]) {
     const cluster = await editedBatch(
       save,
@@ -383,7 +386,7 @@ Deno.test("an edit of the XML changes only the edited values", async () => {
   }
 });
 
-Deno.test("an edit of the XML adds, groups and deletes objects", async () => {
+Deno.test("editing a batch file's XML can add, group and delete resources and constraints", async () => {
   const dummy = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
   const cluster = await editedBatch(
@@ -445,7 +448,7 @@ const devicesOf = ({ config }: Cluster): readonly string[] =>
     `${name} ${Object.entries(targets).map((pair) => pair.join(":"))} level ${level} from ${from}`
   );
 
-Deno.test("a device with port=NODE fences that node, and manual fencing covers the others", async () => {
+Deno.test("a fence device created with port=NODE fences only that node, and the other nodes get manual fencing", async () => {
   const cluster = new Cluster();
   assertMatch(await cluster.pcs("stonith create a fence_x port=n1"), /n2 has no fence device yet/);
   const first = "a n1:n1 level 1 from n1,n2";

@@ -157,7 +157,7 @@ Deno.test("crm_resource locates resources, reads attributes and sends control re
   ]);
 });
 
-Deno.test("crm_failcount counts one operation or all, and crm_standby reads and sets standby", async () => {
+Deno.test("crm_failcount reports the failures of one operation or of all, and crm_standby reads and sets standby", async () => {
   assertEquals(
     await outputOf("crm_failcount -G -r pg"),
     "scope=status  name=fail-count-pg value=0 [0]",

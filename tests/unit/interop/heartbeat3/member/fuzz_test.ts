@@ -98,7 +98,8 @@ Deno.test("no sequence of peer messages crashes a member or stops its heartbeats
           pair.run(pause);
         }
         const { member, ended } = pair.host(N1);
-        // After a reload, the member may have exited to switch to hb's native engine.
+        // After a reload that disables Heartbeat 3 mode, the daemon may have exited to restart with
+        // hb's native protocol.
         if (ended.length > 0) return assertEquals(ended, ["again"]);
         assert(member !== null && member.deadline() > pair.now);
         assert(member.deadline() <= pair.now + 200);

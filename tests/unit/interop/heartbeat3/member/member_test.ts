@@ -86,7 +86,8 @@ Deno.test("standby and move requests hand over groups, whichever node receives t
   assertEquals(pair.activeNodes(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
   pair.run(SOON);
-  // Heartbeat can only move all groups that prefer a node together, so c moves with a.
+  // Heartbeat can only move all groups that prefer the same node together, so group c moves with
+  // group a.
   assertEquals(pair.activeNodes(), OWN);
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
@@ -122,7 +123,7 @@ Deno.test("a group that fails to start is stopped completely, and the peer takes
   assertEquals(pair.activeNodes(), ALL("n2"));
 });
 
-Deno.test("a member restarts a service that has died", () => {
+Deno.test("a node in Heartbeat 3 mode restarts a service that has died", () => {
   const pair = started();
   pair.host(N1).runs.delete("a1");
   pair.run(25_000);
@@ -196,7 +197,7 @@ const reload = ({ config }: HeartbeatPair) => ({
   text: "",
 } as const);
 
-Deno.test("both nodes switch to the native engine, keeping their groups, once both drop heartbeat3", () => {
+Deno.test("both nodes switch to hb's native protocol and keep their groups once heartbeat3 is removed from both configurations", () => {
   const pair = started();
   pair.deliver(N1, reload(pair));
   pair.run(5000);
@@ -221,7 +222,7 @@ function nativeDatagram(from: NodeName, key = NATIVE_KEY): Input {
   return { kind: "datagram", link: linkName("bcast:eth0"), bytes };
 }
 
-Deno.test("a member follows a peer to the native protocol as soon as its own file drops heartbeat3", () => {
+Deno.test("if the peer already uses hb's native protocol, a node switches as soon as heartbeat3 is removed from its own configuration", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(300);
@@ -278,7 +279,7 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
   );
 });
 
-Deno.test("a handover that the Heartbeat peer begins and abandons times out", () => {
+Deno.test("a resource handover that the Heartbeat peer begins and abandons times out, so that new requests are accepted", () => {
   const pair = new HeartbeatPair(pairConfig({}));
   const heartbeat = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
   const sendFromPeer = (fields: Readonly<Record<string, string>>) => {

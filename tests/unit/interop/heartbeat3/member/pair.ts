@@ -76,7 +76,6 @@ interface Host {
   announcedAt: Instant | null;
 }
 
-/** A scheduled simulation event. */
 interface ScheduledEvent {
   readonly at: Instant;
   readonly act: () => void;
@@ -223,7 +222,7 @@ export class HeartbeatPair {
       case "runAgent": {
         const { id, action, resource } = effect.operation;
         return after(AGENT_TIME, () => {
-          // The daemon was killed before the agent had any effect.
+          // Skip the action if the daemon that started the agent has been killed since.
           if (host.member !== member) return;
           const status = this.#act(self, action, resource.id);
           const output = host.runs.has(resource.id) ? "running" : "stopped";
@@ -257,7 +256,8 @@ export class HeartbeatPair {
     if (action === "stop") runs.delete(id);
     if (action === "announce") this.host(self).announcedAt = this.now;
     const isQuestion = action === "probe" || action === "monitor";
-    // A stopped resource gives 3 (LSB), or 7 (OCF) from a1, which is an hb:vip.
+    // Monitoring a stopped resource returns 3 (LSB), except for a1, which is an hb:vip and returns
+    // 7 (OCF).
     return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
   }
 }

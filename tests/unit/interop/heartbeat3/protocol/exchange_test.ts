@@ -94,7 +94,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
   });
 });
 
-Deno.test("every tenth message is acknowledged, and retransmission of a discarded message is refused", () => {
+Deno.test("the receiver acknowledges every tenth message, and the sender refuses to retransmit a message that it no longer stores", () => {
   const [one, other] = [newExchange(N1), newExchange(N2)];
   const now = instant(0);
   const answers = Array.from(
