@@ -2,8 +2,8 @@
  * Changes cluster.toml on one node after the other while the service runs. No change may move or
  * stop the service, so the client must see no downtime.
  *
- * The deadtime is 1 to 3 s. A pending change has no timeout, so one second is enough to see that it
- * stays pending.
+ * The deadtime is 1 to 3 s. A change stays pending, without a timeout, until all nodes have loaded
+ * it, so the tests wait only one second to confirm that it is still pending.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
@@ -29,7 +29,10 @@ const WAITS = 1000;
 const TWO = ["n1", "n2"];
 const THREE = ["n1", "n2", "n3"];
 
-/** A running two-node cluster with a client. If the lab has an n3, it is not a member yet. */
+/**
+ * A running two-node cluster with an HTTP client. A third test host, n3, may exist but is not a
+ * member yet.
+ */
 class Service {
   readonly began = labNow();
   readonly n1: LabNode;
@@ -127,43 +130,47 @@ async function coordinatorFirst({ lab, n1 }: Service): Promise<readonly [LabNode
 
 const WANTED = { cluster: { nodes: TWO } };
 
-scenario("hb apply and hb set change the file of both nodes, or of none", WANTED, async (lab) => {
-  const service = await Service.up(lab);
-  const { n1, n2 } = service;
-  const fileOf = (node: LabNode, suffix = "") =>
-    Deno.readTextFile(`${node.room}/cluster.toml${suffix}`);
-  const before = await fileOf(n2);
-  const longer = `# Since the new switch.\n${service.file({ deadtime: "3s", initdead: "4s" })}`;
-  const given = `${n1.room}/given.toml`;
-  const apply = async (text: string, ...options: readonly string[]) => {
-    await Deno.writeTextFile(given, text);
-    return await n1.hb("apply", given, ...options);
-  };
+scenario(
+  "hb apply and hb set change cluster.toml on both nodes or on neither",
+  WANTED,
+  async (lab) => {
+    const service = await Service.up(lab);
+    const { n1, n2 } = service;
+    const fileOf = (node: LabNode, suffix = "") =>
+      Deno.readTextFile(`${node.room}/cluster.toml${suffix}`);
+    const before = await fileOf(n2);
+    const longer = `# Since the new switch.\n${service.file({ deadtime: "3s", initdead: "4s" })}`;
+    const given = `${n1.room}/given.toml`;
+    const apply = async (text: string, ...options: readonly string[]) => {
+      await Deno.writeTextFile(given, text);
+      return await n1.hb("apply", given, ...options);
+    };
 
-  const tried = await apply(longer, "--check");
-  assertEquals([tried.code, await fileOf(n1)], [2, before], tried.output);
-  const applied = await apply(longer);
-  assertEquals(applied.code, 0, applied.output);
-  assertStringIncludes(applied.output, "The configuration is active on n1 and n2 after");
-  assertEquals(await deadtimes(n1, n2), [3000, 3000]);
-  assertEquals([await fileOf(n1), await fileOf(n2)], [longer, longer]);
-  assertEquals(await fileOf(n2, ".old"), before);
-  assertStringIncludes((await apply(longer)).output, "No changes");
+    const tried = await apply(longer, "--check");
+    assertEquals([tried.code, await fileOf(n1)], [2, before], tried.output);
+    const applied = await apply(longer);
+    assertEquals(applied.code, 0, applied.output);
+    assertStringIncludes(applied.output, "The configuration is active on n1 and n2 after");
+    assertEquals(await deadtimes(n1, n2), [3000, 3000]);
+    assertEquals([await fileOf(n1), await fileOf(n2)], [longer, longer]);
+    assertEquals(await fileOf(n2, ".old"), before);
+    assertStringIncludes((await apply(longer)).output, "No changes");
 
-  const set = await n2.hb("set", "cluster.deadtime", "2s");
-  assertEquals(set.code, 0, set.output);
-  assertEquals(await deadtimes(n1, n2), [2000, 2000]);
-  assertEquals(await fileOf(n1), longer.replace('deadtime = "3s"', 'deadtime = "2s"'));
+    const set = await n2.hb("set", "cluster.deadtime", "2s");
+    assertEquals(set.code, 0, set.output);
+    assertEquals(await deadtimes(n1, n2), [2000, 2000]);
+    assertEquals(await fileOf(n1), longer.replace('deadtime = "3s"', 'deadtime = "2s"'));
 
-  const after = await fileOf(n1);
-  const elsewhere = '\n[[link]]\nkind = "bcast"\ninterface = "eth9"\n';
-  const refused = await apply(`${after}${elsewhere}`);
-  assertEquals(refused.code, 1, refused.output);
-  assertStringIncludes(refused.output, "n2 rejected the configuration");
-  assertStringIncludes(refused.output, "Nothing was changed");
-  assertEquals([await fileOf(n1), await fileOf(n2)], [after, after]);
-  service.assertUndisturbed();
-});
+    const after = await fileOf(n1);
+    const elsewhere = '\n[[link]]\nkind = "bcast"\ninterface = "eth9"\n';
+    const refused = await apply(`${after}${elsewhere}`);
+    assertEquals(refused.code, 1, refused.output);
+    assertStringIncludes(refused.output, "n2 rejected the configuration");
+    assertStringIncludes(refused.output, "Nothing was changed");
+    assertEquals([await fileOf(n1), await fileOf(n2)], [after, after]);
+    service.assertUndisturbed();
+  },
+);
 
 scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, async (lab) => {
   const service = await Service.up(lab);
@@ -195,7 +202,7 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
 });
 
 scenario(
-  "a pending change survives a node's restart, and a daemon's crash between two reloads",
+  "a configuration change that only one node has loaded stays pending if that node's daemon restarts or is killed",
   WANTED,
   async (lab) => {
     const service = await Service.up(lab);

@@ -4,7 +4,10 @@ import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
 import { awaitAllReportActive, EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
 
-/** More connections than one pass of the reset can handle. */
+/**
+ * The number of open connections. It is more than hb can reset in one pass, so the test covers
+ * several passes.
+ */
 const COUNT = 600;
 
 /** Accepts connections on an IPv4 port and a dual-stack port, and never answers. */

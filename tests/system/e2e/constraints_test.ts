@@ -134,7 +134,7 @@ score = "-INFINITY"
 );
 
 scenario(
-  "a cloned group follows an interleaved clone on each node independently",
+  "a cloned group that depends on an interleaved clone starts and stops with that clone's instance on the same node only",
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, CLONES));
@@ -197,7 +197,8 @@ scenario(
     assertEquals(moved.code, 0, moved.output);
     await runsOnly(lab, marks, "n2", ["vm"]);
     await deeds(n2, ["migrate_from"]);
-    // The stop on the source node ensures that nothing remains there.
+    // After a live migration, the source node also runs a stop, which ensures that nothing remains
+    // there.
     await deeds(n1, ["start", "migrate_to", "stop"]);
     for (const node of lab.nodes) {
       assert(!(await eventKindsOf(node)).includes("severalHolders"), "it counts as running twice");
@@ -263,8 +264,8 @@ scenario(
 );
 
 /**
- * Runs `hb simulate` on `by` to predict the loss of the node `lost`. It first waits until the
- * cluster's plan is empty.
+ * Runs `hb simulate` on the node `by` to predict the result of losing the node named `lost`. It
+ * first waits until the cluster has no pending actions.
  * @returns the predicted node of each resource.
  */
 async function foretell(by: LabNode, lost: string): Promise<Readonly<Record<string, string>>> {

@@ -89,7 +89,8 @@ scenarioServedByN1(
   {},
   async ({ lab, n1, probe, holding }) => {
     const slept = labNow();
-    // A delay of the test process must not prolong the pause.
+    // Stop and resume the daemon from a real-time shell, so that a delay of the test process cannot
+    // prolong the pause.
     const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
     await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
     await pause(DEADTIME);
@@ -193,7 +194,8 @@ scenarioServedByN1(
       EVENTUALLY,
       async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
     );
-    // The file's last block may have had room for the move. The daemon must not depend on that.
+    // The move's events may have fitted into the last block of history.jsonl despite the full disk.
+    // Rename that file to check that `hb why` works without it.
     await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
     assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
 

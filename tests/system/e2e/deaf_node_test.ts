@@ -1,4 +1,7 @@
-/** Tests a wrong firewall rule on one of two nodes, as seen by the client and the kernels. */
+/**
+ * Tests a wrong firewall rule on one of two nodes, by checking which node serves the client and
+ * which has the virtual IP.
+ */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
@@ -13,7 +16,10 @@ import {
 
 const NFT = { nft: "nftables" };
 const TIMES = { deadtime: "2s", initdead: "3s" };
-/** Longer than deadtime and initdead, after which a wrong takeover would happen. */
+/**
+ * Milliseconds for which the tests watch for a wrong takeover. It exceeds deadtime and initdead,
+ * after which such a takeover would happen.
+ */
 const WATCH = 4000;
 const CLIENT = "10.77.0.100";
 
@@ -37,23 +43,28 @@ async function n1KeepsServing({ probe, holding }: ServingCluster): Promise<void>
   });
 }
 
-scenarioServedByN1("the node that still reaches the ping node serves the client", {
-  needs: NFT,
-  // The interval is longer than deadtime, so the result depends on the extra pings.
-  cluster: { ...TIMES, more: `[[ping]]\naddress = "${CLIENT}"\ninterval = "30s"` },
-}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  await dropInput(n2, "iifname eth0");
-  await n1KeepsServing(stage);
-  await warns(n2, "Node isolated");
-  await n2.shell("nft delete table inet test");
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+scenarioServedByN1(
+  "if one of two nodes loses its network, the node that can still reach the [[ping]] address serves the client",
+  {
+    needs: NFT,
+    // The ping interval exceeds deadtime, so the test passes only if hb sends extra pings when it
+    // loses its peer.
+    cluster: { ...TIMES, more: `[[ping]]\naddress = "${CLIENT}"\ninterval = "30s"` },
+  },
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    await dropInput(n2, "iifname eth0");
+    await n1KeepsServing(stage);
+    await warns(n2, "Node isolated");
+    await n2.shell("nft delete table inet test");
+    await awaitAllReportActive(lab, "n1", EVENTUALLY);
 
-  const disconnected = labNow();
-  await n1.cutSilently();
-  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", disconnected) !== null);
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
-});
+    const disconnected = labNow();
+    await n1.cutSilently();
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", disconnected) !== null);
+    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  },
+);
 
 scenarioServedByN1(
   "a rebooted standby does not take over from an active node that drops heartbeats",
@@ -90,7 +101,8 @@ scenarioServedByN1(
     await n1.crash();
     await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
 
-    // The node's own ping replies must not hold back the takeover again.
+    // Once n2 has the virtual IP, it answers its own pings. That must not be mistaken for another
+    // node using the address.
     await pause(1500);
     assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold").length, 2);
   },

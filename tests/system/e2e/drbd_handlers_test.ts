@@ -1,6 +1,7 @@
 /**
- * DRBD's unmodified fence and unfence handlers against real daemons, with an environment as empty as
- * the kernel's. A container has no DRBD module, so only the disk states are supplied by the test.
+ * Runs DRBD's unmodified fence and unfence handlers against real hb daemons, with the minimal
+ * environment that the kernel gives them. A container has no DRBD module, so the test fakes the
+ * disk states.
  */
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
@@ -89,7 +90,7 @@ async function runHandler(
 }
 
 scenario(
-  "DRBD's handlers ban the outdated replica, have one winner in a race, and lift the ban",
+  "DRBD's fence handler bans the outdated replica and succeeds on only one node in a race, and its unfence handler lifts the ban",
   { nodes: 3, needs: { [`${HANDLERS}/crm-fence-peer.9.sh`]: "drbd-utils" }, rootOnly: true },
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];

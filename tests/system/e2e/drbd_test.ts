@@ -71,7 +71,8 @@ async function exampleFor(lab: Lab): Promise<string> {
 initdead = "5s"\nkeys = "${lab.room}/keys"`,
     )
     .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
-    // The instance that starts last sees its peer and would get the higher score, overriding `prefer`.
+    // Equalize the agent's promotion scores. Otherwise the DRBD instance that starts last, and so
+    // already sees its peer, gets a higher score that overrides `prefer`.
     .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
     .replace('"witness"', '"n3"')
     .replaceAll(/"node(\d)"/g, '"n$1"')

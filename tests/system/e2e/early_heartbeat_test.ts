@@ -1,8 +1,8 @@
 /**
- * After a kill, the restarted daemon sends an early heartbeat before it reads its files, and then
- * continues with the generation in that heartbeat.
+ * A daemon that restarts after a kill sends a heartbeat even before it reads its files (the early
+ * heartbeat), and then keeps the generation number that it used in that heartbeat.
  *
- * A recorder replaces n3's daemon and captures n1's messages.
+ * In these tests, a UDP listener replaces n3's daemon and captures n1's messages.
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -20,7 +20,7 @@ import { DatagramRecorder } from "../../support/lab/datagrams.ts";
 const PORT = 694;
 
 scenarioServedByN1(
-  "a restarted daemon sends an early heartbeat, and continues with that heartbeat's generation",
+  "a restarted daemon sends a heartbeat before it reads its files, and keeps that heartbeat's generation number",
   {
     nodes: 3,
   },
@@ -52,7 +52,7 @@ scenarioServedByN1(
     assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
-    // The next restart behaves the same way.
+    // A second restart must also begin the new generation with sequence number 1.
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
@@ -63,7 +63,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "a restarted daemon sends no early heartbeat if cluster.toml has changed",
+  "a restarted daemon sends no heartbeat before reading its files if cluster.toml has changed",
   { nodes: 3 },
   async ({ lab, n1 }) => {
     const recorder = await recorderFor(lab, lab.node(3));
@@ -80,8 +80,8 @@ scenarioServedByN1(
 );
 
 /**
- * Waits for the restart hint, with which a daemon reserves its successor's generation shortly after
- * its start.
+ * Waits until the daemon has written /run/hb/next-life, the file in which it reserves a generation
+ * number for the next daemon process.
  */
 async function awaitRestartHint({ root }: LabNode): Promise<void> {
   const isThere = () => Deno.stat(`${root}/run/hb/next-life`).then(() => true, () => false);

@@ -15,7 +15,7 @@ import {
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
 scenario(
-  "commands add a service, remove it and add it again",
+  "hb resource commands add a service to an empty cluster, remove it and add its virtual IP again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
@@ -39,7 +39,8 @@ scenario(
     await until("n2 serves the client", EVENTUALLY, () => probe.last?.from === "n2");
     await awaitAllReportActive(lab, "n2", EVENTUALLY);
 
-    // Only n2 runs the server, so n2 must try the check that n1 proposes.
+    // The command runs on n1, but only n2 runs the server, so n2 must test the new health check
+    // before it is accepted.
     const setCheck = (port: number) =>
       lab.node(1).hb("set", "resource.server.check.tcp", `127.0.0.1:${port}`);
     assertMatch(

@@ -56,7 +56,7 @@ interface Stage {
 }
 
 interface Wanted extends ScenarioOptions {
-  /** Additional lines for the power switch's [[fence]] table. */
+  /** Additional lines for the [[fence]] table of the test's fence device. */
   readonly device?: string;
   /** Additional TOML tables. */
   readonly more?: string;
@@ -65,7 +65,10 @@ interface Wanted extends ScenarioOptions {
   readonly noQuorum?: "fence";
 }
 
-/** Defines a test on a cluster with a power switch. The daemons are not started. */
+/**
+ * Defines a test on a cluster whose fence device is a simulated power switch. The daemons are not
+ * started.
+ */
 function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   scenario(name, wanted, async (lab) => {
     const holding = monitorAddresses(lab);
@@ -103,7 +106,10 @@ ${wanted.more ?? ""}
   });
 }
 
-/** Defines a test on a cluster with a power switch, which begins once n1 has the address. */
+/**
+ * Defines a test on a cluster whose fence device is a simulated power switch. The test begins once
+ * n1 has the virtual IP.
+ */
 function servedBy1(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   withSwitch(name, wanted, async (stage) => {
     await startAll(stage);
@@ -118,7 +124,8 @@ async function startAll({ lab, holding }: Stage): Promise<void> {
 }
 
 servedBy1("a crashed node's virtual IP is taken over only after the node has been fenced", {
-  // A rebooted node could rejoin before the device responds, which also permits the start.
+  // Use "off" because a rebooted node could rejoin before the fence device responds, which would
+  // also permit the takeover.
   device: 'action = "off"',
 }, async (
   { n1, n2, power, holding },
@@ -199,7 +206,7 @@ servedBy1("the node that the fencing delay protects survives the fence race afte
     () => n1.diagnostics(),
   );
   await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
-  // The reset has also repaired n2's links.
+  // Fencing has rebooted n2, which also restored its network links.
   await awaitAllReportActive(lab, "n1", EVENTUALLY);
   assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
   await until(

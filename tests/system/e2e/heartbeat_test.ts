@@ -29,7 +29,10 @@ import {
 } from "./scenario.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
-/** In seconds. It is long enough that a busy machine causes no node to be declared dead. */
+/**
+ * The deadtime in seconds. It is long enough that a busy machine causes no node to be declared
+ * dead.
+ */
 const DEADTIME = 4;
 
 interface Beside {
@@ -193,7 +196,7 @@ besideHeartbeat(
 );
 
 besideHeartbeat(
-  "hb and Heartbeat take over from each other after a command, a planned stop or a crash",
+  "hb and Heartbeat 3 take over from each other after a move command, a planned stop or a crash",
   "off",
   async (beside) => {
     const { n1, n2, heartbeats: [one] } = beside;

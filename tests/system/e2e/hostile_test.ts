@@ -18,7 +18,10 @@ import { DatagramRecorder, sendDatagrams } from "../../support/lab/datagrams.ts"
 import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
 
 const PORT = 694;
-/** The datagram counts. Their sum is below the threshold for a flood. */
+/**
+ * The numbers of random and of forged or replayed datagrams to send. Their sum is below the
+ * threshold at which hb detects a packet flood.
+ */
 const GARBAGE = 500;
 const FORGED = 400;
 

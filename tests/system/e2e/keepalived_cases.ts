@@ -7,8 +7,8 @@ export const TRACKED_SCRIPTS = ["script1", "script2"] as const;
 export const TRACKED_FILE = "offset";
 
 /**
- * A fault on one host, where `host` counts from 1. A tracked script passes while the file with its
- * name contains 0.
+ * A fault or repair on one host; `host` counts from 1. A `write` sets a file that keepalived
+ * tracks: a tracked script passes while the file with its name contains 0.
  */
 export type KeepalivedFault =
   | { readonly host: number; readonly kind: "write"; readonly file: string; readonly value: number }
@@ -31,7 +31,10 @@ interface Features {
   readonly sync: "none" | "plain" | "weighted";
   /** The weight of each tracked script and file. */
   readonly weights: Readonly<Record<string, number>>;
-  /** The weights appear in the instance instead of the definition. */
+  /**
+   * If true, the weights are written where the `vrrp_instance` references a script or file, instead
+   * of in its definition.
+   */
   readonly inline: boolean;
 }
 
@@ -40,7 +43,8 @@ const FAULT_COUNT = 8;
 export function generateKeepalivedCase(seed: number): KeepalivedCase {
   const random = new Random(seed);
   const nopreempt = random.chance(0.3);
-  // With nopreempt, two backups would race for the address.
+  // Use three hosts only with preemption: with nopreempt, two backups would race for the virtual
+  // IP.
   const length = !nopreempt && random.chance(0.3) ? 3 : 2;
   const preferred = random.between(1, length);
   // Weights are multiples of 10, so effective priorities never tie.
@@ -71,7 +75,9 @@ export function generateKeepalivedCase(seed: number): KeepalivedCase {
   };
 }
 
-/** At most one host is down at a time. */
+/**
+ * Generates a random sequence of faults and repairs in which at most one host is down at a time.
+ */
 function generateFaults(
   random: Random,
   features: Features,

@@ -1,7 +1,7 @@
 /**
- * A differential test: one lab runs a generated configuration under keepalived, and another runs
- * its conversion under hb. Both get the same faults. After each fault, the same hosts must have the
- * addresses in both labs.
+ * A differential test: one test cluster runs keepalived with a generated configuration, and another
+ * runs hb with the converted configuration. Both get the same faults. After each fault, the same
+ * hosts must have the virtual IPs in both clusters.
  *
  *     deno test -A tests/system/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
@@ -19,8 +19,9 @@ import {
 import { EVENTUALLY, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 /**
- * The default seeds, with the host that keepalived selects after each fault. The test waits until
- * both labs reach that state. These seeds preempt, so the result does not depend on timing.
+ * The default seeds, each with the host that keepalived makes active after each fault. The test
+ * waits until both clusters reach that state. These seeds generate configurations with preemption,
+ * so the result does not depend on timing.
  */
 const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
   [3, ["n2", "n1", "n1", "n1", "n1", "n3", "n2", "n3"]],
@@ -28,8 +29,8 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
 ]);
 
 /**
- * For seeds that are not recorded, both labs must agree for this long: a check interval, a takeover
- * and a margin.
+ * For a seed without expected results in `RECORDED`, hb and keepalived must agree on the active
+ * host for this many milliseconds: a check interval, a takeover and a margin.
  */
 const STABLE = 5000;
 const DISAGREEMENT = 25_000;
@@ -59,7 +60,8 @@ async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   const paths = lab.nodes.map(({ room }) => `${room}/keepalived.conf`);
   const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.room}/new`);
-  // A conversion warning, such as one about a weight without effect, does not excuse a difference.
+  // Continue even if `hb convert` warns, for example about a weight without effect. hb must still
+  // behave like keepalived.
   if (code !== 0) console.log(output);
   const text = await Deno.readTextFile(`${lab.room}/new/cluster.toml`);
   await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.room}/keys"\n`));

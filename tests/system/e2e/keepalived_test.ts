@@ -133,7 +133,8 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   const began = labNow();
   for (const node of lab.nodes) node.start();
   for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUALLY);
-  // Two daemons that start at real-time priority delay everything else on the machine.
+  // Allow extra downtime here, because two daemons that start at real-time priority delay
+  // everything else on the machine.
   assertLess(probe.longestGap(began), TIMING_SLACK);
   const changed = labNow();
   // SIGKILL leaves the address in place. The backup is killed first, because it would otherwise

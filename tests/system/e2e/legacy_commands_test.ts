@@ -47,8 +47,9 @@ scenarioServedByN1(
     assertEquals(await types(n1, "cl_status rscstatus"), "local\n[0]\n");
     assertEquals(await types(n2, "cl_status nodestatus n1"), "active\n[0]\n");
 
-    // hb_standby moves the group to n2 without a ban. n1 then has no local resources to take over,
-    // only foreign ones.
+    // hb_standby moves the group to n2 without a ban. In Heartbeat's terms the group is then
+    // "foreign" to n1, so `hb_takeover local` finds nothing and `hb_takeover foreign` moves it
+    // back.
     assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
@@ -72,7 +73,8 @@ scenarioServedByN1(
     assertMatch(planned, /web-vip +\( +n1 \)/);
     assertMatch(await types(n1, `crm_resource --why -r ${GROUP_NAME}`), /is running\n\[0\]/);
 
-    // The tools on the agents' PATH query the daemon, or run hb if the daemon cannot answer alone.
+    // The Pacemaker commands that hb puts on the agents' PATH must work too. They query the daemon,
+    // or run the hb executable if the daemon cannot answer by itself.
     const agents = n1.socket.replace(/[^/]+$/, "bin");
     assertMatch(
       await types(n1, `${agents}/crmadmin -D`),

@@ -54,7 +54,8 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
       prefer: ["n1"],
     }],
     links: [],
-    // A serial line uses part of the lease for transmission, which leaves less for a busy machine.
+    // Use a longer deadtime with a serial line. Its transmission time uses part of the lease, which
+    // leaves less margin on a busy machine.
     deadtime: media.includes(LINE) ? "2s" : "1s",
     more: links.map((link) => `[[link]]\n${link}\n`).join(""),
   }));

@@ -21,7 +21,10 @@ rm -rf "$0"
 CONDA_OVERRIDE_GLIBC=2.28 micromamba create -q -y -p "$0" -c conda-forge sysroot_linux-64=2.28 libgcc
 touch "$0/complete"`;
 
-/** Runs in a private mount namespace. */
+/**
+ * A shell script that builds a chroot with glibc 2.28 and runs the daemon in it. It needs a private
+ * mount namespace.
+ */
 const DAEMON = `cache=$0 files=$1 lab=$2 room=$3 log=$4
 shift 4
 mkdir "$room/chroot"

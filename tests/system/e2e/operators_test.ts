@@ -33,7 +33,7 @@ scenarioServedByN1(
     assertMatch(nagios.output, /Resource disabled: an administrator stopped web \(hb start web\)/);
     assertMatch((await n1.hb("status", "-r")).output, /Resource Group: web \(disabled\):/);
 
-    // The setting must survive a restart of the DC, and of all daemons.
+    // The effect of `hb stop` must survive a restart of the DC, and of all daemons.
     await n2.killDaemon();
     n2.start();
     await Promise.all([n1.stop(), n2.stop()]);

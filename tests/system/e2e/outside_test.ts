@@ -1,6 +1,6 @@
 /**
- * Tests the daemon's side services: supervised [[run]] programs, and the status port with TLS and a
- * token.
+ * Tests two auxiliary features of the daemon: supervised [[run]] programs, and the status port with
+ * TLS and a token.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -26,41 +26,45 @@ function begin(node: LabNode, service: string, line: string): void {
   Deno.writeTextFileSync(path, [interpreter, line, ...rest].join("\n"));
 }
 
-scenarioServedByN1("a slow service with overlap = true moves without downtime for its start", {
-  needs: { nginx: "nginx-light" },
-  cluster: {
-    groups: [{
-      name: GROUP_NAME,
-      address: SERVICE_ADDRESS,
-      agent: "lsb:web",
-      prefer: ["n1"],
-      more: "overlap = true",
-    }],
+scenarioServedByN1(
+  "with overlap = true, the client does not wait for a slow service to start during a move",
+  {
+    needs: { nginx: "nginx-light" },
+    cluster: {
+      groups: [{
+        name: GROUP_NAME,
+        address: SERVICE_ADDRESS,
+        agent: "lsb:web",
+        prefer: ["n1"],
+        more: "overlap = true",
+      }],
+    },
+    prepare: ({ nodes, service }) => {
+      for (const node of nodes) {
+        Deno.renameSync(`${node.room}/init.d/${service}`, `${node.room}/init.d/web`);
+        begin(node, "web", `[ "$1" != start ] || sleep ${START_SECONDS}`);
+      }
+    },
   },
-  prepare: ({ nodes, service }) => {
-    for (const node of nodes) {
-      Deno.renameSync(`${node.room}/init.d/${service}`, `${node.room}/init.d/web`);
-      begin(node, "web", `[ "$1" != start ] || sleep ${START_SECONDS}`);
-    }
-  },
-}, async ({ lab, n1, n2, probe, holding }) => {
-  const began = labNow();
-  const moved = await n1.hb("move", GROUP_NAME, "n2");
-  assertEquals(moved.code, 0, moved.output);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
-  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
-  await until("n1 runs it no more", EVENTUALLY, () => n1.processes("nginx").length === 0);
-  console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
-  assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
-  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  async ({ lab, n1, n2, probe, holding }) => {
+    const began = labNow();
+    const moved = await n1.hb("move", GROUP_NAME, "n2");
+    assertEquals(moved.code, 0, moved.output);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
+    await until("n1 runs it no more", EVENTUALLY, () => n1.processes("nginx").length === 0);
+    console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
+    assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
+    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
-  begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
-  const tried = labNow();
-  const refused = await n2.hb("move", GROUP_NAME, "n1");
-  assertNotEquals(refused.code, 0);
-  assertStringIncludes(refused.output, "no licence");
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
-  assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
-  assertLess(probe.longestGap(tried), MAX_UNDISTURBED_GAP);
-});
+    begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
+    const tried = labNow();
+    const refused = await n2.hb("move", GROUP_NAME, "n1");
+    assertNotEquals(refused.code, 0);
+    assertStringIncludes(refused.output, "no licence");
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
+    assertLess(probe.longestGap(tried), MAX_UNDISTURBED_GAP);
+  },
+);

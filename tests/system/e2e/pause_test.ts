@@ -32,7 +32,10 @@ interface Standstill {
   readonly resumed: number;
 }
 
-/** Pauses the daemon of `node` for at least `length`, and until another node has the address. */
+/**
+ * Pauses the node's daemon for at least `length` milliseconds, and until another node has the
+ * virtual IP.
+ */
 async function pauseDaemon(
   node: LabNode,
   holding: AddressMonitor,

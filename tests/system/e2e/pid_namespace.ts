@@ -11,8 +11,8 @@ import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cl
 const HIGHEST_PRIORITY = ["nice", "-n", "-20"];
 
 /**
- * Also raises each session's priority, because autogroup scheduling weighs sessions, not processes:
- * sched(7).
+ * A shell loop that keeps raising the priority of every session. Renicing processes is not enough,
+ * because autogroup scheduling weighs sessions: sched(7).
  */
 const RENICE_SESSIONS = `
 while :; do

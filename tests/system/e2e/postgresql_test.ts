@@ -29,7 +29,10 @@ import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const INFINITY = 1_000_000;
 const AGENTS = 240_000;
-/** Covers deadtime, two notifications, and a promotion that the agent polls once a second. */
+/**
+ * The time limit for a PostgreSQL failover. It covers deadtime, two clone notifications, and a
+ * promotion that the agent polls once a second.
+ */
 const TAKEOVER = DEADTIME + AGENTS;
 
 scenario(

@@ -1,4 +1,4 @@
-/** Tests the probe client that measures all downtime. */
+/** Tests the HTTP client (`HttpProbe`) with which the other tests measure downtime. */
 import { assert, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { processesIn } from "../../../src/cli/demo/lab/namespace.ts";
@@ -7,7 +7,7 @@ import { EVENTUALLY, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./scenario.
 const OUTAGE = 700;
 
 scenarioServedByN1(
-  "the probe client counts a stall of the service as downtime, but not a stall of its own",
+  "the test HTTP client counts a stall of the service as downtime, but not a stall of the client itself",
   {},
   async ({
     lab,

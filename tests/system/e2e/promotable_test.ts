@@ -30,8 +30,8 @@ const DEADTIME = 6000;
 const AGENTS = 2 * TIMING_SLACK;
 
 /**
- * Sets auto_failback, because the promoted instance would otherwise stay promoted whatever the
- * other nodes' scores.
+ * Returns the test's cluster.toml. It sets auto_failback, because the promoted instance would
+ * otherwise stay promoted regardless of the other nodes' scores.
  */
 const promotableFile = (lab: Lab): string =>
   `${

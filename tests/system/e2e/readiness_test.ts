@@ -22,7 +22,10 @@ const writeConfig = (node: LabNode, directive: string): Promise<string> =>
     ).join(" ")
   } server { ${directive}; } }' >${FILE}.new && mv ${FILE}.new ${FILE}`);
 
-/** A command waits only briefly for a verification, which a busy machine can exceed. */
+/**
+ * Repeats `hb cleanup` and `hb status` until the status matches `pattern`. A command waits only
+ * briefly for the standby's readiness check, which can take longer on a busy machine.
+ */
 const awaitStatus = (node: LabNode, pattern: RegExp): Promise<unknown> =>
   until(`a status that matches ${pattern}`, EVENTUALLY, async () => {
     await node.hb("cleanup", "--no-wait");

@@ -1,4 +1,7 @@
-/** The examples of docs/operate/routed-networks.md, with a client that can reach only the active node. */
+/**
+ * Tests the examples of docs/operate/routed-networks.md with a client that can reach only the
+ * active node.
+ */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {
@@ -46,74 +49,89 @@ async function startPair(lab: Lab, probe: HttpProbe): Promise<readonly [LabNode,
 const nagios = async (node: LabNode): Promise<string> =>
   (await node.hb("status", "--nagios")).output;
 
-scenario("routed.toml: the route follows a lost BGP session and a power loss", {
-  ...ROUTED_LAB,
-  needs: { ...NGINX, bird: "bird2" },
-}, async (lab) => {
-  await buildRoutedNetwork(lab);
-  const probe = lab.probe(ROUTED_ADDRESS);
-  const [n1, n2] = await startPair(lab, probe);
-  assertNotMatch(await nagios(n2), /Link down/);
+scenario(
+  "with routed.toml, the client is routed to the other node after a lost BGP session or a power loss",
+  {
+    ...ROUTED_LAB,
+    needs: { ...NGINX, bird: "bird2" },
+  },
+  async (lab) => {
+    await buildRoutedNetwork(lab);
+    const probe = lab.probe(ROUTED_ADDRESS);
+    const [n1, n2] = await startPair(lab, probe);
+    assertNotMatch(await nagios(n2), /Link down/);
 
-  await n1.shell("birdc disable uplink");
-  await servedBy(probe, n2);
-  assertEquals(await n1.shell(`ip address show to ${ROUTED_ADDRESS}`), "");
-  await n1.shell("birdc enable uplink");
-  const isHealthy = async () => (await nagios(n1)).startsWith("CLUSTER OK");
-  await until("n1 has its session again", EVENTUALLY, isHealthy, () => nagios(n1), 300);
+    await n1.shell("birdc disable uplink");
+    await servedBy(probe, n2);
+    assertEquals(await n1.shell(`ip address show to ${ROUTED_ADDRESS}`), "");
+    await n1.shell("birdc enable uplink");
+    const isHealthy = async () => (await nagios(n1)).startsWith("CLUSTER OK");
+    await until("n1 has its session again", EVENTUALLY, isHealthy, () => nagios(n1), 300);
 
-  await n2.crash();
-  await servedBy(probe, n1);
-});
+    await n2.crash();
+    await servedBy(probe, n1);
+  },
+);
 
-scenario("a link on lo keeps its heartbeats when the route changes to another interface", {
-  networks: 2,
-}, async (lab) => {
-  const route = (network: number) =>
-    Promise.all(
-      [1, 2].map((number) =>
-        lab.node(number).shell(`ip address replace 10.255.0.${number}/32 dev lo
+scenario(
+  "heartbeats between addresses on lo continue if their route changes to another interface",
+  {
+    networks: 2,
+  },
+  async (lab) => {
+    const route = (network: number) =>
+      Promise.all(
+        [1, 2].map((number) =>
+          lab.node(number).shell(`ip address replace 10.255.0.${number}/32 dev lo
         ip route replace 10.255.0.${3 - number} via 10.77.${network}.${3 - number}`)
-      ),
+        ),
+      );
+    const text = await Deno.readTextFile(`${lab.node(1).room}/cluster.toml`);
+    await lab.configure(replaceEach(text, {
+      'interface = "eth0"\naddresses': 'interface = "lo"\naddresses',
+      '"10.77.0.1"': '"10.255.0.1"',
+      '"10.77.0.2"': '"10.255.0.2"',
+    }));
+    await route(1);
+    const holding = monitorAddresses(lab);
+    const probe = lab.probe(SERVICE_ADDRESS);
+    const [n1, n2] = await startPair(lab, probe);
+    await route(0);
+    await n1.cables[1]?.unplug();
+    assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
+    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    assertEquals(
+      [(await eventKindsOf(n2)).includes("peerDead"), holding.overlaps(SERVICE_ADDRESS)],
+      [
+        false,
+        [],
+      ],
     );
-  const text = await Deno.readTextFile(`${lab.node(1).room}/cluster.toml`);
-  await lab.configure(replaceEach(text, {
-    'interface = "eth0"\naddresses': 'interface = "lo"\naddresses',
-    '"10.77.0.1"': '"10.255.0.1"',
-    '"10.77.0.2"': '"10.255.0.2"',
-  }));
-  await route(1);
-  const holding = monitorAddresses(lab);
-  const probe = lab.probe(SERVICE_ADDRESS);
-  const [n1, n2] = await startPair(lab, probe);
-  await route(0);
-  await n1.cables[1]?.unplug();
-  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
-  assertEquals([(await eventKindsOf(n2)).includes("peerDead"), holding.overlaps(SERVICE_ADDRESS)], [
-    false,
-    [],
-  ]);
-});
+  },
+);
 
-scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
-  nodes: 3,
-  networks: 2,
-  needs: { ...NGINX, haproxy: "haproxy" },
-}, async (lab) => {
-  const balancer = lab.node(3);
-  const [config = ""] = codeBlocks(sectionText(PAGE, "## Load balancer"), "text");
-  const path = `${balancer.room}/haproxy.cfg`;
-  await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
-  await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
-  await configureExample(lab, "load-balancer", LAB_ADDRESSES);
-  const probe = lab.probe("10.77.0.3");
-  const [n1, n2] = await startPair(lab, probe);
-  assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
-  await servedBy(probe, n2);
-  await n2.crash();
-  await servedBy(probe, n1);
-});
+scenario(
+  "with load-balancer.toml, HAProxy sends the client to the new active node after a move or a power loss",
+  {
+    nodes: 3,
+    networks: 2,
+    needs: { ...NGINX, haproxy: "haproxy" },
+  },
+  async (lab) => {
+    const balancer = lab.node(3);
+    const [config = ""] = codeBlocks(sectionText(PAGE, "## Load balancer"), "text");
+    const path = `${balancer.room}/haproxy.cfg`;
+    await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
+    await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
+    await configureExample(lab, "load-balancer", LAB_ADDRESSES);
+    const probe = lab.probe("10.77.0.3");
+    const [n1, n2] = await startPair(lab, probe);
+    assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
+    await servedBy(probe, n2);
+    await n2.crash();
+    await servedBy(probe, n1);
+  },
+);
 
 const FLOATING = "203.0.113.10";
 
@@ -132,7 +150,7 @@ esac
 `;
 
 scenario(
-  "floating-ip.toml: a failed claim of the address is reported and retried, and causes no move",
+  "with floating-ip.toml, a failed cloud API call to claim the address is reported and retried, and causes no move",
   {
     networks: 2,
     needs: NGINX,

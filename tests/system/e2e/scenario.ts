@@ -17,7 +17,10 @@ import { LAUNCHER } from "../../../tools/uncompiled.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
 export const COMPILED_HB: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
-/** The program under test. `deno task e2e --uncompiled` sets the variable. */
+/**
+ * The hb command under test: dist/hb, or the uncompiled bundle if `deno task e2e --uncompiled` has
+ * set HB_UNCOMPILED.
+ */
 export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
 /** The virtual IP of all tests that have one group. */
 export const SERVICE_ADDRESS = "10.77.0.200";

@@ -1,6 +1,7 @@
 /**
- * A null-modem cable that runs in its own real-time process. The test process can wait a second for
- * a CPU while real-time daemons start, and the nodes would see that as a link failure.
+ * Simulates a serial null-modem cable in a separate real-time process. The test process itself can
+ * wait a second for a CPU while real-time daemons start, and the nodes would see that as a link
+ * failure.
  */
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import {

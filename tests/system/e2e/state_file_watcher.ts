@@ -9,7 +9,10 @@ const INTERVAL = 4;
 
 interface Change {
   readonly at: number;
-  /** Changes of the same sample may have happened in any order. */
+  /**
+   * The number of the polling pass that found this change. Changes with the same number may have
+   * happened in any order.
+   */
   readonly sample: number;
   readonly node: string;
   /** The file's name in /run. */
@@ -99,7 +102,10 @@ export class StateFileWatcher implements Disposable {
     )?.at ?? null;
   }
 
-  /** A resource can move between two reads, so a sample counts only if a second pass confirms it. */
+  /**
+   * Reads the watched files on all nodes and records changes. A resource can move between two
+   * reads, so the result counts only if a second pass confirms it.
+   */
   #takeSample(): void {
     const marks = this.#nodes.flatMap((node) =>
       this.#files.map((file) => ({ node, file, text: readMark(node, file) }))

@@ -16,11 +16,17 @@ export interface RecordedCluster {
   readonly run: (command: string) => Promise<CommandResult>;
 }
 
-/** Only the verdict is compared, because `crm_mon -s` is broken as a Nagios plugin in 2.1.5. */
+/**
+ * A command that prints only the `CLUSTER ...` summary of `crm_mon -s`. Nothing else is compared,
+ * because that option is broken as a Nagios plugin in Pacemaker 2.1.5.
+ */
 const SIMPLE = "crm_mon -s 2>&1 | grep -o 'CLUSTER.*'";
 const IN_EVERY_STATE = ["crm_mon -1rfA", SIMPLE, "pcs status xml", "pcs status"];
 
-/** Returns the masked output of each command. `whileFailed` runs in the state "one failure". */
+/**
+ * Takes the cluster through a series of states and returns the output of the status commands in
+ * each, with times and versions masked. `whileFailed` is called while a resource has a failure.
+ */
 export async function recordStates(
   cluster: RecordedCluster,
   [n1, n2]: readonly [LabNode, LabNode],
@@ -114,27 +120,31 @@ export async function recordStates(
 }
 
 const MASKS: readonly (readonly [RegExp, string])[] = [
-  // Times and versions.
+  // Mask times and versions, which differ between runs.
   [/\w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d \d{4}/g, "TIME"],
   [/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)?(Z| [+-]\d\d:\d\d)/g, "ISO-TIME"],
   [/TIME after \S+/g, "TIME"],
   [/2\.1\.5-\w+/g, "2.1.5"],
   [/\bexec=("?)\d+/g, "exec=$1N"],
-  // hb does not number operations.
+  // Mask Pacemaker's call IDs, because hb does not number operations.
   [/\bcall=("?)\d+/g, "call=$1N"],
   // hb does not record the program that made the last change or requested fencing.
   [/by \w+ via \w+|user="\w+" client="\w+"/g, "AUTHOR"],
   [/stonith_admin\.\d+|pacemaker-controld/g, "CLIENT"],
-  // Each cluster keeps a different selection of operations. Fail counts are compared.
+  // Remove the operation history, because hb and Pacemaker keep different operations in it. Fail
+  // counts are still compared.
   [/^ *<(operation_history |resource_history (?!.*fail-count)|\/resource_history).*\n/gm, ""],
   [/^ *<node name="\w+">\n *<\/node>\n/gm, ""],
-  // The lab has neither systemd nor pcsd.
+  // Mask the states of system services, because the test hosts have neither systemd nor pcsd.
   [/^( {2}(?:corosync|pacemaker|pcsd)): \w+\/\w+$/gm, "$1: STATE"],
   [/^( {2}n\d): (Online|Offline|Unable to authenticate)$/gm, "$1: STATE"],
   [/^stderr: Warning: Unable to read the known-hosts file.*\n/gm, ""],
 ];
 
-/** Pacemaker lists the resources of a node in the order of a hash table, so they are sorted. */
+/**
+ * Masks the parts of a command's output that may differ between hb and Pacemaker. It also sorts
+ * each node's resources, which Pacemaker lists in hash table order.
+ */
 const masked = (output: string): string =>
   MASKS.reduce((text, [pattern, mask]) => text.replace(pattern, mask), output)
     .replace(/(^ {6}\* .*\n)+/gm, (lines) => lines.split(/(?<=\n)/).toSorted().join(""));

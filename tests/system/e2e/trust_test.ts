@@ -47,7 +47,7 @@ function partsOf(executable: string): readonly string[] {
   return [...new Set(names)];
 }
 
-/** The access time of every planted file. A read would update it. */
+/** The access time set on every decoy file. If hb read the file, the time would change. */
 const LONG_AGO = new Date("2001-01-01");
 
 async function inPlantedField(act: (room: string, env: Env) => Promise<void>): Promise<void> {

@@ -148,8 +148,8 @@ async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): P
 }
 
 /**
- * Creates state that must survive every change of version: an attribute, a standby and a fail
- * count.
+ * Creates state that must survive every upgrade and downgrade: a node attribute, a node in standby
+ * and a fail count.
  */
 async function createLastingState({ n1, n2, probe }: ServingCluster): Promise<void> {
   assertEquals((await n1.hb("attribute", "n2", "site", "north")).code, 0);
@@ -182,7 +182,10 @@ async function awaitLastingState(lab: Lab): Promise<void> {
   }
 }
 
-/** Kills and replaces each daemon in turn. Its resources keep running and are adopted. */
+/**
+ * Kills each daemon in turn and starts the `next` executable. The resources keep running, and the
+ * new daemon adopts them.
+ */
 async function replaceByKill(
   { lab, probe, holding }: ServingCluster,
   next: HbCommand,
@@ -202,7 +205,10 @@ async function replaceByKill(
   }
 }
 
-/** Stops and replaces each daemon in turn. It hands its resources over first. */
+/**
+ * Stops each daemon in turn and starts the `next` executable. A stopping daemon hands its resources
+ * over first.
+ */
 async function replaceByStop(
   { lab, probe, holding }: ServingCluster,
   next: HbCommand,

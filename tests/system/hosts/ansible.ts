@@ -71,13 +71,15 @@ bareHostScenario(
     const before = await processes();
     assertEquals((await play(deploy)).changed, []);
 
-    // Only n2 lacks this address, and n1 must not install the file either.
+    // Give n2 a heartbeat address that it does not have. Only n2 can detect the error, but n1 must
+    // not install the file either.
     await control.write(`${files}/cluster.toml`, config.replace(/(n2 = "[\d.]+)"/, '$19"'));
     const refused = await play(deploy, 2);
     assertStringIncludes(refused.output, "Cannot use address");
     assertEquals(await onBoth("cat /etc/hb/cluster.toml"), [config, config]);
 
-    // An interrupted run has left the new file on n2, which has not loaded it.
+    // Simulate an interrupted Ansible run, which left the new cluster.toml on n2 without reloading
+    // hb.
     const edited = config.replace("[cluster]", '[cluster]\ndeadtime = "7s"');
     await control.write(`${files}/cluster.toml`, edited);
     await n2.write("/etc/hb/cluster.toml", edited, 0o600);

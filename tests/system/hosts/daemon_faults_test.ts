@@ -10,11 +10,14 @@ const FILE = "/etc/hb/cluster.toml";
 const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
 /** With this deadtime, a restart leaves the resources running. */
 const CLUSTER = { deadtime: "3s" };
-/** Longer than the unit's stop timeouts, but shorter than the back-off of 30 s. */
+/**
+ * Milliseconds within which nginx must stop. It is longer than the systemd unit's stop timeouts,
+ * but shorter than the daemon's 30 s restart back-off after crashes.
+ */
 const NGINX_STOP_LIMIT = 15_000;
 
 hostScenario(
-  "a refused reload fails, and the daemon still survives a kill",
+  "systemctl reload fails if hb refuses the new file or executable, and the daemon can still restart after a kill",
   CLUSTER,
   async (hosts) => {
     const { n1, probe, holding } = hosts;
@@ -50,7 +53,10 @@ const override = (setting: string): string =>
   printf '[Service]\\n${setting}\\n' >/run/systemd/system/hb.service.d/test.conf &&
   systemctl daemon-reload`;
 
-/** Records enough recent crashes for the longest back-off. */
+/**
+ * A shell command that fakes a record of 20 recent daemon crashes, so that the next start waits for
+ * the longest back-off.
+ */
 const CRASH_LOOP =
   `echo "{\\"begun\\":$(cut -d. -f1 /proc/uptime)000,\\"count\\":20,\\"why\\":\\"bug\\"}" \
   >/run/hb/last-life`;

@@ -47,7 +47,8 @@ hostScenario("the last node keeps the service across a restart and a crash", {},
   const began = labNow();
   await n1.shell("systemctl restart hb");
   await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
-  // Wait longer than a lease, after which a node with a running peer would stop its resources.
+  // Wait longer than a lease, to show that n1 keeps its resources without acknowledgements while
+  // its peer is stopped.
   await pause(2500);
   await n2.shell("systemctl start hb");
   await awaitBothReportActive(hosts, "n1");

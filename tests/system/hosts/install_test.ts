@@ -6,7 +6,7 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 hostScenario(
-  "hb install is idempotent, its files work, and --uninstall is refused while hb runs",
+  "hb install is idempotent, the installed units, manuals and completions work, and --uninstall is refused while hb runs",
   {},
   async ({ n1 }) => {
     const again = await n1.hb("install");
@@ -80,14 +80,18 @@ hostScenario(
     await n1.shell("systemctl disable --now hb && hb install --uninstall");
     assertEquals(await ports(), "8080/tcp\n\n");
 
-    // The previous release opened the service instead of the port.
+    // Uninstalling must also remove the firewalld service `hb`, which the previous release opened
+    // instead of the port.
     await hosts.n2.shell(`set -e; firewall-cmd --reload; firewall-cmd --permanent --add-service=hb
       systemctl disable --now hb; hb install --uninstall`);
     assertNotMatch(await hosts.n2.shell("cat /etc/firewalld/zones/public.xml"), /"hb"|694/);
   },
 );
 
-/** Starts and stops hb@two without the variables that systemd omits before RHEL 8.7. */
+/**
+ * A script that starts and stops a second cluster, hb@two, without STATE_DIRECTORY and
+ * RUNTIME_DIRECTORY, which systemd does not set before RHEL 8.7.
+ */
 const SECOND_CLUSTER = `set -e
 sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\
   /etc/hb/cluster.toml >/etc/hb/two.toml

@@ -14,7 +14,10 @@ import {
 } from "../../support/lab/nmcli.ts";
 import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
 
-/** NetworkManager removes the addresses after 6 s without a carrier. */
+/**
+ * The duration of a simulated switch reboot, in milliseconds. It exceeds the 6 s without a carrier
+ * after which NetworkManager removes the addresses.
+ */
 const SWITCH_REBOOT = 8500;
 
 const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;

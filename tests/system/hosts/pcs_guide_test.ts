@@ -9,7 +9,7 @@ import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 
 bareHostScenario(
-  "pcs commands from host auth onwards create a web cluster that fails over",
+  "the pcs commands of Red Hat's guide, starting with pcs host auth, create a web cluster that fails over",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];

@@ -27,7 +27,8 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
     "/root/setup.sh",
     `pcs cluster setup shop n1 addr=${network}.1 n2 addr=${network}.2\n`,
   );
-  // Exit status 1 only requests a review of the interface name.
+  // Accept exit status 1 from `hb convert`, which here only means that the interface name should be
+  // reviewed.
   const file = await n1.shell("/root/hb convert /root/setup.sh 2>/dev/null || [ $? = 1 ]");
   await installCluster(lab.hosts, HB[0], file.replace("[cluster]\n", '$&deadtime = "3s"\n'));
   for (const host of lab.hosts) {

@@ -34,97 +34,107 @@ async function awaitStatus(host: BootedHost, pattern: RegExp): Promise<void> {
   await until(`the status matches ${pattern}`, WITHIN, matches, () => output, 2000);
 }
 
-bareHostScenario("the PostgreSQL guide loses no committed row", async (lab) => {
-  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  const power = await lab.powerSwitch(lab.hosts.map((host) => ({
-    name: host.name,
-    get isOff() {
-      return host.isOff;
-    },
-    crash: () => host.powerOff(),
-    powerOn: () => Promise.resolve(host.switchOn()),
-  })));
-  const [config = ""] = codeBlocks(GUIDE, "toml");
-  await enableSsh(lab.hosts);
-  await n2.shell(`sed -i '1i Subsystem sftp internal-sftp' /etc/ssh/sshd_config
+bareHostScenario(
+  "no committed row is lost in the switchovers, failovers and rejoins of the PostgreSQL guide",
+  async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const power = await lab.powerSwitch(lab.hosts.map((host) => ({
+      name: host.name,
+      get isOff() {
+        return host.isOff;
+      },
+      crash: () => host.powerOff(),
+      powerOn: () => Promise.resolve(host.switchOn()),
+    })));
+    const [config = ""] = codeBlocks(GUIDE, "toml");
+    await enableSsh(lab.hosts);
+    await n2.shell(`sed -i '1i Subsystem sftp internal-sftp' /etc/ssh/sshd_config
     systemctl restart ssh`);
-  await Promise.all(lab.hosts.map(async (host) => {
-    await host.copy(HB[0], "/root/hb", 0o755);
-    // The lab has disabled the server, which Debian's package enables and starts.
-    await host.shell(`set -e; update-rc.d -f postgresql remove; update-rc.d postgresql defaults
+    await Promise.all(lab.hosts.map(async (host) => {
+      await host.copy(HB[0], "/root/hb", 0o755);
+      // Enable and start PostgreSQL as Debian's package does, because the test hosts have it
+      // disabled.
+      await host.shell(`set -e; update-rc.d -f postgresql remove; update-rc.d postgresql defaults
       systemctl enable --now postgresql`);
-    await follow(host, configure);
-    await follow(host, `echo '${CLIENT_ACCESS}' >>$PGCONF/pg_hba.conf`);
-  }));
-  await follow(n1, createUser);
-  await follow(n1, "as_postgres psql -c 'create table written (number int primary key)'");
-  await follow(n2, copy);
-  const device = `agent = "command"\ncommand = ["${power.command}"]`;
-  await n1.write("/etc/hb/cluster.toml", config.replaceAll(/agent = "fence_.*\n.*/g, device));
-  await follow(n1, share);
-  for (const output of await Promise.all(lab.hosts.map((host) => follow(host, start)))) {
-    assertEquals(output.match(/warning: [^:]*/g), ["warning: No redundant link"]);
-  }
-  await awaitStatus(n1, /HS:sync/);
-  const isFirst = (await n1.shell("ip address")).includes(`${SERVICE_ADDRESS}/`);
-  const [first, second] = isFirst ? [n1, n2] : [n2, n1];
+      await follow(host, configure);
+      await follow(host, `echo '${CLIENT_ACCESS}' >>$PGCONF/pg_hba.conf`);
+    }));
+    await follow(n1, createUser);
+    await follow(n1, "as_postgres psql -c 'create table written (number int primary key)'");
+    await follow(n2, copy);
+    const device = `agent = "command"\ncommand = ["${power.command}"]`;
+    await n1.write("/etc/hb/cluster.toml", config.replaceAll(/agent = "fence_.*\n.*/g, device));
+    await follow(n1, share);
+    for (const output of await Promise.all(lab.hosts.map((host) => follow(host, start)))) {
+      assertEquals(output.match(/warning: [^:]*/g), ["warning: No redundant link"]);
+    }
+    await awaitStatus(n1, /HS:sync/);
+    const isFirst = (await n1.shell("ip address")).includes(`${SERVICE_ADDRESS}/`);
+    const [first, second] = isFirst ? [n1, n2] : [n2, n1];
 
-  const writer = new RowWriter(lab, 200);
-  async function assertServes(primary: BootedHost): Promise<void> {
-    const wanted = writer.committed.length + 10;
-    await until("the client commits", WITHIN, () => writer.committed.length >= wanted);
-    assertStringIncludes(await primary.shell("ip address"), `${SERVICE_ADDRESS}/`);
-    assertEquals(await writer.lost(), []);
-    console.log(`${primary.name} has all ${writer.committed.length} committed rows`);
-  }
-  async function rejoin(former: BootedHost, primary: BootedHost, step?: string): Promise<string> {
-    await awaitStatus(primary, new RegExp(`Former primary not rejoined: .* on ${former.name} `));
-    await follow(primary, checkpoint);
-    await follow(former, standby);
-    const output = await follow(former, step);
-    await follow(former, online);
-    await awaitStatus(primary, PROTECTED);
-    await assertServes(primary);
-    return output;
-  }
+    const writer = new RowWriter(lab, 200);
+    async function assertServes(primary: BootedHost): Promise<void> {
+      const wanted = writer.committed.length + 10;
+      await until("the client commits", WITHIN, () => writer.committed.length >= wanted);
+      assertStringIncludes(await primary.shell("ip address"), `${SERVICE_ADDRESS}/`);
+      assertEquals(await writer.lost(), []);
+      console.log(`${primary.name} has all ${writer.committed.length} committed rows`);
+    }
+    async function rejoin(former: BootedHost, primary: BootedHost, step?: string): Promise<string> {
+      await awaitStatus(primary, new RegExp(`Former primary not rejoined: .* on ${former.name} `));
+      await follow(primary, checkpoint);
+      await follow(former, standby);
+      const output = await follow(former, step);
+      await follow(former, online);
+      await awaitStatus(primary, PROTECTED);
+      await assertServes(primary);
+      return output;
+    }
 
-  try {
-    await assertServes(first);
-    console.log("planned switchover");
-    await follow(second, switchover);
-    await assertServes(second);
-    await rejoin(first, second, rewind);
+    try {
+      await assertServes(first);
+      console.log("planned switchover");
+      await follow(second, switchover);
+      await assertServes(second);
+      await rejoin(first, second, rewind);
 
-    console.log("the primary loses power with WAL that the standby has not received");
-    await follow(
-      second,
-      `kill -STOP $(as_postgres psql -Atc "select pid from pg_stat_replication")`,
-    );
-    await follow(second, "as_postgres psql -c 'set synchronous_commit=local; create table lost()'");
-    await second.powerOff();
-    await assertServes(first);
-    assertStringIncludes(await rejoin(second, first, rewind), "rewinding from last common");
-    assertEquals(await follow(second, `as_postgres psql -Atc "select to_regclass('lost')"`), "\n");
+      console.log("the primary loses power with WAL that the standby has not received");
+      await follow(
+        second,
+        `kill -STOP $(as_postgres psql -Atc "select pid from pg_stat_replication")`,
+      );
+      await follow(
+        second,
+        "as_postgres psql -c 'set synchronous_commit=local; create table lost()'",
+      );
+      await second.powerOff();
+      await assertServes(first);
+      assertStringIncludes(await rejoin(second, first, rewind), "rewinding from last common");
+      assertEquals(
+        await follow(second, `as_postgres psql -Atc "select to_regclass('lost')"`),
+        "\n",
+      );
 
-    console.log("the primary crashes without a standby");
-    await follow(first, switchover);
-    await assertServes(second);
-    await follow(second, "kill -QUIT $(head -1 $PGDATA/postmaster.pid)");
-    await awaitStatus(second, new RegExp(`Former primary locked: .* on ${second.name},`));
-    await awaitStatus(second, new RegExp(`Node: ${second.name}:(\\n {4}.*)*data-status.*LATEST`));
-    await awaitStatus(second, /data-status.*DISCONNECT/);
-    await follow(second, unlock);
-    await assertServes(second);
-    await rejoin(first, second, baseBackup);
+      console.log("the primary crashes without a standby");
+      await follow(first, switchover);
+      await assertServes(second);
+      await follow(second, "kill -QUIT $(head -1 $PGDATA/postmaster.pid)");
+      await awaitStatus(second, new RegExp(`Former primary locked: .* on ${second.name},`));
+      await awaitStatus(second, new RegExp(`Node: ${second.name}:(\\n {4}.*)*data-status.*LATEST`));
+      await awaitStatus(second, /data-status.*DISCONNECT/);
+      await follow(second, unlock);
+      await assertServes(second);
+      await rejoin(first, second, baseBackup);
 
-    console.log("the standby loses power, and rejoins by itself");
-    const lostAt = await first.powerOff();
-    await assertServes(second);
-    console.log(`ten more commits took ${Math.round(labNow() - lostAt)} ms`);
-    await awaitStatus(second, /Failover not possible/);
-    await awaitStatus(second, PROTECTED);
-    await assertServes(second);
-  } finally {
-    await writer.stop();
-  }
-});
+      console.log("the standby loses power, and rejoins by itself");
+      const lostAt = await first.powerOff();
+      await assertServes(second);
+      console.log(`ten more commits took ${Math.round(labNow() - lostAt)} ms`);
+      await awaitStatus(second, /Failover not possible/);
+      await awaitStatus(second, PROTECTED);
+      await assertServes(second);
+    } finally {
+      await writer.stop();
+    }
+  },
+);

@@ -12,7 +12,9 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
-/** The example's resources, on a port that nginx does not use. */
+/**
+ * The resources of config/haproxy.toml, moved to port 8080 so that they do not conflict with nginx.
+ */
 const BALANCERS = withLabNames(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))
   .replaceAll(":80", ":8080")
   .replace('agent = "systemd:haproxy"', "$&\nmigration_threshold = 1");
@@ -38,7 +40,7 @@ function outputOf(
 }
 
 bareHostScenario(
-  "the manual's set-up serves a client, and detects faults that systemd does not notice",
+  "a cluster set up as in the manual serves a client, and detects a blocked port, a broken nginx.conf and frozen services",
   async (lab) => {
     const steps = manualSetupSteps();
     const [, install, createKey, start, request] = codeBlocks(steps, "sh");
@@ -50,11 +52,13 @@ bareHostScenario(
     const curl = () => lab.runOnClient(`${request.trim()} --silent --noproxy '*' --max-time 10`);
 
     await Promise.all(lab.hosts.map(async (host) => {
-      // The lab has removed the runlevel links that the nginx package installs.
+      // Restore the SysV runlevel links that the nginx package installs, because the test hosts
+      // lack them.
       await host.shell(
         "update-rc.d -f nginx remove && update-rc.d nginx defaults",
       );
-      // The lab has opened the port that the manual's steps must open.
+      // Close the HTTP port, which is open on the test hosts, to check that the manual's steps open
+      // it.
       await host.shell("firewall-cmd --permanent --remove-service=http");
       await host.shell("firewall-cmd --permanent --add-port=8080/tcp && firewall-cmd --reload");
       await host.write("/etc/haproxy/haproxy.cfg", haproxyConfig(host.name));
@@ -71,7 +75,7 @@ bareHostScenario(
     await awaitBothReportActive({ n1, n2 }, "n1");
     assertEquals(await curl(), { code: 0, output: "n1\n" });
 
-    // Only permanent rules survive a reload, as after a reboot.
+    // Reload firewalld to drop its runtime rules, as a reboot would. Only permanent rules remain.
     await n2.shell("firewall-cmd --reload && hb move web n2");
     await awaitBothReportActive({ n1, n2 }, "n2");
     assertEquals(await curl(), { code: 0, output: "n2\n" });
@@ -96,7 +100,8 @@ bareHostScenario(
 
     console.log("nginx.conf is broken on the standby");
     await n1.shell("echo 'misspelled on;' >>/etc/nginx/nginx.conf");
-    // A configuration change repeats the preflight, which otherwise runs once a minute.
+    // Apply a configuration change to rerun the `nginx -t` preflight check now. Otherwise it runs
+    // once a minute.
     await n1.write("/root/cluster.toml", `${config}\n${BALANCERS}`, 0o600);
     await n1.shell("hb apply /root/cluster.toml");
     await outputOf(nagios, /^CLUSTER WARN: .*Node not ready: n1 would fail to start nginx/);
@@ -115,7 +120,8 @@ bareHostScenario(
     await outputOf(balancer, new RegExp(`^${survivor.name}$`));
     await outputOf(get("http://192.168.1.100/"), /^n2\n$/);
 
-    // Neither the moves nor the outages may look like a blocked port.
+    // Only the blocked port may have failed the external health check. The moves and frozen
+    // services must not have caused that message.
     const journals = await n1.journal() + await n2.journal();
     assertEquals(journals.match(/External health check failed/g)?.length, 1);
   },

@@ -14,7 +14,10 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=w
 echo "server { listen 443 ssl; ssl_certificate $PWD/tls-ca-bundle.pem; ssl_certificate_key $PWD/key;
   return 200; }" >/etc/nginx/conf.d/https.conf`;
 
-/** The preflight also needs a socket in the host's /run. */
+/**
+ * The resource's HTTPS health check and preflight command. The preflight calls systemctl to prove
+ * that it can reach a socket in the host's /run.
+ */
 const SERVICE = `check = { http = "https://127.0.0.1/" }
 preflight = ["sh", "-c", "nginx -t && systemctl show -p Version && touch /root/verified"]`;
 
@@ -24,7 +27,7 @@ until [ -e /root/disk ]; do sleep 0.1; done
 sleep 1000 & echo $! >/run/sbd.pid
 `;
 
-/** Kills the daemon, and waits for its successor. */
+/** Kills the daemon, and waits until systemd has restarted it. */
 async function crashDaemon(host: BootedHost): Promise<void> {
   const pid = () => host.shell("systemctl show -P MainPID hb");
   const killed = await pid();

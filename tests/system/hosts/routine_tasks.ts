@@ -1,4 +1,7 @@
-/** Deployment of a file, key rotation and restore. CI does not run it, because it is slow. */
+/**
+ * Tests routine tasks on booted hosts: deploying a cluster.toml, key rotation and restoring a
+ * backup. CI does not run it, because it is slow.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -9,13 +12,16 @@ import { withLabNames } from "./readme_steps.ts";
 import { enableSsh, runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
 import { bareHostScenario, printDowntime, serveHostName } from "./host_scenario.ts";
 
-/** Types Ctrl-C during the second round of a key rotation. */
+/**
+ * A shell command that runs `hb key rotate` and types Ctrl-C when n2 is about to sign with the new
+ * key.
+ */
 const INTERRUPT =
   `(until grep -qs '] n2: sign with' /tmp/screen; do sleep 0.02; done; printf '\\003') |
   SHELL=/bin/sh timeout 100 script -qfec 'hb key rotate --yes' /tmp/screen`;
 
 bareHostScenario(
-  "a deployed example survives key rotations and is restored from a backup",
+  "a cluster deployed from minimal.toml keeps serving during key rotations, and can be restored from a backup",
   async (lab) => {
     const [n1, n2, workstation] = lab.hosts as [BootedHost, BootedHost, BootedHost];
     const nodes = [n1, n2];

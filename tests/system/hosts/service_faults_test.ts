@@ -17,69 +17,74 @@ const CLUSTER = { deadtime: "3s", initdead: "6s", groups: [GROUP] };
 
 const mainPid = (host: BootedHost) => host.shell("systemctl show -p MainPID --value nginx");
 
-hostScenario("nginx recovers from its faults without a cleanup", CLUSTER, async (hosts) => {
-  const { n1, n2, probe, holding } = hosts;
-  const serves = (...names: readonly string[]) => {
-    const before = probe.last;
-    const isServed = () => probe.last !== before && names.includes(probe.last?.from ?? "");
-    return until(`${names.join(" or ")} serves`, EVENTUALLY, isServed);
-  };
-  const reports = (pattern: RegExp) =>
-    until(
-      `the status matches ${pattern}`,
+hostScenario(
+  "nginx recovers from failed health checks, failed starts and a misspelled unit name without hb cleanup",
+  CLUSTER,
+  async (hosts) => {
+    const { n1, n2, probe, holding } = hosts;
+    const serves = (...names: readonly string[]) => {
+      const before = probe.last;
+      const isServed = () => probe.last !== before && names.includes(probe.last?.from ?? "");
+      return until(`${names.join(" or ")} serves`, EVENTUALLY, isServed);
+    };
+    const reports = (pattern: RegExp) =>
+      until(
+        `the status matches ${pattern}`,
+        EVENTUALLY,
+        async () => pattern.test((await n1.hb("status", "--nagios")).output),
+        () => n1.diagnostics(),
+        250,
+      );
+    const apply = (edit: string) =>
+      n1.shell(
+        `umask 077; sed '${edit}' /etc/hb/cluster.toml >/root/new.toml; hb apply /root/new.toml`,
+      );
+    const badGateway = (host: BootedHost) =>
+      host.shell(
+        `sed -i 's/return 200 .*"/return 502/' ${SITE}; systemctl try-reload-or-restart nginx`,
+      );
+
+    console.log("the active node returns 502");
+    await badGateway(n1);
+    await serves("n2");
+
+    console.log("both nodes return 502");
+    await badGateway(n2);
+    await reports(/CRIT: .*of web-service on n1: HTTP status 502.* keeps running/);
+    const pid = await mainPid(n1);
+    await serveHostName(n1);
+    await n1.shell("systemctl reload nginx");
+    await serves("n1");
+    assertEquals(await mainPid(n1), pid);
+
+    console.log("nginx cannot start on any node, and one node is repaired");
+    for (const host of [n1, n2]) await host.write(SITE, "misspelled on;\n");
+    await n1.shell("systemctl stop nginx");
+    await reports(/CRIT: .*cannot run anywhere.*next attempt at/);
+    await serveHostName(n1);
+    await serves("n1");
+    await serveHostName(n2);
+
+    console.log("a misspelled unit is corrected");
+    await apply("s/systemd:nginx/systemd:ngnix/; s/^auto_failback.*/&\\nretry_failed = false/");
+    await reports(/CRIT: .*cannot run anywhere/);
+    await apply("s/systemd:ngnix/systemd:nginx/");
+    await serves("n1", "n2");
+    await reports(/^CLUSTER OK/);
+
+    console.log("both resources are renamed");
+    const pids = await Promise.all([n1, n2].map(mainPid));
+    await apply("s/web-service/nginx-service/g; s/web-vip/site-vip/g");
+    await until(
+      "the new names are adopted",
       EVENTUALLY,
-      async () => pattern.test((await n1.hb("status", "--nagios")).output),
-      () => n1.diagnostics(),
-      250,
+      async () =>
+        (await n1.journal() + await n2.journal()).match(/Resource renamed/g)?.length === 2,
     );
-  const apply = (edit: string) =>
-    n1.shell(
-      `umask 077; sed '${edit}' /etc/hb/cluster.toml >/root/new.toml; hb apply /root/new.toml`,
-    );
-  const badGateway = (host: BootedHost) =>
-    host.shell(
-      `sed -i 's/return 200 .*"/return 502/' ${SITE}; systemctl try-reload-or-restart nginx`,
-    );
-
-  console.log("the active node returns 502");
-  await badGateway(n1);
-  await serves("n2");
-
-  console.log("both nodes return 502");
-  await badGateway(n2);
-  await reports(/CRIT: .*of web-service on n1: HTTP status 502.* keeps running/);
-  const pid = await mainPid(n1);
-  await serveHostName(n1);
-  await n1.shell("systemctl reload nginx");
-  await serves("n1");
-  assertEquals(await mainPid(n1), pid);
-
-  console.log("nginx cannot start on any node, and one node is repaired");
-  for (const host of [n1, n2]) await host.write(SITE, "misspelled on;\n");
-  await n1.shell("systemctl stop nginx");
-  await reports(/CRIT: .*cannot run anywhere.*next attempt at/);
-  await serveHostName(n1);
-  await serves("n1");
-  await serveHostName(n2);
-
-  console.log("a misspelled unit is corrected");
-  await apply("s/systemd:nginx/systemd:ngnix/; s/^auto_failback.*/&\\nretry_failed = false/");
-  await reports(/CRIT: .*cannot run anywhere/);
-  await apply("s/systemd:ngnix/systemd:nginx/");
-  await serves("n1", "n2");
-  await reports(/^CLUSTER OK/);
-
-  console.log("both resources are renamed");
-  const pids = await Promise.all([n1, n2].map(mainPid));
-  await apply("s/web-service/nginx-service/g; s/web-vip/site-vip/g");
-  await until(
-    "the new names are adopted",
-    EVENTUALLY,
-    async () => (await n1.journal() + await n2.journal()).match(/Resource renamed/g)?.length === 2,
-  );
-  await reports(/^CLUSTER OK/);
-  assertEquals(await Promise.all([n1, n2].map(mainPid)), pids);
-  assertMatch((await n1.hb("move", GROUP_NAME)).output, /runs on/);
-  await serves(pids[0] === "0\n" ? "n1" : "n2");
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
-});
+    await reports(/^CLUSTER OK/);
+    assertEquals(await Promise.all([n1, n2].map(mainPid)), pids);
+    assertMatch((await n1.hb("move", GROUP_NAME)).output, /runs on/);
+    await serves(pids[0] === "0\n" ? "n1" : "n2");
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);

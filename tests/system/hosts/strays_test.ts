@@ -10,13 +10,14 @@ import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
 
 hostScenario(
-  "stray copies cause warnings, and a move restarts the stray service",
+  "a service, socket or virtual IP started manually on the standby causes a warning, and a move there restarts the service",
   {},
   async (hosts) => {
     const { n1, n2, probe } = hosts;
     const monitoring = async (): Promise<string> => (await n1.hb("status", "--nagios")).output;
     await n2.write("/etc/systemd/system/nginx.socket", SOCKET);
-    // The lab has no links for init scripts, so systemctl could not enable the init script as well.
+    // Remove the init script first. The test hosts lack SysV runlevel links, so `systemctl enable`
+    // would fail on it.
     await n2.shell("rm /etc/init.d/nginx && systemctl enable --now nginx.socket nginx.service");
     await n2.shell(`ip link add stray type veth && ip address add ${SERVICE_ADDRESS}/32 dev stray`);
     const checked = (await n2.hb("check")).output;

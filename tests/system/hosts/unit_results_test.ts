@@ -28,7 +28,7 @@ const runs = async (host: BootedHost, mark: number): Promise<boolean> =>
   (await host.run("pgrep", "-f", `^[a-z/]+ ${mark}$`)).code === 0;
 
 hostScenario(
-  "a unit gets its own timeouts, and fails over if it cannot start",
+  "a slow systemd unit gets its own stop timeout, and a unit that cannot start returns to its previous node",
   {},
   async ({ n1, n2 }) => {
     await n1.shell("mkdir -p /opt && cp /bin/sleep /opt/app");

@@ -96,17 +96,22 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
   });
   for (const unit of ["plain", "plain-alias", "oneshot", "mnt.mount"]) {
     const isRestarted = unit !== "mnt.mount";
-    await t.step(`a start ${isRestarted ? "restarts" : "adopts"} a stray ${unit}`, async () => {
-      const invocation = () => host.shell(`systemctl show --property=InvocationID ${unit}`);
-      const before = monotonicNow();
-      await host.shell(`systemctl start ${unit}`);
-      const stray = await invocation();
-      assertEquals((await runAction(host, unit, "start", before)).verdict, "done");
-      assertEquals(await invocation(), stray, "a copy from this sequence of starts is adopted");
-      await expect(unit, "start", "done");
-      (isRestarted ? assertNotEquals : assertEquals)(await invocation(), stray);
-      await expect(unit, "stop", "done");
-    });
+    await t.step(
+      `a start ${
+        isRestarted ? "restarts" : "adopts"
+      } ${unit} if it was already started outside the cluster`,
+      async () => {
+        const invocation = () => host.shell(`systemctl show --property=InvocationID ${unit}`);
+        const before = monotonicNow();
+        await host.shell(`systemctl start ${unit}`);
+        const stray = await invocation();
+        assertEquals((await runAction(host, unit, "start", before)).verdict, "done");
+        assertEquals(await invocation(), stray, "a copy from this sequence of starts is adopted");
+        await expect(unit, "start", "done");
+        (isRestarted ? assertNotEquals : assertEquals)(await invocation(), stray);
+        await expect(unit, "stop", "done");
+      },
+    );
   }
   await t.step(
     "a stop with KillMode=process leaves the unit's other processes running",

@@ -1,6 +1,7 @@
 /**
- * `deno task package-test [EXECUTABLE]`: installs, upgrades and removes both packages on booted
- * hosts under a client. EXECUTABLE is the last release. CI runs only tests/system/hosts/package_test.ts.
+ * `deno task package-test [EXECUTABLE]` installs, upgrades and removes the RPM and the deb on
+ * booted hosts while a client sends requests. EXECUTABLE is the last release. CI runs only
+ * tests/system/hosts/package_test.ts.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
@@ -63,7 +64,8 @@ for (const manager of [RPM, DEB]) {
         assertEquals(probe.firstFrom("n2", began), null);
       };
 
-      // The first package replaces the release, and the second is an upgrade.
+      // The first package replaces the standalone executable of the last release, and the second
+      // package upgrades the first.
       for (const release of [1, 2]) {
         await uploadPackage(n1, manager, release);
         await runCleanly(n1, manager.install);
@@ -75,7 +77,8 @@ for (const manager of [RPM, DEB]) {
       await assertInstallDefersToPackage(n1);
       assertEquals(await n1.shell(manager.verify), "");
 
-      // A downgrade with an invalid configuration leaves that daemon running.
+      // Downgrade while cluster.toml is invalid. The reload of hb.service must fail and leave its
+      // daemon running, while hb@two is reloaded.
       await uploadPackage(n1, manager, 1);
       await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
       const output = await n1.shell(manager.install);
@@ -94,7 +97,8 @@ for (const manager of [RPM, DEB]) {
         assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
       }
 
-      // The script imitates a build that does not support rolling upgrades.
+      // Replace hb with a script that imitates a build without rolling upgrade support. The package
+      // must refuse to install over it.
       await uploadPackage(n2, manager, 1);
       await n2.shell("rm /usr/local/bin/hb");
       await n2.write("/usr/local/bin/hb", "#!/bin/sh\necho 'hb 0.1.0 (0f512df)'\n", 0o755);
@@ -123,7 +127,10 @@ async function assertFitsRhel8(host: BootedHost): Promise<void> {
   assertEquals(features, ["CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix"]);
 }
 
-/** Builds the committed sources, copies the results to the hosts, and deletes the clone. */
+/**
+ * Builds hb from a fresh git clone, copies the packages and the executable to the hosts, and
+ * deletes the clone.
+ */
 function uploadFromClone([n1, n2]: Pair): Promise<void> {
   return inTemporaryDirectory(async (clone) => {
     await runOrThrow(["git", "clone", "--quiet", "--depth=1", `file://${ROOT}`, clone]);
@@ -144,46 +151,49 @@ function uploadFromClone([n1, n2]: Pair): Promise<void> {
   });
 }
 
-bareHostScenario("the packages and the executable from a fresh clone fail over", async (lab) => {
-  const [n1, n2] = lab.hosts as Pair;
-  await uploadFromClone([n1, n2]);
-  await assertFitsRhel8(n1);
-  const keys = await n1.shell("/root/hb keygen");
-  const groups = [{
-    name: GROUP_NAME,
-    address: SERVICE_ADDRESS,
-    agent: "systemd:nginx",
-    prefer: ["n1"],
-  }];
-  const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
-  for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
-    await runCleanly(host, manager.install);
-    await host.shell("cmp /root/hb /usr/bin/hb && test -s /etc/hb/cluster.toml");
-    const idle = "systemctl is-active hb; systemctl is-enabled hb; firewall-cmd --list-ports";
-    assertEquals(await host.shell(idle), "inactive\ndisabled\n\n");
-    await serveHostName(host);
-    await host.write("/etc/hb/keys", keys, 0o600);
-    await host.write("/etc/hb/cluster.toml", file, 0o640);
-    assertMatch(await host.shell("hb install"), /^opened: firewalld: 694/m);
-  }
-  const probe = lab.probe(SERVICE_ADDRESS);
-  for (const host of [n1, n2]) {
-    await host.shell("systemctl enable --now hb");
-    await assertRunsPackage(host);
-  }
-  await serves(probe, "n1");
+bareHostScenario(
+  "a cluster installed from the packages and executable of a fresh git clone fails over",
+  async (lab) => {
+    const [n1, n2] = lab.hosts as Pair;
+    await uploadFromClone([n1, n2]);
+    await assertFitsRhel8(n1);
+    const keys = await n1.shell("/root/hb keygen");
+    const groups = [{
+      name: GROUP_NAME,
+      address: SERVICE_ADDRESS,
+      agent: "systemd:nginx",
+      prefer: ["n1"],
+    }];
+    const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
+    for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
+      await runCleanly(host, manager.install);
+      await host.shell("cmp /root/hb /usr/bin/hb && test -s /etc/hb/cluster.toml");
+      const idle = "systemctl is-active hb; systemctl is-enabled hb; firewall-cmd --list-ports";
+      assertEquals(await host.shell(idle), "inactive\ndisabled\n\n");
+      await serveHostName(host);
+      await host.write("/etc/hb/keys", keys, 0o600);
+      await host.write("/etc/hb/cluster.toml", file, 0o640);
+      assertMatch(await host.shell("hb install"), /^opened: firewalld: 694/m);
+    }
+    const probe = lab.probe(SERVICE_ADDRESS);
+    for (const host of [n1, n2]) {
+      await host.shell("systemctl enable --now hb");
+      await assertRunsPackage(host);
+    }
+    await serves(probe, "n1");
 
-  // n2 switches from the package to the standalone executable. A later purge must not delete its
-  // configuration.
-  await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
-  await n2.shell("systemctl enable --now hb");
-  await awaitBothReportActive({ n1, n2 }, "n1");
-  await n1.powerOff();
-  await serves(probe, "n2");
+    // n2 switches from the package to the standalone executable. A later purge must not delete its
+    // configuration.
+    await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
+    await n2.shell("systemctl enable --now hb");
+    await awaitBothReportActive({ n1, n2 }, "n1");
+    await n1.powerOff();
+    await serves(probe, "n2");
 
-  await n1.powerOn();
-  await assertRunsPackage(n1);
-  await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
-  await n2.powerOff();
-  await serves(probe, "n1");
-});
+    await n1.powerOn();
+    await assertRunsPackage(n1);
+    await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.powerOff();
+    await serves(probe, "n1");
+  },
+);

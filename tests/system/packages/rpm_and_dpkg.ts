@@ -18,12 +18,15 @@ export interface PackageManager {
 
 export const PACKAGE_PATH = "/root/package";
 
-/** Only Debian 12's rpm has this option, and it warns without it. */
+/**
+ * Expands to `--force-debian` if rpm supports it. Only Debian 12's rpm has that option, and it
+ * prints a warning without it.
+ */
 const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
 
 /**
- * The hosts run Debian, so rpm's database lacks the dependencies. The scriptlets get no network, as
- * with the unshare plugin of rpm 4.20.
+ * The rpm commands. They use `--nodeps` because the hosts run Debian, so rpm's database lacks the
+ * dependencies. The scriptlets run without a network, as with the unshare plugin of rpm 4.20.
  */
 export const RPM: PackageManager = {
   name: "rpm",
@@ -33,7 +36,10 @@ export const RPM: PackageManager = {
   verify: "rpm --verify --nodeps hb",
 };
 
-/** Minimal images exclude the documentation, and man-db's trigger is slow. */
+/**
+ * The dpkg commands. `--path-include` installs the documentation that minimal images exclude, and
+ * `--no-triggers` skips man-db's slow trigger.
+ */
 export const DEB: PackageManager = {
   name: "deb",
   build: buildDeb,
@@ -60,7 +66,10 @@ export function uploadPackage(
   });
 }
 
-/** rpm can exit with status 0 after a script has failed, so this also checks the output. */
+/**
+ * Runs a package manager command and asserts that it prints no warning or error, because rpm can
+ * exit with status 0 after a scriptlet has failed.
+ */
 export async function runCleanly(host: BootedHost, command: string): Promise<void> {
   assertNotMatch(await host.shell(command), /^(warning|error|Cannot)|failed/im);
 }

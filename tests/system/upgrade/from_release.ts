@@ -148,7 +148,8 @@ function fromRelease(
       const admin = new Administrator(hosts);
       await admin.verify();
       const pid = await nginxPid(n1);
-      // With the client's priority, nginx also responds in time on a busy machine.
+      // Give nginx the same real-time priority as the test client, so that it responds in time on a
+      // busy machine.
       await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
       const client = lab.probe(SERVICE_ADDRESS);
       await until("the client gets a response", EVENTUALLY, () => client.last !== null);
@@ -172,7 +173,7 @@ function fromRelease(
 }
 
 fromRelease(
-  "an upgrade, a downgrade and a second upgrade keep every change",
+  "configuration changes survive an upgrade, a downgrade and a second upgrade",
   async (admin, hosts) => {
     const [n1, n2, n3] = hosts;
     await admin.apply(n2);
@@ -187,7 +188,7 @@ fromRelease(
 
 for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
   fromRelease(
-    `a node that missed hb apply returns with the ${version} version`,
+    `a node that was offline during hb apply receives the change when it returns with the ${version} version`,
     async (admin, hosts) => {
       const [n1, n2, n3] = hosts;
       await admin.stop(n3);
@@ -201,28 +202,32 @@ for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
   );
 }
 
-fromRelease("with mixed versions, a command works or names the old node", async (admin, hosts) => {
-  const [n1, n2, n3] = hosts;
-  const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
-  await admin.replace(NEW, n1, n2);
-  await showMixedVersions(hosts, true);
+fromRelease(
+  "with mixed versions, a command either works or fails with an error that names the node with the old version",
+  async (admin, hosts) => {
+    const [n1, n2, n3] = hosts;
+    const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
+    await admin.replace(NEW, n1, n2);
+    await showMixedVersions(hosts, true);
 
-  const ban = await n1.hb("ban", GROUP_NAME, "n2");
-  assert(ban.code !== 0, ban.output);
-  assertMatch(ban.output, namesOldNode);
-  const change = await admin.ledger.set(n2);
-  if (change.code !== 0) assertMatch(change.output, namesOldNode);
-  await admin.verify();
-  await admin.ledger.set(n3, "--timeout", "10s");
-  await admin.verify();
-  assertEquals(admin.ledger.markers("unknown"), []);
+    const ban = await n1.hb("ban", GROUP_NAME, "n2");
+    assert(ban.code !== 0, ban.output);
+    assertMatch(ban.output, namesOldNode);
+    const change = await admin.ledger.set(n2);
+    if (change.code !== 0) assertMatch(change.output, namesOldNode);
+    await admin.verify();
+    await admin.ledger.set(n3, "--timeout", "10s");
+    await admin.verify();
+    assertEquals(admin.ledger.markers("unknown"), []);
 
-  await admin.replace(NEW, n3);
-  await showMixedVersions(hosts, false);
-  await admin.apply(n2);
-  await n1.shell(`hb ban ${GROUP_NAME} n2`);
-  assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
-}, "0.1.0");
+    await admin.replace(NEW, n3);
+    await showMixedVersions(hosts, false);
+    await admin.apply(n2);
+    await n1.shell(`hb ban ${GROUP_NAME} n2`);
+    assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
+  },
+  "0.1.0",
+);
 
 const JOB = `[[resource]]
 name = "job"
@@ -265,7 +270,7 @@ fromRelease(
 );
 
 fromRelease(
-  "bans, maintenance and both histories survive an upgrade and a downgrade",
+  "bans, maintenance mode, the event history and the configuration history survive an upgrade and a downgrade",
   async (admin, hosts) => {
     const [n1, n2, n3] = hosts;
     await admin.apply(n2);
@@ -283,7 +288,8 @@ fromRelease(
     for (const executable of [NEW, OLD]) {
       await admin.replace(executable, n2);
       await assertKept();
-      // Each version must accept the other's acknowledgement.
+      // Change the settings on both nodes, because each hb version must accept the other version's
+      // acknowledgement of a change.
       for (const host of [n1, n2]) {
         await host.shell(`hb clear ${GROUP_NAME} && hb ban ${GROUP_NAME} n2`);
         await host.shell("hb maintenance off && hb maintenance on");

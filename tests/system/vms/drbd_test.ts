@@ -1,4 +1,7 @@
-/** mariadb-drbd.toml with the DRBD 8.4 module, its handlers and MariaDB loses no committed row. */
+/**
+ * Tests config/mariadb-drbd.toml with the real DRBD 8.4 module, its fence handlers and MariaDB. No
+ * committed row may be lost.
+ */
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
@@ -17,7 +20,7 @@ keepalive = "6s"
 deadtime = "30s"
 initdead = "5m"`;
 
-/** The fencing options come from the example's comment. */
+/** Returns a drbd.conf whose fencing options are copied from the comment in mariadb-drbd.toml. */
 const drbdConf = (config: string): string =>
   `global { usage-count no; }
 resource mysql {
@@ -81,7 +84,10 @@ const reaches = (
 ): Promise<unknown> =>
   until(what, EVENTUALLY, async () => holds(await snapshotOf(guest)), () => "", 4000);
 
-/** Returns the primary and the secondary. */
+/**
+ * Sets up DRBD, MariaDB and hb, and starts a client that inserts rows. Returns the DRBD primary and
+ * secondary.
+ */
 async function startCluster(lab: VmLab): Promise<readonly [Guest, Guest]> {
   const [node1, node2] = [lab.guest(1), lab.guest(2)];
   const config = (await readExampleConfig("mariadb-drbd"))
@@ -102,35 +108,44 @@ async function startCluster(lab: VmLab): Promise<readonly [Guest, Guest]> {
 
 const GUESTS = { guests: ["node1", "node2", "witness"] };
 
-scenario("mariadb-drbd.toml survives a power failure", GUESTS, async (lab) => {
-  const [primary, secondary] = await startCluster(lab);
-  await primary.powerOff();
-  await servesAllRows(lab, secondary);
-  // The kernel called the handler during the promotion.
-  await secondary.sh("dmesg | grep 'fence-peer helper returned 7'");
-  assertEquals((await snapshotOf(secondary)).bans?.[0]?.nodes.join(), secondary.name);
-  assertNotMatch(await secondary.sh("hb check"), /DRBD/);
-});
+scenario(
+  "with mariadb-drbd.toml, no committed row is lost if the primary loses power",
+  GUESTS,
+  async (lab) => {
+    const [primary, secondary] = await startCluster(lab);
+    await primary.powerOff();
+    await servesAllRows(lab, secondary);
+    // DRBD must have called the fence-peer handler during the promotion. Status 7 means that the peer
+    // was fenced.
+    await secondary.sh("dmesg | grep 'fence-peer helper returned 7'");
+    assertEquals((await snapshotOf(secondary)).bans?.[0]?.nodes.join(), secondary.name);
+    assertNotMatch(await secondary.sh("hb check"), /DRBD/);
+  },
+);
 
-scenario("mariadb-drbd.toml does not promote an outdated replica", GUESTS, async (lab) => {
-  const [primary, outdated] = await startCluster(lab);
-  await outdated.link("eth1", "down");
-  await servesAllRows(lab, primary);
-  assertEquals((await snapshotOf(outdated)).bans?.map(({ id }) => id), [BAN]);
+scenario(
+  "with mariadb-drbd.toml, an outdated replica is not promoted if the primary loses power",
+  GUESTS,
+  async (lab) => {
+    const [primary, outdated] = await startCluster(lab);
+    await outdated.link("eth1", "down");
+    await servesAllRows(lab, primary);
+    assertEquals((await snapshotOf(outdated)).bans?.map(({ id }) => id), [BAN]);
 
-  await outdated.sh("dmesg --clear");
-  await primary.powerOff();
-  await reaches(
-    outdated,
-    "the primary is fenced",
-    ({ nodes }) => nodes.some((node) => node.stopEvidence === "fenced"),
-  );
-  await primary.powerOn();
-  await servesAllRows(lab, primary);
-  assertNotMatch(await outdated.sh("dmesg"), / role\( Secondary -> Primary|fence-peer/);
+    await outdated.sh("dmesg --clear");
+    await primary.powerOff();
+    await reaches(
+      outdated,
+      "the primary is fenced",
+      ({ nodes }) => nodes.some((node) => node.stopEvidence === "fenced"),
+    );
+    await primary.powerOn();
+    await servesAllRows(lab, primary);
+    assertNotMatch(await outdated.sh("dmesg"), / role\( Secondary -> Primary|fence-peer/);
 
-  await outdated.link("eth1", "up");
-  await outdated.until("grep ds:UpToDate/UpToDate /proc/drbd");
-  await reaches(primary, "the ban is lifted", ({ bans }) => bans === undefined);
-  await servesAllRows(lab, primary);
-});
+    await outdated.link("eth1", "up");
+    await outdated.until("grep ds:UpToDate/UpToDate /proc/drbd");
+    await reaches(primary, "the ban is lifted", ({ bans }) => bans === undefined);
+    await servesAllRows(lab, primary);
+  },
+);

@@ -17,19 +17,23 @@ const FILES = {
   authkeys: "auth 1\n1 sha1 secret-of-the-lab\n",
 };
 
-scenario("heartbeat.toml survives a power failure", {}, async (lab) => {
-  const [node1, node2] = [lab.guest(1), lab.guest(2)];
-  await nameWebPages(lab.guests);
-  for (const [name, text] of Object.entries(FILES)) {
-    for (const guest of lab.guests) await guest.write(`/etc/ha.d/${name}`, text, "600");
-  }
-  await node1.sh("systemctl start heartbeat");
-  await installHb([node2], await readExampleConfig("heartbeat"));
-  await awaitServingGuest(lab, [node1]);
-  await startHb([node2]);
-  await node1.until("cl_status nodestatus node2 | grep -x active");
-  await node2.until("curl -fs localhost:7694/health");
-  assertEquals(await node2.hasAddress(VIP), false);
-  await node1.powerOff();
-  await awaitServingGuest(lab, [node2]);
-});
+scenario(
+  "with heartbeat.toml, hb takes over if the node that runs Heartbeat 3 loses power",
+  {},
+  async (lab) => {
+    const [node1, node2] = [lab.guest(1), lab.guest(2)];
+    await nameWebPages(lab.guests);
+    for (const [name, text] of Object.entries(FILES)) {
+      for (const guest of lab.guests) await guest.write(`/etc/ha.d/${name}`, text, "600");
+    }
+    await node1.sh("systemctl start heartbeat");
+    await installHb([node2], await readExampleConfig("heartbeat"));
+    await awaitServingGuest(lab, [node1]);
+    await startHb([node2]);
+    await node1.until("cl_status nodestatus node2 | grep -x active");
+    await node2.until("curl -fs localhost:7694/health");
+    assertEquals(await node2.hasAddress(VIP), false);
+    await node1.powerOff();
+    await awaitServingGuest(lab, [node2]);
+  },
+);

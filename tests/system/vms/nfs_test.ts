@@ -25,7 +25,7 @@ async function awaitWrites(client: Guest): Promise<void> {
   assertEquals(await client.sh("cat errors"), "");
 }
 
-scenario("nfs.toml keeps locks and acknowledged writes in a power failure", {
+scenario("with nfs.toml, locks and acknowledged writes survive if the active node loses power", {
   guests: ["node1", "node2", "client"],
 }, async (lab) => {
   const [active, standby, client] = [lab.guest(1), lab.guest(2), lab.guest(3)];

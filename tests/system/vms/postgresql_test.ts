@@ -23,7 +23,7 @@ const copyFrom = (host: string): string =>
   `cd /; mv ${PGDATA} $(mktemp -d)
   runuser -u postgres -- pg_basebackup -h ${host} -U replication -c fast -D ${PGDATA}`;
 
-scenario("postgresql.toml keeps acknowledged commits in a power failure", {
+scenario("with postgresql.toml, no acknowledged commit is lost if the primary loses power", {
   guests: ["node1", "node2", "node3"],
 }, async (lab) => {
   const primary = lab.guest(1);
@@ -48,12 +48,13 @@ scenario("postgresql.toml keeps acknowledged commits in a power failure", {
   const [synchronous, lagging] = [await awaitStandby("sync"), await awaitStandby("async")];
   await synchronous.until("curl -s localhost:7694/api/v1/status | grep -q HS:sync");
 
-  // The other standby misses some commits, so promoting it would lose them.
+  // Make the asynchronous standby miss some commits, so that promoting it would lose them.
   await lagging.sh(`nft add table lag
     nft 'add chain lag incoming { type filter hook input priority 0; }'
     nft add rule lag incoming ip saddr ${VIP} drop`);
   await client.awaitCommits();
-  // The agent does not sync its lock file, and the promotion was only seconds ago.
+  // Sync the pgsql agent's lock file so that it survives the power failure. The agent does not sync
+  // it, and created it only seconds ago.
   await primary.sh("sync /var/lib/pgsql/tmp/PGSQL.lock");
   await primary.powerOff();
   await lagging.sh("nft delete table lag");

@@ -1,4 +1,4 @@
-/** The distribution's sbd and fence_sbd, without Corosync. */
+/** Tests SBD fencing with the distribution's sbd and fence_sbd, without Corosync. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
 import {
@@ -22,7 +22,7 @@ async function links(guest: Guest, state: "up" | "down"): Promise<void> {
 }
 
 scenario(
-  "sbd.toml fences only a node that runs sbd, and survives a power failure",
+  "with sbd.toml, a node is fenced only if it runs sbd, and the service fails over after a power failure",
   {},
   async (lab) => {
     await nameWebPages(lab.guests);

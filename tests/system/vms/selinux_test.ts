@@ -23,30 +23,34 @@ const IS_READY = `import json, sys
 nodes = [node["readiness"] for node in json.load(sys.stdin)["snapshot"]["nodes"]]
 assert all(node["verified"] and not node["failed"] for node in nodes), nodes`;
 
-scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
-  kernelOptions: "security=selinux noautorelabel",
-}, async (lab) => {
-  await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE)));
-  await nameWebPages(lab.guests);
-  await installHb(lab.guests, await readExampleConfig("cluster") + ALERT);
-  await startHb(lab.guests);
-  const active = await awaitServingGuest(lab, lab.guests);
-  const standby = lab.guest(3 - active.number);
-  // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong label.
-  await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
-  assertNotMatch(
-    await standby.sh("ls /run; journalctl -u hb"),
-    /nginx\.pid|Preflight not isolated/,
-  );
-  await active.powerOff();
-  await awaitServingGuest(lab, [standby]);
-  await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);
+scenario(
+  "with cluster.toml and SELinux enforcing, the service fails over and a mail alert is sent",
+  {
+    kernelOptions: "security=selinux noautorelabel",
+  },
+  async (lab) => {
+    await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE)));
+    await nameWebPages(lab.guests);
+    await installHb(lab.guests, await readExampleConfig("cluster") + ALERT);
+    await startHb(lab.guests);
+    const active = await awaitServingGuest(lab, lab.guests);
+    const standby = lab.guest(3 - active.number);
+    // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong label.
+    await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
+    assertNotMatch(
+      await standby.sh("ls /run; journalctl -u hb"),
+      /nginx\.pid|Preflight not isolated/,
+    );
+    await active.powerOff();
+    await awaitServingGuest(lab, [standby]);
+    await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);
 
-  assertEquals(await standby.sh("getenforce"), "Enforcing");
-  assertMatch(await standby.sh("ps -o label= -C hb"), /:initrc_t:/);
-  assertMatch(await standby.sh("ps -o label= -C nginx"), /:httpd_t:/);
-  assertNotMatch(
-    await standby.sh("cat /var/log/audit/audit.log"),
-    /denied .*scontext=\S+:initrc_t:/,
-  );
-});
+    assertEquals(await standby.sh("getenforce"), "Enforcing");
+    assertMatch(await standby.sh("ps -o label= -C hb"), /:initrc_t:/);
+    assertMatch(await standby.sh("ps -o label= -C nginx"), /:httpd_t:/);
+    assertNotMatch(
+      await standby.sh("cat /var/log/audit/audit.log"),
+      /denied .*scontext=\S+:initrc_t:/,
+    );
+  },
+);

@@ -45,13 +45,17 @@ async function powerOffDatabase(active: Guest, client: PostgresqlClient): Promis
   await client.assertNothingLost();
 }
 
-scenario("three-nodes.toml survives a power failure", THREE_NODES, async (lab) => {
-  const client = await startExample(lab, "three-nodes");
-  await awaitServingGuest(lab, [lab.guest(1)]);
-  await powerOffDatabase(lab.guest(2), client);
-  assert(await lab.guest(3).hasAddress(DATABASE));
-  await awaitServingGuest(lab, [lab.guest(1)]);
-});
+scenario(
+  "with three-nodes.toml, the database fails over without losing a commit if its node loses power",
+  THREE_NODES,
+  async (lab) => {
+    const client = await startExample(lab, "three-nodes");
+    await awaitServingGuest(lab, [lab.guest(1)]);
+    await powerOffDatabase(lab.guest(2), client);
+    assert(await lab.guest(3).hasAddress(DATABASE));
+    await awaitServingGuest(lab, [lab.guest(1)]);
+  },
+);
 
 const PORTS = { shop: 80, admin: 81 };
 
@@ -74,15 +78,19 @@ async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
   await guests[0].until("hb status | grep -c 'ocf:heartbeat:nginx.* Started' | grep -x 2");
 }
 
-scenario("constraints.toml survives a power failure", THREE_NODES, async (lab) => {
-  const survivors = [lab.guest(2), lab.guest(3)] as const;
-  await Promise.all(lab.guests.map(addServices));
-  const client = await startExample(lab, "constraints");
-  await awaitSites([lab.guest(1), ...survivors]);
-  await powerOffDatabase(lab.guest(1), client);
-  await awaitSites(survivors);
+scenario(
+  "with constraints.toml, the database and both sites run again after a power failure, and the backup avoids the database's node",
+  THREE_NODES,
+  async (lab) => {
+    const survivors = [lab.guest(2), lab.guest(3)] as const;
+    await Promise.all(lab.guests.map(addServices));
+    const client = await startExample(lab, "constraints");
+    await awaitSites([lab.guest(1), ...survivors]);
+    await powerOffDatabase(lab.guest(1), client);
+    await awaitSites(survivors);
 
-  const database = await lab.guest(2).hasAddress(DATABASE) ? lab.guest(2) : lab.guest(3);
-  await lab.guest(5 - database.number).until("systemctl is-active backup");
-  assertEquals(await database.sh("systemctl show -P ActiveState backup"), "inactive");
-});
+    const database = await lab.guest(2).hasAddress(DATABASE) ? lab.guest(2) : lab.guest(3);
+    await lab.guest(5 - database.number).until("systemctl is-active backup");
+    assertEquals(await database.sh("systemctl show -P ActiveState backup"), "inactive");
+  },
+);

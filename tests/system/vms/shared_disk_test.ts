@@ -53,7 +53,9 @@ const SET_UPS = [
 
 for (const { agent, disk, networks } of SET_UPS) {
   const guests = ["node1", "node2", "storage"];
-  scenario(`shared-disk.toml with ${agent} keeps one writer`, { guests }, async (lab) => {
+  scenario(`with shared-disk.toml and ${agent}, a fenced node cannot write to the shared disk`, {
+    guests,
+  }, async (lab) => {
     const nodes = lab.guests.slice(0, 2);
     const isMultipath = networks.length > 1;
     const config = await readExampleConfig("shared-disk", {
@@ -72,7 +74,8 @@ for (const { agent, disk, networks } of SET_UPS) {
     }));
     await startHb(nodes);
 
-    // This block lies beyond the end of the file system.
+    // A command that tests write access to the disk. It writes beyond the end of the file system,
+    // so it corrupts nothing.
     const write = `dd if=/dev/zero of=${disk} bs=4k seek=16000 count=1 oflag=direct`;
     const serving = "mountpoint /var/www/html; systemctl is-active nginx";
     const page = () => lab.sh(`curl -sf --noproxy '*' -m 20 --retry 5 http://${VIP}/`);

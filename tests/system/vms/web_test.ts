@@ -11,14 +11,18 @@ import {
 } from "./lab/scenario.ts";
 
 for (const name of ["minimal", "cluster", "fencing", "nginx-on-both"]) {
-  scenario(`${name}.toml survives a power failure`, {}, async (lab) => {
-    await nameWebPages(lab.guests);
-    await installHb(lab.guests, await readExampleConfig(name));
-    await startHb(lab.guests);
-    const active = await awaitServingGuest(lab, lab.guests);
-    const standby = lab.guest(3 - active.number);
-    assertEquals(await standby.hasAddress(VIP), false);
-    await active.powerOff();
-    await awaitServingGuest(lab, [standby]);
-  });
+  scenario(
+    `with ${name}.toml, the web server fails over if the active node loses power`,
+    {},
+    async (lab) => {
+      await nameWebPages(lab.guests);
+      await installHb(lab.guests, await readExampleConfig(name));
+      await startHb(lab.guests);
+      const active = await awaitServingGuest(lab, lab.guests);
+      const standby = lab.guest(3 - active.number);
+      assertEquals(await standby.hasAddress(VIP), false);
+      await active.powerOff();
+      await awaitServingGuest(lab, [standby]);
+    },
+  );
 }

@@ -1,4 +1,4 @@
-/** A witness and the kernel's watchdog driver. */
+/** Tests config/witness.toml with a witness node and the kernel's real watchdog driver. */
 import { assert, assertEquals } from "@std/assert";
 import {
   awaitServingGuest,
@@ -13,7 +13,7 @@ import {
 const guests = ["node1", "node2", "witness"];
 
 scenario(
-  "witness.toml resets a hung node, and survives a power failure",
+  "with witness.toml, the watchdog resets a node whose daemon hangs, and the service fails over after a power failure",
   { guests },
   async (lab) => {
     const nodes = [lab.guest(1), lab.guest(2)];

@@ -38,7 +38,8 @@ export class Guest {
       ..."-accel tcg -cpu Nehalem -m 1G -nodefaults -display none".split(" "),
       ...["-kernel", `${image}/kernel`, "-initrd", `${image}/initrd`, "-append"],
       `root=/dev/vda rw console=ttyS0 quiet net.ifnames=0 mitigations=off no_timer_check ` +
-      // With fixed addresses, QEMU translates a program once instead of at every start.
+      // `norandmaps` disables address randomization, so that QEMU translates a program's code once
+      // instead of at every start.
       `norandmaps cryptomgr.notests systemd.hostname=${this.name} ${kernelOptions}`,
       ...disk(`file=${directory}/root.qcow2`),
       ...disk(`format=raw,file=${directory}/data.raw`),
@@ -91,7 +92,10 @@ export class Guest {
     return await this.sh(`ip -o address show to ${address}`) !== "";
   }
 
-  /** Cuts the power, so unsynced data is lost. Fencing does not boot the guest; `powerOn` does. */
+  /**
+   * Cuts the guest's power, so unsynced data is lost. The guest then stays off until `powerOn` is
+   * called, even if a fence agent switches it on.
+   */
   async powerOff(): Promise<void> {
     await Deno.writeTextFile(`${this.directory}/stay-down`, "");
     await this.#power("0");

@@ -13,7 +13,9 @@ export const savedGuest = (number: number) => ({
   memory: `${VM_IMAGE_DIRECTORY}/guest${number}.memory`,
 });
 
-/** Builds the parts that are missing or outdated. */
+/**
+ * Builds the disk image and the saved memory images of the guests, if they are missing or outdated.
+ */
 export async function prepareImage(): Promise<void> {
   const recipe = await Deno.readTextFile(RECIPE);
   await once("image", recipe, () => runOrThrow(["bash", RECIPE, VM_IMAGE_DIRECTORY]));
@@ -31,10 +33,16 @@ async function once(part: string, inputs: string, build: () => Promise<unknown>)
 
 const NAMES = ["node1", "node2", "node3", "node4"];
 const SAVE_ATTEMPTS = 3;
-/** A resume takes a few seconds. */
+/**
+ * The timeout for resuming a guest from its saved memory image, in milliseconds. A resume normally
+ * takes a few seconds.
+ */
 const RESUME_WITHIN = 90_000;
 
-/** A guest that does not answer after a resume would fail every scenario, so it is saved again. */
+/**
+ * Boots each guest and saves its disk and memory. If the saved guest does not respond after a trial
+ * resume, it is saved again, because it would fail every test.
+ */
 async function saveGuests(): Promise<void> {
   for (const [index, name] of NAMES.entries()) {
     for (let attempt = 1;; attempt++) {

@@ -13,11 +13,17 @@ export const VIP = "192.168.1.100";
 interface Options {
   /** Up to four host names. The default is node1 and node2. */
   readonly guests?: readonly string[];
-  /** Guests with extra kernel options must boot, which is slower than resuming. */
+  /**
+   * Extra kernel command line options. Guests with such options must boot, which is slower than
+   * resuming a saved memory image.
+   */
   readonly kernelOptions?: string;
 }
 
-/** With HB_VM_KEEP=SECONDS, a failed scenario keeps its guests for that long. */
+/**
+ * Registers a test that runs on new virtual machines. With HB_VM_KEEP=SECONDS, a failed test keeps
+ * them running that long for debugging.
+ */
 export function scenario(
   name: string,
   { guests = ["node1", "node2"], kernelOptions = "" }: Options,
@@ -55,7 +61,10 @@ export function scenario(
   });
 }
 
-/** Reads config/NAME.toml. Replacements apply only to lines marked (*), and each must match. */
+/**
+ * Reads config/NAME.toml and adapts it to slow guests. `changes` maps old text to new text. It
+ * applies only to lines marked (*), and each entry must match.
+ */
 export async function readExampleConfig(
   name: string,
   changes: Record<string, string> = {},
@@ -64,7 +73,8 @@ export async function readExampleConfig(
   // An emulated guest can stall for several seconds.
   const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"')
     .replace(/^(check = \{.*) \}/gm, '$1, interval = "20s", timeout = "1m" }')
-    // A virtual IP with a check waits for its service to start.
+    // A virtual IP with a health check does not finish starting until its service responds, so it
+    // needs a longer start timeout.
     .replace(/^check = \{ tcp.*/gm, '$&\noperation = [{ name = "start", timeout = "5m" }]');
   const replace = (before: string, from: string, to: string) =>
     before.replace(/^[^#\n].*\(\*\).*$/gm, (line) => line.replaceAll(from, () => to));

@@ -52,7 +52,10 @@ export class VmLab implements VmHost {
   }
 }
 
-/** The MAC addresses and disk sizes are fixed, because the saved guests remember them. */
+/**
+ * A script that creates the shared disks and the two bridges. The MAC addresses and disk sizes are
+ * fixed, because the guests' saved memory images contain them.
+ */
 const SET_UP = `
 cp "$2" "$1/executable.raw"
 truncate -s 512M "$1/executable.raw" "$1/shared.raw"
@@ -62,7 +65,10 @@ for eth in 0 1; do
   ip address add 192.168.$((eth + 1)).254/24 dev eth$eth
 done`;
 
-/** Runs in the namespace when the lab closes or its process dies. */
+/**
+ * A script that kills all processes in the test's network namespace and deletes its directory. It
+ * runs when the `VmLab` closes or the test process dies.
+ */
 const CLEAN_UP = `
 for process in /proc/[0-9]*; do
   pid=\${process#/proc/}
