@@ -20,8 +20,8 @@ export const localNodeOf = (snapshot: Snapshot): NodeView | undefined =>
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
 /**
- * Whether the node is this one or is sending heartbeats. A peer that has not sent one yet is not
- * up, even before initdead has passed.
+ * Whether the node is the local node or is sending heartbeats. A peer that has never sent a
+ * heartbeat is not up, even while initdead has not passed.
  */
 export const isUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
@@ -31,18 +31,21 @@ export const isMember = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
 /**
- * A report shows that the resource runs, has failed, or is starting or stopping. An unknown state is
- * not active, but it is not stopped either: only `mayBeActive` can rule the resource out.
+ * Whether a node's report shows that the resource runs, has failed, or is starting or stopping.
+ * False does not mean stopped, because the state may be unknown; `mayBeActive` covers that case.
  */
 export const isActive = ({ state, busy }: ResourceOnNode): boolean =>
   state === "started" || state === "failed" || state === "stopFailed" ||
   busy === "start" || busy === "stop" || busy === "migrate_from";
 
-/** False only if the resource is known to be stopped, and no operation can change that. */
+/**
+ * Whether the resource could be active on the node. False only if it is known to be stopped and no
+ * operation other than a probe is in progress.
+ */
 const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
   state !== "stopped" || (busy !== null && busy !== "probe");
 
-/** Names of the nodes that are up. The last report of any other node is out of date. */
+/** Returns the names of the nodes that are up. Only their resource reports are current. */
 export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isUp).map(({ name }) => name));
 
@@ -72,7 +75,10 @@ export const partlyActiveOn = (
   snapshot: Snapshot,
 ): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot));
 
-/** Like `partlyActiveOn`, but an unknown state counts. Use it to confirm that a unit has stopped. */
+/**
+ * Returns the nodes that are up and on which any resource of the unit is active or has an unknown
+ * state. Use it to confirm that a unit has stopped.
+ */
 export const possiblyActiveOn = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
@@ -84,7 +90,10 @@ export const promotedOn = (
   snapshot: Snapshot,
 ): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot).filter(({ promoted }) => promoted));
 
-/** The resources of each instance. Only a globally unique clone has more than one entry. */
+/**
+ * Splits a unit's resources into one list per clone instance. Only a globally unique clone gives
+ * more than one list.
+ */
 export function instancesOf({ clone, resources }: UnitView): readonly (readonly ResourceView[])[] {
   if (clone?.unique !== true) return [resources];
   const numbers = new Map<string, ResourceView[]>();
@@ -101,7 +110,10 @@ export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
     isFullyActive(reportsOf(resources, node), unit.clone?.promotable === true)
   );
 
-/** The node's report of each resource, or undefined for one that it has not reported. */
+/**
+ * Returns the state that `node` reports for each of the resources, or undefined for a resource that
+ * it has not reported.
+ */
 export const reportsOf = (
   resources: readonly ResourceView[],
   node: NodeName,
@@ -162,8 +174,8 @@ export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCoun
 }
 
 /**
- * Returns crm_mon's label for an unmanaged resource, or null if it is managed. `on` lists its
- * nodes.
+ * Returns crm_mon's label for an unmanaged resource, or null if it is managed. `on` lists the nodes
+ * on which the resource is active.
  */
 export function unmanagedLabelOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,
@@ -175,26 +187,28 @@ export function unmanagedLabelOf(
 }
 
 /**
- * Whether the fail count has reached migration_threshold, which bans the node until it is cleared.
+ * Whether the resource's fail count on a node has reached migration_threshold, which bans it from
+ * that node until the count is cleared.
  */
 export const isAtMigrationThreshold = (resource: ResourceView, here: ResourceOnNode): boolean =>
   here.failcount >= resource.migrationThreshold;
 
-/** One resource on one node that has reported it. */
+/** A resource, the unit that contains it, and its state as one node reports it (`here`). */
 export interface ReportedResource {
   readonly unit: UnitView;
   readonly resource: ResourceView;
   readonly here: ResourceOnNode;
 }
 
-/** Each resource on each node that reported it. */
+/** Lists every resource once for each node that has reported its state. */
 export const allReportedResources = ({ units }: Snapshot): readonly ReportedResource[] =>
   units.flatMap((unit) =>
     unit.resources.flatMap((resource) => resource.on.map((here) => ({ unit, resource, here })))
   );
 
 /**
- * Groups the matching reports by node, in configuration order. Nodes without a match are omitted.
+ * Groups the reported resources that satisfy `wanted` by node, in configuration order. Nodes
+ * without a match are omitted.
  */
 export function reportedResourcesByNode(
   snapshot: Snapshot,
@@ -207,7 +221,7 @@ export function reportedResourcesByNode(
   });
 }
 
-/** All names of units and their members that commands accept. */
+/** Returns all names of resources, groups and clones that commands accept. */
 export const resourceNames = ({ units }: Pick<Snapshot, "units">): readonly string[] => [
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,

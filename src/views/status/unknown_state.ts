@@ -1,12 +1,15 @@
-/** Explains which results of a command this node cannot know. */
+/**
+ * Determines when this node cannot know the state of other nodes, so that commands do not report a
+ * result that is unconfirmed.
+ */
 import type { NodeName } from "../../model/mod.ts";
 import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts";
 import { joinWithAnd } from "./format.ts";
 import { isUp } from "./queries.ts";
 
 /**
- * Explains that the other nodes' state is unknown without quorum. Null if this partition manages
- * resources.
+ * Returns a message that the other nodes' state is unknown because this node has no quorum. Null if
+ * it has quorum or no-quorum-policy is `ignore`.
  */
 export const describeMissingQuorum = ({ node, quorum, properties }: Snapshot): string | null =>
   quorum.held || properties["no-quorum-policy"] === "ignore"
@@ -27,11 +30,17 @@ export const unconfirmedNodes = (
     return node.standing !== "offline" || resources.some(({ id }) => node.mayRun?.includes(id));
   }).map(({ name }) => name);
 
-/** The node is confirmed off, or was added and has not started yet. */
+/**
+ * Whether the node certainly runs no resources: it is confirmed off, or was added to the cluster
+ * and has not started yet.
+ */
 export const cannotBeRunning = ({ stopEvidence, witness }: NodeView): boolean =>
   stopEvidence === "fenced" || (stopEvidence === "neverEligible" && !witness);
 
-/** Without a majority or fencing, an unreachable node may be running a partition of its own. */
+/**
+ * Returns a message that names the unreachable nodes which may still run resources in their own
+ * partition. Null if there are none, or if a majority, fencing or an arbiter rules that out.
+ */
 export function possibleSplitBrain({ nodes, quorum, fencing, arbiter }: Snapshot): string | null {
   const isProtected = quorum.votes * 2 > quorum.of || fencing.enabled || arbiter !== null;
   const lost = nodes.filter((node) =>

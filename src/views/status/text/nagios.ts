@@ -33,13 +33,17 @@ export const nagiosUnavailable = (why: string): NagiosResult => ({
   line: lineOf("CRIT", [why], ""),
 });
 
-/** A `|` starts the performance data, so it is replaced in the text. */
+/**
+ * Formats the Nagios output line. Any `|` in the messages is replaced, because Nagios treats it as
+ * the start of the performance data.
+ */
 const lineOf = (label: string, texts: readonly string[], figures: string): string =>
   printable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
- * Returns the units with only the resources that should run. In a group, a resource that is
- * disabled or in maintenance also excludes the later members, which depend on it.
+ * Returns the units, each reduced to the resources that should be running. In a group, a member
+ * that is disabled or in maintenance is dropped together with all later members, which depend on
+ * it.
  */
 const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   units.flatMap((unit) => {

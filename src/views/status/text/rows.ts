@@ -79,8 +79,9 @@ const groupRow = (
 });
 
 /**
- * Returns one row with the resource's active nodes, or the reason why they are unknown. During an
- * overlapping move each node has its own row, because one is starting while the other still serves.
+ * Returns the status rows of a resource: normally one, with its active nodes or the reason why its
+ * state is unknown. During an overlapping move each node gets its own row, because one is starting
+ * while the other still serves.
  */
 function rowsAnywhere(
   resource: ResourceView,
@@ -126,8 +127,8 @@ export function unknownStateText(
 }
 
 /**
- * Whether no report is awaited from the node. A node with a different cluster.toml may not know the
- * resource, so its missing report counts as stopped.
+ * Whether the node's state of this resource is settled: the node has reported it, is not up, or has
+ * a different cluster.toml and so may not know the resource at all.
  */
 const hasReported = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
   !isUp(node) || node.sameConfig === false ||

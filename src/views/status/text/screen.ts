@@ -1,4 +1,7 @@
-/** The status as text: crm_mon's screen, with warnings on top, links and safeguards. */
+/**
+ * Renders `hb status` as text: crm_mon's layout, plus sections for warnings, links and split-brain
+ * safeguards.
+ */
 import { negativeLocationsSection } from "../warnings/bans.ts";
 import type { StatusDocument } from "../document.ts";
 import {
@@ -41,7 +44,10 @@ export const renderStatusText = (
   options: ScreenOptions = {},
 ): readonly string[] => renderSections(screenOf(document, flags, options), sectionsFor(flags));
 
-/** The sections for these options, in order. Text and page both show them. */
+/**
+ * Returns the status sections that these options select, in display order. Both the text status and
+ * the HTML page use this list.
+ */
 export function sectionsFor(flags: ScreenFlags): readonly SectionRenderer[] {
   const { byNode, inactive, failcounts, fencing } = flags;
   const history = flags.operations || flags.timing;

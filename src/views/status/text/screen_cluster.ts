@@ -1,4 +1,7 @@
-/** The first sections: warnings, the cluster as a whole, its nodes and its resources. */
+/**
+ * The first sections of `hb status`: warnings, the cluster summary, the node list and the resource
+ * list.
+ */
 import {
   columnWidthsOf,
   type CrmMonLayout,

@@ -38,7 +38,10 @@ export const filterFencingByNode = (node: NodeName | null, fencing: FencingView)
     history: fencing.history.filter(({ target }) => target === node),
   };
 
-/** The fence devices, shown with `-m`. `node` is the target that they were filtered by, or null. */
+/**
+ * Renders the fence devices for `hb status -m`. `node` is the fencing target by which the list was
+ * already filtered, or null; it appears only in the message for an empty list.
+ */
 export function fenceDevicesSection(
   screen: StatusScreen,
   node: NodeName | null = null,

@@ -1,4 +1,4 @@
-/** The sections on attributes, operations, failures and events. */
+/** The sections of `hb status` for node attributes, operations, failures and recent events. */
 import { formatMillis, formatScore } from "../../../model/mod.ts";
 import type { HistoryEntry } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
@@ -15,11 +15,12 @@ import {
 import { formatProtocolLevels } from "../warnings/versions.ts";
 import { formatAge, formatTask, formatWallTime } from "../format.ts";
 
-/** How many events are shown. */
+/** The number of recent events that the text status shows. */
 const RECENT = 10;
 
 /**
- * The `-A` section: hb's own data on each node, then its attributes, sorted by name as in crm_mon.
+ * Renders the Node Attributes section (`hb status -A`): built-in values such as each node's
+ * generation and version, then its attributes, sorted by name as in crm_mon.
  */
 export function attributesSection({ document }: StatusScreen): StatusSection {
   const { nodes } = document.snapshot;
@@ -72,7 +73,7 @@ function pingRow(node: NodeView): readonly string[] {
   return [row("ping nodes reached", `${String(reached).padEnd(10)}${remark}`.trimEnd())];
 }
 
-/** crm_mon gives the name 32 columns. */
+/** Formats a node attribute line. As in crm_mon, the name is padded to 32 columns. */
 const row = (name: string, value: string): string => `    * ${name.padEnd(32)}: ${value}`;
 
 /** The `-f` section: fail counts by node. */
@@ -108,7 +109,10 @@ export function operationsSection(screen: StatusScreen): StatusSection {
   };
 }
 
-/** The last failure of each resource on each node. No option hides this section. */
+/**
+ * Renders the last failure of each resource on each node. This section is shown whatever the
+ * options.
+ */
 export function failedActionsSection(screen: StatusScreen): StatusSection {
   const failures = allReportedResources(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;

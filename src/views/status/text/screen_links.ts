@@ -16,7 +16,7 @@ export function linksSection(screen: StatusScreen): StatusSection {
   return { title: "Links", lines };
 }
 
-/** Shorter scheduling delays are not shown. */
+/** The status shows the main loop's longest scheduling delay only if it is at least this long. */
 const LATE: Millis = 50;
 
 const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
@@ -55,9 +55,9 @@ function describeLongestGap(node: NodeView, deadtime: Millis): string {
 }
 
 /**
- * Recommends a deadtime of twice the longest heartbeat gap, the rule of thumb of Heartbeat's users
- * against false alarms. Returns null if the configured value is adequate. A reduction is advised
- * only after a day of measurements, so that they include the daily peaks.
+ * Recommends a deadtime of twice the longest measured gap between heartbeats, a rule of thumb from
+ * Heartbeat that avoids false failovers. Returns null if the configured value is adequate. A
+ * reduction is advised only after a day of measurements, so that they include the daily load peaks.
  */
 export function adviceOnDeadtime(node: NodeView, deadtime: Millis): string | null {
   const worst = node.worstSilence;

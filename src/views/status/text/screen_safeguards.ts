@@ -43,8 +43,8 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
 }
 
 /**
- * Summarizes the arbiter: `Arbiter (etcd /hb/shop): n2 has its vote`. A warning explains any
- * failure.
+ * Formats the arbiter's status line, such as `Arbiter (etcd /hb/shop): n2 has its vote`. The
+ * details of a failure are left to the warnings section.
  */
 function arbiterLine(
   { snapshot: { arbiter, node }, arbiterWriteCheck }: StatusDocument,
@@ -63,8 +63,8 @@ function arbiterLine(
 }
 
 /**
- * Summarizes the watchdogs of the nodes that are up: `Watchdog: armed on n1 and n2 (10s), NOT armed
- * on n3`. A warning explains any failure.
+ * Formats the watchdog state of the nodes that are up, such as `Watchdog: armed on n1 and n2 (10s),
+ * NOT armed on n3`. The details of a failure are left to the warnings section.
  */
 function watchdogLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   const up = nodes.filter(isUp);
@@ -94,8 +94,8 @@ export function unarmedWatchdogs(
 }
 
 /**
- * Summarizes the nodes that are up: `Ping nodes: n1 and n3 reach 2/2, n2 reaches 1/2 (not
- * gateway)`.
+ * Formats how many ping nodes each online node reaches, such as `Ping nodes: n1 and n3 reach 2/2,
+ * n2 reaches 1/2 (not gateway)`.
  */
 function pingLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   const alike = Map.groupBy(
@@ -122,7 +122,7 @@ interface ReachView {
   readonly missed: readonly string[];
 }
 
-/** How many ping nodes a node reaches, of those that it reports. */
+/** Counts the ping nodes that a cluster node reaches, and lists those that it does not reach. */
 export function pingReachabilityOf({ pings }: NodeView): ReachView {
   const known = Object.entries(pings);
   const missed = known.flatMap(([ping, reached]) => reached ? [] : ping);

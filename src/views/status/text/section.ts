@@ -1,9 +1,12 @@
-/** The sections of the text status, and their shared input. */
+/** The types and helpers that all sections of the text status share. */
 import { coloured, type Paint, plain, printableData } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type ClusterRows, clusterRowsOf } from "./rows.ts";
 
-/** The input from which every section is rendered. */
+/**
+ * The input from which every section of the status is rendered: the status data and the display
+ * options.
+ */
 export interface StatusScreen {
   readonly document: StatusDocument;
   readonly rows: ClusterRows;
@@ -45,7 +48,7 @@ export const renderSections = (
       ...lines,
     ]);
 
-/** crm_mon's options. */
+/** The options of `hb status` that select what is shown. They use crm_mon's letters. */
 export interface ScreenFlags {
   /** `-A`: show node attributes. */
   readonly attributes?: boolean;

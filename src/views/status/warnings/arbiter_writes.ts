@@ -1,4 +1,4 @@
-/** The warning about an etcd that serves reads but refuses writes. */
+/** Formats the warning for an etcd arbiter that serves reads but refuses writes. */
 import { type StatusDocument, type Warning, warning } from "../document.ts";
 
 export const describeUnwritableArbiter = (problem: string): string =>

@@ -30,7 +30,8 @@ export const bansByNode = (
   );
 
 /**
- * Chooses the node for a ban that names none: the only active node, or else the only promoted one.
+ * Chooses the node from which to ban a unit if the command names no node: the unit's only active
+ * node, or else its only promoted node.
  */
 export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
   const active = partlyActiveOn(unit, snapshot);

@@ -6,8 +6,9 @@ import { activeChecks } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
 /**
- * Caps the warning period at this fraction of the certificate's lifetime, because ACME clients
- * renew with a third of it left.
+ * The expiry warning starts no earlier than this fraction of the certificate's lifetime before its
+ * end. ACME clients renew when a third is left, so a short-lived certificate that is renewed on
+ * time causes no warning.
  */
 const WARNING_PART = 0.25;
 

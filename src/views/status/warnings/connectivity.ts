@@ -1,4 +1,7 @@
-/** Warns of a started virtual IP that cannot reach its clients. The resource has not failed. */
+/**
+ * Warns if a virtual IP is started but its interface has lost connectivity to clients. This does
+ * not count as a resource failure.
+ */
 import { CONNECTIVITY_LOSSES, connectivityOf } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { critical, type Warning, warning } from "../document.ts";

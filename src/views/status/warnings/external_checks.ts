@@ -6,7 +6,10 @@ import { isUp } from "../queries.ts";
 
 type ServiceOnNode = UnreachableService & { readonly node: NodeName };
 
-/** Omits a service that has stopped on its node since the last check. */
+/**
+ * Returns the services that pass their health check locally but fail it from a standby node. A
+ * service that has stopped since that check is omitted.
+ */
 export const unreachableServices = ({ nodes, units }: Snapshot): readonly ServiceOnNode[] =>
   nodes.filter(isUp)
     .flatMap(({ name, externalChecks }) =>

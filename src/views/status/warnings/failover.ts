@@ -1,4 +1,7 @@
-/** Failover readiness in warnings, the headline and metrics. */
+/**
+ * Reports whether resources could fail over now: as warnings, in the status page's headline, and as
+ * metrics.
+ */
 import type { NodeName } from "../../../model/mod.ts";
 import {
   cannotFailOver,
@@ -12,10 +15,17 @@ import { countWithNoun, joinAbbreviated } from "../format.ts";
 import { isVerified } from "./readiness.ts";
 import { isUp } from "../queries.ts";
 
-/** Resources beyond this number of warnings are summarized by a count. */
+/**
+ * The maximum number of separate "Failover not possible" warnings. One more warning counts the
+ * remaining resources.
+ */
 const MAX_WARNINGS = 5;
 
-/** The result can be older than the snapshot, so entries for a node that is now idle are dropped. */
+/**
+ * Returns the predicted failover of each unit that is not pinned to its node. The prediction can be
+ * older than the snapshot, so it is dropped if the unit no longer exists or already runs on the
+ * predicted target.
+ */
 function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailover[] {
   const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));
   return (failover?.units ?? []).filter(({ unit, to, state }) => {
@@ -50,7 +60,10 @@ export function warnOfFailover(document: StatusDocument): readonly Warning[] {
   ];
 }
 
-/** A configuration mismatch is critical, because it blocks the failover although all nodes are healthy. */
+/**
+ * Builds a failover warning. It is critical if a configuration mismatch is the cause, because that
+ * blocks the failover although all nodes look healthy.
+ */
 function warnOf(entries: readonly UnitFailover[], text: string): Warning {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
@@ -62,7 +75,10 @@ const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [
   ...new Set(entries.map(({ unit }) => unit)),
 ];
 
-/** Clauses for the headline, the worst first. */
+/**
+ * Returns the parts of the status page's headline that describe which nodes are ready to take over,
+ * the worst first.
+ */
 export function failoverClauses(document: StatusDocument): readonly string[] {
   const { quorum, phase, maintenance } = document.snapshot;
   if (!quorum.held || phase !== "joined" || maintenance) return [];
@@ -100,7 +116,10 @@ export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boo
   return verified && document.failover === null ? null : verified;
 }
 
-/** One sample for each unit that is expected to fail over. */
+/**
+ * Returns the samples of the `hb_failover_ready` metric, one for each unit that is expected to fail
+ * over.
+ */
 export const failoverSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
     .map(([unit, entries]) => [{ unit }, !entries.some(cannotFailOver)]);

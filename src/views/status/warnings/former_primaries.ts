@@ -1,6 +1,7 @@
 /**
- * Names the next step for a former PostgreSQL primary. The pgsql agent advises deleting its lock
- * file, which would start the node with data that may have diverged.
+ * Warns of a former PostgreSQL primary that its lock file keeps from starting, and gives the safe
+ * remedy. The pgsql agent's own advice, to delete the lock file, would start the server with data
+ * that may have diverged.
  */
 import { formatAgentRef } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
@@ -28,7 +29,11 @@ export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
   });
 }
 
-/** The agent demotes by stopping the server, so the lock applies before any start has failed. */
+/**
+ * Whether PGSQL.lock keeps the server from starting on this node. The pgsql agent demotes by
+ * stopping the server and leaves the lock, so a demote after a failure counts even before a start
+ * has failed.
+ */
 function isLockedOut({ state, lastFailure, history }: ResourceOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;
   const last = history.findLast(({ action }) => action === "start" || action === "demote");

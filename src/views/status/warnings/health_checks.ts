@@ -16,7 +16,10 @@ interface ActiveCheck extends CheckStatus {
   readonly node: NodeName;
 }
 
-/** The checks of online nodes. The last report of an offline node is out of date. */
+/**
+ * Returns the health checks that online nodes report. Offline nodes are skipped, because their last
+ * report is out of date.
+ */
 export function activeChecks(snapshot: Snapshot): readonly ActiveCheck[] {
   const online = upNodeNames(snapshot);
   return allReportedResources(snapshot).flatMap(({ resource, here: { node, check } }) =>

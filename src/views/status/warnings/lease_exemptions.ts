@@ -1,4 +1,7 @@
-/** Warnings about resources that run, or are meant to run, without a lease. */
+/**
+ * Warnings about resources that are exempt from the lease, as in maintenance mode, and so may keep
+ * running on a node that has lost quorum.
+ */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
@@ -11,14 +14,20 @@ export const warnOfExemptions = (snapshot: Snapshot): readonly Warning[] => [
   ...[unacknowledgedMaintenance(snapshot)].flatMap((text) => text === null ? [] : warning(text)),
 ];
 
-/** Explains why maintenance mode does not protect this node's resources yet. Null if it does. */
+/**
+ * Returns a warning if a majority has not yet acknowledged maintenance mode, because until then
+ * this node still stops its resources if it loses quorum. Null otherwise.
+ */
 export const unacknowledgedMaintenance = ({ unacknowledged = [], node }: Snapshot): string | null =>
   unacknowledged.length === 0
     ? null
     : `Maintenance not acknowledged by a majority of nodes: ${node} still stops ` +
       `${named(unacknowledged)} if it loses quorum or hb shuts down. Bring the other nodes online`;
 
-/** An unknown state matters only for a resource that hb manages again. */
+/**
+ * Warns of resources that may still run on an offline node, which can block their failover.
+ * Unmanaged resources and nodes in maintenance are skipped.
+ */
 export function warnOfUnknownState({ nodes, units }: Snapshot): readonly Warning[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
     if (maintenance || mayRun.length === 0) return [];

@@ -1,4 +1,7 @@
-/** Offers the quorum override to a partition without quorum, and warns while it lasts. */
+/**
+ * Suggests `hb fence confirm --override-quorum` in a partition without quorum, and warns while that
+ * override is in effect.
+ */
 import type { NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
@@ -12,8 +15,8 @@ export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
   nodes.filter((node) => !isUp(node) || node.because === "unseen").map(({ name }) => name);
 
 /**
- * Returns a sentence that suggests the override, to append to a warning. It is empty if an override
- * cannot help or the other nodes are probably running.
+ * Returns a sentence that suggests overriding quorum, to append to the no-quorum warning. It is
+ * empty if an override cannot help or the other nodes are probably running.
  */
 export function offerOverride(snapshot: Snapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;

@@ -1,4 +1,7 @@
-/** The results of the nodes' readiness verifications. */
+/**
+ * Reports the results of readiness verification, in which each node checks in advance that it could
+ * start the resources.
+ */
 import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
 import { notice, type Warning, warning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
@@ -6,7 +9,10 @@ import { countWithNoun } from "../format.ts";
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
 const LISTED = 5;
 
-/** Whether the node has passed its readiness verification; null if that is unknown. */
+/**
+ * Whether the node has verified that it could start its resources. Null if the result is unknown or
+ * inconclusive.
+ */
 export function isVerified({ readiness }: NodeView): boolean | null {
   if (readiness === undefined) return null;
   if (readiness.failed.length > 0) return false;
@@ -31,10 +37,16 @@ const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly stri
     : [],
 ];
 
-/** An older daemon does not verify readiness, and rejects requests that refer to it. */
+/**
+ * Whether the daemon supports readiness verification. An older daemon does not, and rejects
+ * requests that refer to it.
+ */
 export const verifiesReadiness = (snapshot: Snapshot): boolean =>
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
-/** The field of a request that allows a move to an unready node. */
+/**
+ * Returns the `force` field for a request, which allows a move to a node that failed its readiness
+ * verification. The field is omitted for an older daemon, which would reject it.
+ */
 export const forceField = (isForced: boolean, snapshot: Snapshot): { readonly force?: true } =>
   isForced && verifiesReadiness(snapshot) ? { force: true } : {};

@@ -1,6 +1,6 @@
 /**
- * Warnings about installed files that the daemon does not use. They omit the errors themselves,
- * which may quote secrets from the configuration.
+ * Warnings about a changed cluster.toml or hb executable that the daemon has not loaded. They omit
+ * the error messages, which may quote secrets from the configuration.
  */
 import { type RejectedFile, type StatusDocument, type Warning, warning } from "../document.ts";
 

@@ -44,7 +44,10 @@ const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
     critical,
   );
 
-/** If only some nodes depend on manual fencing, their devices were probably forgotten. */
+/**
+ * Returns a notice for each node that has only manual fencing while others have a fence device,
+ * because its device was probably forgotten.
+ */
 function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): readonly Warning[] {
   const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
   const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
@@ -98,8 +101,8 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
   );
 
 /**
- * A node that reaches no ping node has lost connectivity. If it reaches some, the others may be at
- * fault.
+ * Warns of unreachable ping nodes. A cluster node that reaches none has lost its own connectivity;
+ * if it reaches some, the warning blames the ping nodes that it misses.
  */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
   const lost = up.filter((node) =>

@@ -4,7 +4,10 @@ import { type Warning, warning } from "../document.ts";
 import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
 
-/** A split brain that has not ended has its own, critical warning. */
+/**
+ * Warns of split brains that have ended but are not acknowledged. Ongoing ones are skipped, because
+ * they have their own critical warning.
+ */
 export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   const { splitBrains = [] } = snapshot;
   if (splitBrains.length === 0) return [];
@@ -27,7 +30,10 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   );
 }
 
-/** The headline's clause about unacknowledged split brains. */
+/**
+ * Returns the part of the status page's headline that mentions unacknowledged split brains, if
+ * there are any.
+ */
 export function pastSplitBrainClauses(snapshot: Snapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);

@@ -16,7 +16,10 @@ const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[
 
 export const hasMixedVersions = (snapshot: Snapshot): boolean => versionsIn(snapshot).size > 1;
 
-/** crm_mon's marker before `partition with quorum`. Empty if all nodes run the same version. */
+/**
+ * Returns `MIXED-VERSION `, which crm_mon prints before `partition with quorum`. Empty if all nodes
+ * run the same version.
+ */
 export const mixedVersionPrefix = (snapshot: Snapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 

@@ -1,7 +1,7 @@
 /**
- * Returns all warnings, the most severe first. The engine's own warnings (`Snapshot.warnings`)
- * cover only conditions that no snapshot field shows. All others are derived here from the fields,
- * so a view cannot look healthy while a field shows a problem.
+ * Returns all warnings for the status, the most severe first. They are derived from the snapshot's
+ * fields, so a view cannot look healthy while a field shows a problem. The cluster engine supplies
+ * ready-made warnings (`Snapshot.warnings`) only for conditions that no field shows.
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type {
@@ -131,8 +131,8 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
 }
 
 /**
- * A suffix that explains why the partition lacks the arbiter's vote. Empty if there is no known
- * reason.
+ * Returns the end of the no-quorum warning, which explains why the partition lacks the arbiter's
+ * vote. Empty if there is no known reason.
  */
 function missedVote({ arbiter }: Snapshot): string {
   if (arbiter === null || arbiter.held) return "";
@@ -236,7 +236,10 @@ export function failedStopWarningText(id: string, { node, lastFailure }: Resourc
     `that node, then run: hb cleanup ${id}`;
 }
 
-/** A suffix with the remedy for a unit that is blocked because the state of a node is unknown. */
+/**
+ * Returns the remedy to append to a "Resource blocked" warning if the cause is the unknown state of
+ * node `unsureOf`. Empty otherwise.
+ */
 function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   const node = nodes.find(({ name }) => name === unsureOf);
   if (node === undefined) return "";
@@ -288,8 +291,8 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
 }
 
 /**
- * Warns of local link failures first. A link to a peer is reported only if the peer and the local
- * end are up.
+ * Warns of links that are down, this node's own interfaces first. A link to a peer is reported only
+ * if both the peer and the local interface are up.
  */
 function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   const own = snapshot.links.filter(({ up }) => !up);
@@ -304,11 +307,14 @@ function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   return [...ownDown, ...silent];
 }
 
-/** Notices of operator overrides, each with the command that undoes it, if there is one. */
+/**
+ * Returns a notice for each runtime setting, such as maintenance or a stopped resource, with the
+ * command that undoes it if there is one.
+ */
 function overrideNotices(snapshot: Snapshot): readonly Warning[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
-  // An older daemon does not send this field.
+  // An older daemon does not send the list of time-limited settings.
   const limited = snapshot.limited ?? [];
   const stillFor = (setting: ExpiringSettingView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === setting && each.node === node);

@@ -1,5 +1,6 @@
 /**
- * A snapshot must render the same lines as the equivalent CIB does in crm_simulate's golden files.
+ * Checks that the status of an hb cluster is rendered with the same lines as the equivalent
+ * Pacemaker CIB in the crm_simulate golden files.
  */
 import { assertEquals } from "@std/assert";
 import {

@@ -65,7 +65,8 @@ const withNodes = (
 });
 
 /**
- * Asserts that both plans match, and returns the number of actions. The daemon plans from `known`.
+ * Asserts that the simulation of `input` has the same plan as the daemon computes from `known`, and
+ * returns the number of actions.
  */
 function assertSamePlan(input: ScheduleInput, known = input): number {
   const simulation = simulated(input);
@@ -135,14 +136,14 @@ Deno.test("the simulation matches the daemon's plan after a node is fenced", () 
   );
 });
 
-Deno.test("the simulation matches the daemon's plan with failures, duplicates and pending operations", () => {
+Deno.test("the simulation matches the daemon's plan with failures, resources active on several nodes and pending operations", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => void assertSamePlan(input)),
     fuzzRuns(300),
   );
 });
 
-Deno.test("the simulation matches the daemon's plan if an edge starts at an unplanned action", () => {
+Deno.test("the simulation matches the daemon's plan if an ordering constraint depends on an action that is not in the plan", () => {
   assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 
@@ -153,14 +154,14 @@ const textOf = (...story: readonly string[]): string =>
       " ",
     );
 
-Deno.test("a resource with overlap starts first and stops last", () => {
+Deno.test("a resource that allows an overlapping move starts on the new node first and stops on the old node last", () => {
   assertEquals(
     textOf("overlap nginx", "n1 standby: vip nginx", "n2:").match(/\w+ (start|stop) on n\d/g),
     ["nginx start on n2", "vip stop on n1", "vip start on n2", "nginx stop on n1"],
   );
 });
 
-Deno.test("the summary shows the stop of a duplicate instance", () => {
+Deno.test("the transition summary shows the stop of the extra copy of a resource that runs on two nodes", () => {
   const text = textOf("kept web n1", "n1: vip nginx", "n2: vip nginx");
   assertMatch(text, /Stop nginx \( n2 \)[^]*Revised[^]*nginx .*Started n1$/);
 });

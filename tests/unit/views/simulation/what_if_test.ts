@@ -41,7 +41,7 @@ async function summary(...options: readonly string[]): Promise<string> {
     .trim() ?? "";
 }
 
-Deno.test("hb simulate plans for --node-standby, --node-down and --fail", async () => {
+Deno.test("hb simulate shows the transitions that --node-standby, --node-down and --fail would cause", async () => {
   assertEquals(await summary(), "");
   assertEquals(await summary("--node-standby", "node1"), "* Move web ( node1 -> node2 )");
   assertEquals(await summary("--node-down", "node1"), "* Start web ( node2 )");
@@ -105,7 +105,7 @@ Deno.test("hb explain shows the chosen node, why another was rejected, and the r
   );
 });
 
-Deno.test("explain does not blame scores for a resource that a failed stop blocks", async () => {
+Deno.test("hb explain gives a failed stop, not scores, as the reason why a blocked resource does not move", async () => {
   const failed = operation("web_last_0", "stop", 0, 1).replaceAll("1:1:1:u", "1:1:0:u");
   const world = fakeWorld({
     files: { "/cib.xml": CIB.replace(operation("web_last_0", "start", 0, 0), failed) },
@@ -186,7 +186,7 @@ Deno.test("hb simulate fails and prints the cycle if the actions form an orderin
   ]]);
 });
 
-Deno.test("explain names the remedy if the current node scores INFINITY", async () => {
+Deno.test("hb explain shows how to move a resource whose current node has a score of INFINITY", async () => {
   const explained = async (cib: string) => {
     const world = fakeWorld({ files: { "/cib.xml": cib } });
     await main(["explain", "web", "--cib", "/cib.xml"], world);

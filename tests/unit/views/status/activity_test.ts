@@ -34,7 +34,7 @@ const spans = (activity: ActivityHistory) =>
     { from, to, on },
   ) => [(from - FIXTURE_TIME) / 1000, (to - FIXTURE_TIME) / 1000, on]);
 
-Deno.test("an activity span lasts until the active node changes, and the next follows without a gap", () => {
+Deno.test("the history of active nodes starts a new time span, without a gap, when the active node changes", () => {
   let seen = record([], runsOn(n1), 0);
   seen = record(seen, runsOn(n1), 10);
   seen = record(seen, runsOn(null), 20);
@@ -43,7 +43,7 @@ Deno.test("an activity span lasts until the active node changes, and the next fo
   assertEquals(spans(seen), [[0, 20, ["n1"]], [20, 30, []], [30, 40, ["n2"]]]);
 });
 
-Deno.test("activity is unknown between distant snapshots, and without quorum while a peer is unreachable", () => {
+Deno.test("the history of active nodes records nothing between snapshots far apart, and an unknown state without quorum", () => {
   let seen = record([], runsOn(n1), 0);
   seen = record(seen, runsOn(n1), 300);
   assertEquals(spans(seen), [[0, 0, ["n1"]], [300, 300, ["n1"]]]);
@@ -58,7 +58,7 @@ Deno.test("activity is unknown between distant snapshots, and without quorum whi
   assertEquals(spans(record(seen, alone, 310))?.at(-1), [310, 310, null]);
 });
 
-Deno.test("the activity history keeps at most 200 spans and 24 hours, and tolerates a clock set back", () => {
+Deno.test("the history of active nodes keeps at most 200 time spans and 24 hours, and tolerates a clock set back", () => {
   let seen = record([], runsOn(n1), 0);
   for (let turn = 1; turn < 500; turn++) seen = record(seen, runsOn(turn % 2 ? n2 : n1), turn * 10);
   assertEquals(seen[0]?.spans.length, 200);

@@ -1,4 +1,4 @@
-/** Which events cause alerts, which node sends them, and what they contain. */
+/** Tests which events cause alerts, which node sends each alert, and what the alerts contain. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Event } from "../../../../src/engine/node/mod.ts";
@@ -100,7 +100,7 @@ const ALERT: Alert = {
   text: "[shop] n1: monitor of web: <!channel> größer\u2028",
 };
 
-Deno.test("a webhook body has the alert variables and a text that cannot notify a channel", () => {
+Deno.test("a webhook body has the alert variables, and its text cannot trigger a Slack <!channel> mention", () => {
   assertEquals(JSON.parse(webhookBody(ALERT)), {
     text: "[shop] n1: monitor of web: ‹!channel› größer\u2028",
     kind: "resource",

@@ -64,7 +64,7 @@ Deno.test("/ returns the HTML page to a browser", async () => {
   assertMatch(await response.text(), /^<!DOCTYPE html>/);
 });
 
-Deno.test("every response has its time and node, and forbids caching and framing", async () => {
+Deno.test("every HTTP response names when and on which node it was generated, and forbids caching and framing", async () => {
   const paths = [
     "/",
     "/livez",

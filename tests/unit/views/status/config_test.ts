@@ -45,14 +45,14 @@ Deno.test("the DC's status names the nodes that a pending configuration waits fo
   );
 });
 
-Deno.test("a pending configuration's warning names no node if no single node delays it", () => {
+Deno.test("the warning about a pending configuration change names no node if no particular node delays it", () => {
   const awaited = [{ node: null, why: "this partition has no DC" }];
   assertEquals(texts(nextOf({ changes: ["votes"], awaited })), [
     "Configuration change pending (votes): this partition has no DC",
   ]);
 });
 
-Deno.test("a pending configuration that awaits no node refers to the DC, or is about to take effect", () => {
+Deno.test("if no node is known to delay a pending configuration, the DC reports it as imminent and other nodes refer to the DC", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
     "nodes have not, run hb status on the DC, n2",
@@ -62,7 +62,7 @@ Deno.test("a pending configuration that awaits no node refers to the DC, or is a
   ]);
 });
 
-Deno.test("an outdated configuration is critical", () => {
+Deno.test("a node whose configuration is older than its peers' shows a critical warning", () => {
   const document = statusDocumentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertEquals(texts(document), [
     "Configuration outdated: other nodes use a newer configuration, so this node's vote " +

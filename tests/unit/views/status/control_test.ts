@@ -22,7 +22,7 @@ async function post(path: string, body: string, refusal: string | null = null): 
   return { status: response.status, problem, asked };
 }
 
-Deno.test("each control route submits the corresponding engine request", async () => {
+Deno.test("each POST route of the control socket turns its JSON body into the matching operator request", async () => {
   const table: readonly (readonly [string, unknown, unknown])[] = [
     ["standby", { node: "n2" }, [{ kind: "standby", node: "n2", on: true }]],
     ["standby", { node: "n2", lasts: 60_000 }, [
@@ -71,7 +71,7 @@ Deno.test("an invalid body returns 400 with the expected form", async () => {
   }
 });
 
-Deno.test("a request that the engine refuses returns 409 with the reason", async () => {
+Deno.test("an operator request that the daemon refuses returns 409 with the reason", async () => {
   const answer = await post("cleanup", '{"resource":"wbe"}', "There is no resource wbe");
   assertEquals([answer.status, answer.problem], [409, "There is no resource wbe"]);
 });

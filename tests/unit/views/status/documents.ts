@@ -204,7 +204,10 @@ export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
   };
 }
 
-/** The first two guarantees of a two-node cluster without fencing. */
+/**
+ * Sample split-brain guarantees of a two-node cluster without fencing, for a crashed and for a hung
+ * node.
+ */
 const GUARANTEES: StatusDocument["promises"] = [
   {
     fault: "crash",

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { isOwnHost } from "../../../../src/views/status/mod.ts";
 
-Deno.test("isOwnHost accepts only IP addresses, localhost and the cluster's names", () => {
+Deno.test("the status port accepts a Host header only with an IP address, localhost or one of the cluster's names", () => {
   const names = ["n1", "Web.Example.org"];
   const own = [
     "127.0.0.1",

@@ -1,4 +1,7 @@
-/** The summary of an incident: its cause, hb's actions, and only a downtime that was measured. */
+/**
+ * Tests the summary of an incident: its cause, hb's actions, and the downtime, which is stated only
+ * if it was measured.
+ */
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { buildTimeline, latestIncident } from "../../../../src/views/status/mod.ts";
@@ -13,7 +16,10 @@ const historyOf = (events: readonly Recorded[]) => ({
   clockOffset: 0,
 });
 
-/** Builds the timeline on n1. n2 is unreachable if `peer` is omitted. */
+/**
+ * Builds the merged event timeline as n1 sees it. `own` has n1's events and `peer` has n2's; n2 is
+ * unreachable if `peer` is omitted.
+ */
 const timelineOf = (own: readonly Recorded[], peer?: readonly Recorded[]) =>
   buildTimeline(
     nodeName("n1"),
@@ -38,7 +44,7 @@ const SERVES = { kind: "serves", unit: "web", node: "n1", promoted: false, resou
 const STANDBY = { kind: "setting", what: "n2 is in standby", by: "n1", user: "alice" };
 const DEAD = { kind: "peerDead", node: "n2", silent: 3000 };
 
-Deno.test("the downtime after a lost node is an upper bound, and the node's events are missing", async () => {
+Deno.test("after a node is lost, the incident summary gives the downtime as an upper bound and notes the node's missing events", async () => {
   assertEquals(await incidentOf([[5000, DEAD], [5100, operation("start")], [5200, SERVES]]), {
     from: 2000,
     cause: "n2 was declared dead after 3s without heartbeats",
@@ -48,7 +54,7 @@ Deno.test("the downtime after a lost node is an upper bound, and the node's even
   });
 });
 
-Deno.test("a peer's failure, not an earlier command, is the cause, and the downtime is a lower bound", async () => {
+Deno.test("the incident summary blames a resource failure on the peer, not an earlier command, and gives the downtime as a lower bound", async () => {
   const incident = await incidentOf(
     [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
     [[1000, operation("monitor", false)], [1050, operation("stop")]],
@@ -62,7 +68,7 @@ Deno.test("a peer's failure, not an earlier command, is the cause, and the downt
   });
 });
 
-Deno.test("no downtime is stated for an overlapping move, or before the recovery", async () => {
+Deno.test("the incident summary states no downtime for an overlapping move, or before the resource has recovered", async () => {
   const overlap = await incidentOf(
     [[900, STANDBY], [1000, operation("start")], [1200, SERVES]],
     [[1100, operation("stop")]],
@@ -75,7 +81,7 @@ Deno.test("no downtime is stated for an overlapping move, or before the recovery
   ]);
 });
 
-Deno.test("a history that is truncated within the incident counts as missing", async () => {
+Deno.test("the incident summary lists a node's events as missing if its history is truncated within the incident", async () => {
   const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
   const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
   assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);

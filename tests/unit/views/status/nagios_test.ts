@@ -44,7 +44,7 @@ Deno.test("Nagios reports a warning for an unreachable peer while the service ru
   );
 });
 
-Deno.test("failures on two nodes count as split brain only after a start, not after failed probes", () => {
+Deno.test("a resource that failed on two nodes counts as a split brain only if it was started there, not if only probes failed", () => {
   const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) =>
       operationEntry({ action, status: 1, meaning: "error" })

@@ -180,7 +180,7 @@ Deno.test("the notice of a time-limited setting shows the remaining time", () =>
   ]);
 });
 
-Deno.test("an expired time limit that this node cannot end is shown as expired", () => {
+Deno.test("a runtime setting whose time limit has passed, but which the cluster has not removed yet, is shown as expired", () => {
   const document = statusDocumentOf({
     nodes: [localNodeView({ maintenance: true }), peerView()],
     limited: [{ wish: "maintenance", node: n1, left: 0 }],
@@ -229,7 +229,7 @@ Deno.test("the JSON status includes target roles, overrides and node maintenance
   assertEquals(snapshot.nodes[2].name, n3);
 });
 
-Deno.test("a resource that depends on a disabled group causes no alarm, and is named in its notice", async () => {
+Deno.test("a resource stopped because it depends on a disabled group leaves Nagios OK, and the group's notice names it", async () => {
   const app = unit([resource("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,

@@ -60,7 +60,7 @@ Deno.test("an unclean node causes a critical warning with the reason, the last f
   assertEquals(texts(failed, "warning").filter((text) => text.includes("dead")), []);
 });
 
-Deno.test("a node other than the DC shows a fencing failure from the history", () => {
+Deno.test("a node other than the DC shows a fencing failure, which it reads from the fencing history", () => {
   const history = [fenceAttemptOf(2, { state: "failed", why: "no route" }), fenceAttemptOf(1)];
   const document = statusDocumentOf({
     nodes: [localNodeView(), unclean],
@@ -130,7 +130,7 @@ Deno.test("the quorum status names the nodes that wait_for_all waits for", () =>
   assertStringIncludes(statusTextOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
-Deno.test("wait_for_all becomes critical and gives the remedy once the awaited node is offline", () => {
+Deno.test("the wait_for_all warning becomes critical and gives the remedy once the awaited node is offline", () => {
   const alone = { phase: "starting" as const, coordinator: null, units: [] };
   const quorum = { held: false, votes: 0, of: 2, waitsFor: [n2] };
   const unseen = { because: "unseen" as const, heardAgo: null, links: [] };
