@@ -1,6 +1,6 @@
 /**
  * `deno task conformance DIR`: simulates a directory of Pacemaker's regression cases with hb, and
- * counts by tier how many results match.
+ * counts how many results match in each group of cases (the `tier` column of INDEX.csv).
  *
  *     DIR/INDEX.csv      case,tier,description,crm_simulate arguments (optional; default: one tier)
  *     DIR/NAME.xml       a CIB

@@ -1,6 +1,7 @@
 /**
- * `deno task e2e [--uncompiled] [FILE…]`: tests dist/hb in network namespaces. `--uncompiled` tests its
- * bundle on the Deno that runs this task instead. Other arguments go to `deno test`.
+ * `deno task e2e [--uncompiled] [FILE…]`: tests dist/hb in network namespaces. With `--uncompiled`,
+ * it instead tests hb's JavaScript bundle on the Deno that runs this task. Other arguments go to
+ * `deno test`.
  */
 import { printSummaryAndExit, requireBinary, runEndToEnd, runSuite } from "./suite.ts";
 import { prepareUncompiled } from "./uncompiled.ts";

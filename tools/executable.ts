@@ -29,7 +29,7 @@ export interface ExecutableOptions {
   /** A directory with main.ts, src and deno.json. */
   readonly sources: string;
   readonly info: BuildInfo;
-  /** The default is this host's architecture. */
+  /** The architecture to build for. The default is this host's. */
   readonly target?: BuildTarget;
 }
 
@@ -53,16 +53,16 @@ export async function makeExecutable(options: ExecutableOptions): Promise<string
 }
 
 /**
- * The bundle is self-contained and already checked, so it needs no configuration, lock file or type
- * check.
+ * The Deno flags with which hb's bundle is compiled or run. The bundle is self-contained and
+ * already checked, so it needs no configuration, lock file or type check.
  */
 export const RUNTIME_FLAGS: readonly string[] = [
   "--no-config",
   "--no-lock",
   "--no-check",
   "--unstable-net",
-  // The code cache has a predictable path in $TMPDIR, and Deno would run it regardless of who wrote
-  // it.
+  // Disable the code cache for security: it has a predictable path in $TMPDIR, and Deno would run
+  // it regardless of who wrote it.
   "--no-code-cache",
   "--allow-all",
   V8_FLAGS,
@@ -173,7 +173,8 @@ async function compileWithNpm(
     `deno@${FALLBACK_DENO_VERSION}`,
     ...compile(bundled, fresh, target),
   ], {
-    // A corporate certificate authority is in the system's store, not in Deno's.
+    // Also trust the system's certificate store, because a corporate certificate authority is not
+    // in Deno's own.
     env: { DENORT_BIN: denort, DENO_TLS_CA_STORE: "mozilla,system" },
     timeoutMs: 300_000,
   });

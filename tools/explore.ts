@@ -1,13 +1,17 @@
 /**
  * `deno task explore [--for SECONDS] [FILE…]`: runs randomized tests with a new seed in each round,
- * until a test fails or the time is over. Without files, it runs all that need only Deno.
+ * until a test fails or the time is over. Without files, it runs all randomized tests outside
+ * tests/system.
  */
 import { parseArgs } from "node:util";
 import { readSources } from "../tests/contracts/sources.ts";
 import { exitWithError } from "./command.ts";
 import { requireBinary, runSuite } from "./suite.ts";
 
-/** Returns the test files outside tests/system that import the seed, even indirectly. */
+/**
+ * Returns the test files outside tests/system that import tests/support/seed.ts, directly or
+ * indirectly.
+ */
 async function randomizedTests(): Promise<readonly string[]> {
   const files = await readSources();
   const seeded = new Set(["tests/support/seed.ts"]);

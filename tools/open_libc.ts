@@ -1,7 +1,10 @@
 /**
- * Loaded before the unit tests on Deno 2.4.2, which reports everything that a test leaves open as a
- * leak. hb keeps the C library open until it exits. A short child process can also exit before the
- * zero-delay timer that spaces starts (`src/host/process/child.ts`), so each test waits for that timer.
+ * Prevents false leak reports in the unit tests on Deno 2.4.2, which reports everything that a test
+ * leaves open.
+ *
+ * It opens the C library before any test, because hb keeps that open until it exits. It also makes
+ * each test wait for the zero-delay timer that hb sets after starting a child process
+ * (`src/host/process/child.ts`), because the child can exit before that timer fires.
  */
 import { libc } from "../src/host/system/libc.ts";
 

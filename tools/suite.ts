@@ -12,8 +12,8 @@ export interface TestCounts {
 }
 
 /**
- * The arguments for the tests that need only Deno. None needs the host exclusively, so the files
- * run in parallel.
+ * The `deno test` arguments for the tests that need only Deno. None needs the host exclusively, so
+ * the files run in parallel.
  */
 export const UNIT_TEST_ARGS = [
   "--parallel",
@@ -34,7 +34,10 @@ export const runEndToEnd = async (env: Record<string, string>): Promise<readonly
   await runSuite("e2e-exclusive", [EXCLUSIVE], env),
 ];
 
-/** Runs `deno test` and shows its output. `deno task ok` and CI check the types separately. */
+/**
+ * Runs `deno test` without type checking, shows its output, and returns the test counts. `deno task
+ * ok` and CI check the types separately.
+ */
 export async function runSuite(
   name: string,
   what: readonly string[],

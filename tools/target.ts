@@ -3,7 +3,7 @@ import { ARCHITECTURE, type Architecture } from "../src/host/system/architecture
 import { exitWithError } from "./command.ts";
 
 export interface BuildTarget {
-  /** The name in `uname -m` and in RPM. */
+  /** The architecture's name in `uname -m` and in RPM. */
   readonly name: Architecture;
   readonly debianName: string;
   /** The value of `deno compile --target`. */
@@ -17,7 +17,10 @@ const TARGETS: readonly BuildTarget[] = [
   { name: "aarch64", debianName: "arm64", triple: "aarch64-unknown-linux-gnu", machine: 183 },
 ];
 
-/** Accepts each of a target's names. The default is this host's architecture. */
+/**
+ * Returns the build target with the given RPM name, Debian name or target triple, and exits if
+ * there is none. The default is this host's architecture.
+ */
 export const targetNamed = (given: string = ARCHITECTURE): BuildTarget =>
   TARGETS.find(({ name, debianName, triple }) => [name, debianName, triple].includes(given)) ??
     exitWithError(
@@ -28,7 +31,10 @@ export const targetNamed = (given: string = ARCHITECTURE): BuildTarget =>
 export const crossBuildSuffixOf = ({ name }: BuildTarget): string =>
   name === ARCHITECTURE ? "" : `-${name}`;
 
-/** Undefined if the file is not an ELF executable for one of the targets. */
+/**
+ * Returns the architecture of an executable, or undefined if it is not an ELF file for a supported
+ * architecture.
+ */
 export function targetOfExecutable(executable: string): BuildTarget | undefined {
   using file = Deno.openSync(executable);
   const header = new DataView(new ArrayBuffer(20));

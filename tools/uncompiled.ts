@@ -1,9 +1,10 @@
 /**
- * Runs the bundle of dist/hb, with the same flags, on the Deno that runs this task. A host that can
- * only build with the fallback runtime thereby tests the Deno version that other hosts compile in.
+ * Lets the end-to-end tests run hb's JavaScript bundle on the Deno that runs this task, with the
+ * flags of dist/hb. A host that can compile only with the older fallback runtime can thus test the
+ * Deno version that other hosts build with.
  *
- * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher script
- * therefore takes its place, and starts a copy of Deno that is named hb.
+ * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher
+ * script therefore takes its place, and starts a copy of Deno that is named hb.
  */
 import { shellWord } from "../src/base/mod.ts";
 import { exitWithError, runCommand } from "./command.ts";
@@ -16,7 +17,10 @@ const RUNTIME = `${UNCOMPILED_DIRECTORY}/runtime/hb`;
 const ENTRY = `${UNCOMPILED_DIRECTORY}/entry.js`;
 const RUNTIME_ARGUMENTS: readonly string[] = ["run", ...RUNTIME_FLAGS, ENTRY];
 
-/** The command that the launcher runs, for a chroot without a shell. */
+/**
+ * The command line that runs hb's bundle on Deno directly. A chroot without a shell uses it instead
+ * of the `LAUNCHER` shell script.
+ */
 export const UNCOMPILED_COMMAND: readonly string[] = [RUNTIME, ...RUNTIME_ARGUMENTS];
 
 const LAUNCHER_SCRIPT = `#!/bin/bash --norc
@@ -25,7 +29,10 @@ const LAUNCHER_SCRIPT = `#!/bin/bash --norc
 DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(shellWord).join(" ")} "$@"
 `;
 
-/** Makes hb treat the launcher as its own executable. */
+/**
+ * The JavaScript entry point. It makes hb treat the `LAUNCHER` shell script as its own executable,
+ * and then loads the bundle.
+ */
 const ENTRY_SCRIPT =
   `const launcher = Deno.realPathSync(Deno.readTextFileSync("/proc/self/cmdline").split("\\0")[0]);
 Object.defineProperties(Deno, {
@@ -35,7 +42,10 @@ Object.defineProperties(Deno, {
 await import("./bundle/main.js");
 `;
 
-/** Writes the launcher for the last build. @returns the environment that makes the tests use it. */
+/**
+ * Writes the shell script that runs the last build's bundle in place of dist/hb. Returns the
+ * environment variables that make the tests use it.
+ */
 export async function prepareUncompiled(): Promise<Record<string, string>> {
   await runCommand(["rm", "-rf", UNCOMPILED_DIRECTORY]);
   await Deno.mkdir(`${UNCOMPILED_DIRECTORY}/runtime`, { recursive: true });
@@ -51,7 +61,8 @@ export async function prepareUncompiled(): Promise<Record<string, string>> {
   await Deno.copyFile(Deno.execPath(), RUNTIME);
   await Deno.writeTextFile(ENTRY, ENTRY_SCRIPT);
   await Deno.writeTextFile(LAUNCHER, LAUNCHER_SCRIPT, { mode: 0o755 });
-  // Otherwise the first daemons stall while Deno analyzes each module that they load on demand.
+  // Fill Deno's module cache now, or the first daemons would stall while Deno analyzes each module
+  // that they load on demand.
   const cached = await runCommand([RUNTIME, "cache", "--no-config", "--no-lock", ENTRY]);
   if (cached.code !== 0) exitWithError(`Cannot cache the bundle:\n${cached.output}`);
   const { code, output } = await runCommand([LAUNCHER, "version"]);

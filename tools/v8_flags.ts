@@ -14,8 +14,9 @@ const FLAGS: readonly string[] = [
   "--single-threaded-gc",
   "--no-concurrent-recompilation",
   "--no-concurrent-sparkplug",
-  // In MB. By default the young generation doubles repeatedly in a busy daemon, beyond 100 MB, and
-  // each scavenge takes longer. Objects that do not fit move to the old generation.
+  // Limit each semi-space of the young generation to 1 MB. By default the young generation doubles
+  // repeatedly in a busy daemon, beyond 100 MB, and each scavenge takes longer. Objects that do not
+  // fit move to the old generation.
   "--max-semi-space-size=1",
   // Optimized code accumulates as functions become hot, and each compilation pauses the main thread.
   // Maglev without inlining produces less code, in shorter pauses.

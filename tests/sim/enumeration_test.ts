@@ -54,7 +54,7 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
       finds: /^lost: .* a later revision$/m,
     },
     {
-      bug: "a node that missed an addition assumes that the new node runs nothing",
+      bug: "a node that missed the addition of a node assumes that the new node runs nothing",
       file: "src/engine/node/node.ts",
       guards: [["added: isJoint ? added : [],", "added: config.nodes.map(({ name }) => name),"]],
       sequence: "two-fenced/stop:n1,add:n3,move:n3",

@@ -10,7 +10,10 @@ const [named, from = "1", seeds = "10"] = Deno.args;
 const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
-/** In all other loads, a needless stop must not stand in for the safety check under test. */
+/**
+ * The violations that count as detecting a planted bug. Only the availability workloads count
+ * needless stops and outages; the others require a safety violation.
+ */
 const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {

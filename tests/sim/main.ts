@@ -29,7 +29,10 @@ import { simulateSeed } from "./run/simulate.ts";
 import { generateRun } from "./generate/by_load.ts";
 import { listFaults, type RunSpec } from "./generate/run_spec.ts";
 
-/** The loads that successive seeds use. The loads that can find the most bugs appear twice. */
+/**
+ * The workloads that successive seeds cycle through. Those that can find the most bugs appear
+ * twice.
+ */
 const LOADS: readonly SimulatorLoad[] = [
   "world",
   "harsh",
@@ -62,7 +65,7 @@ const LOADS: readonly SimulatorLoad[] = [
   "unexpiring",
 ];
 
-/** The time limit for shrinking a failure, in seconds. */
+/** The time limit for minimizing a failing run, in seconds. */
 const SHRINK_SECONDS = 60;
 
 /** The number of trace lines that are printed before a violation. */

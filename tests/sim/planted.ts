@@ -4,14 +4,15 @@
  *
  * These checks have no mutation, because other checks mask their removal or random runs rarely
  * reach them:
- * - the epoch and generation of an order, which the executor checks again;
+ * - the epoch and target generation of a DC's order, which the executor checks again;
  * - the final check of a plan, which never fires on a correct plan;
- * - generation verification, the epoch of a report, a member's listening time and the inherited
- *   arbiter vote, which tests/unit/engine/node and tests/unit/engine/membership test individually;
- * - in a configuration change: votes under another quorum configuration, the wait for unreachable
- *   nodes, saving the joint state before announcing it, a new node's unconfirmed file, and the
- *   removal of a running node;
- * - in a transaction: the wait until a quorum has saved the accepted entry.
+ * - the replay check of a peer's generation, the epoch of a report, a member's listening time and
+ *   the arbiter vote inherited from the previous daemon, which tests/unit/engine/node and
+ *   tests/unit/engine/membership test individually;
+ * - in a change of the quorum configuration: votes under another quorum configuration, the wait for
+ *   unreachable nodes, saving the joint state before announcing it, a new node's unconfirmed
+ *   cluster.toml, and the removal of a running node;
+ * - in a configuration transaction: the wait until a quorum has saved the accepted change.
  */
 import type { ScheduledLoad } from "./generate/config.ts";
 
@@ -23,7 +24,7 @@ export interface SourceMutation {
 }
 
 export interface PlantedBug extends SourceMutation {
-  /** The load that exposes the bug. `seed` is a seed that is known to expose it. */
+  /** The simulator workload that exposes the bug. `seed` is a seed that is known to expose it. */
   readonly focus: ScheduledLoad;
   readonly seed: number;
 }
@@ -165,7 +166,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     seed: 15,
   },
   {
-    bug: "a change is accepted although its base is outdated",
+    bug: "a change based on an outdated cluster.toml is accepted",
     file: "src/engine/reconfiguration/change_requests.ts",
     guards: [["base !== this.loaded.saved.hash || ", ""], [
       ": [base, hash];",
@@ -175,35 +176,35 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     seed: 3,
   },
   {
-    bug: "every change is forced over manual edits",
+    bug: "every configuration change overwrites manual edits",
     file: "src/engine/reconfiguration/change_requests.ts",
     guards: [["expects: force ? null : expects,", "expects: null,"]],
     focus: "transactions",
     seed: 1,
   },
   {
-    bug: "a committed revision replaces any file",
+    bug: "a committed configuration replaces any local cluster.toml, unchecked",
     file: "src/engine/reconfiguration/installer.ts",
     guards: [['"install", text, replaces, backup', '"install", text, replaces: null, backup']],
     focus: "transactions",
     seed: 11,
   },
   {
-    bug: "a change is reported as refused after it was accepted",
+    bug: "an accepted configuration change is reported as refused",
     file: "src/engine/reconfiguration/proposer.ts",
     guards: [['round.accepted === null ? state : "unknown"', "state"]],
     focus: "transactions",
     seed: 73,
   },
   {
-    bug: "the loser of a fork keeps no backup",
+    bug: "a node keeps no backup of a cluster.toml that lost a conflict",
     file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isUnique = isFork || ", "const isUnique = "]],
     focus: "transactions",
     seed: 2124,
   },
   {
-    bug: "the loser of a fork logs no warning",
+    bug: "a node logs no warning if its cluster.toml loses a conflict",
     file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isLost = isFork && passed.hash !== known[0];", "const isLost = false;"]],
     focus: "transactions",

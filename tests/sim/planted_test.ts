@@ -1,12 +1,15 @@
-/** Each planted bug must violate a rule with a seed that the unmodified sources pass. */
+/**
+ * Checks that the simulator detects each deliberately planted bug, with a seed that passes on the
+ * unmodified sources.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
 import { executeRun } from "./run/execute.ts";
 import { generateRun } from "./generate/by_load.ts";
 
 /**
- * The known seed usually suffices. The search is limited by count, because a time limit would fail
- * on a busy machine.
+ * The number of seeds to try for each planted bug; the first usually suffices. A time limit instead
+ * would fail on a busy machine.
  */
 const SEEDS = 60;
 

@@ -1,4 +1,4 @@
-/** Sequences that continue after a quorum override, which is itself the third step. */
+/** Tests sequences of faults that follow a quorum override on the last surviving node of three. */
 import { assertEquals } from "@std/assert";
 import { replaySequence } from "./enumeration/explore.ts";
 

@@ -1,9 +1,9 @@
-/** Regression tests: every seed that has found a bug. */
+/** Regression tests that rerun every simulator seed that has found a bug. */
 import { assertEquals } from "@std/assert";
 import type { SimulatorLoad } from "./generate/config.ts";
 import { simulateSeed } from "./run/simulate.ts";
 
-/** The seed, its load, and the bug that it found. */
+/** Each entry has a seed, its simulator workload, and the bug that it found. */
 const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
   [1088550875, "groups", "a move was reverted while its stop was in progress"],
   [1497223947, "groups", "a node kept running on the votes of unreachable members"],
@@ -20,7 +20,11 @@ const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
   [759085475, "mixture", "two instances of a clone swapped nodes forever"],
   [759085488, "mixture", "a clone instance was stopped so that another could replace it"],
   [1484226799, "mixture", "instances of a cloned group shared a node without being counted"],
-  [935575811, "mixture", "a start in progress was judged by later state changes"],
+  [
+    935575811,
+    "mixture",
+    "a start in progress was re-evaluated against state changes made after it began",
+  ],
   [705, "mixture", "with on_fail = demote, a failed demotion was repeated forever"],
   [759085500, "mixture", "a live migration formed a cycle that overflowed the stack"],
   [
@@ -89,7 +93,11 @@ const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
     "an identical instance was started forever in place of one that would be stopped again",
   ],
   [2120001035, "mixture", "the plan gave no reason why a colocated instance was waiting"],
-  [2010000035, "harsh", "a resource that depends on paused resources stayed pending forever"],
+  [
+    2010000035,
+    "harsh",
+    "a resource whose dependencies the planner had paused stayed pending forever",
+  ],
   [4000000256, "world", "a returning node was fenced again before most peers had its heartbeats"],
   [4500000400, "world", "a start waited for a notification that was never planned"],
   [2, "lasting", "two DCs answered each other endlessly"],
@@ -157,7 +165,7 @@ const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
   [
     3400001159,
     "world",
-    "a report that waited for a result stayed due while its node was unreachable",
+    "a report that waited for an action's result stayed overdue on an unreachable node",
   ],
   [
     3400000087,
@@ -165,16 +173,16 @@ const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
     "a clone instance started before the others were probed, so none was notified",
   ],
   [1838753085, "deaf", "a start order that an unreachable node had lost counted as a cycle"],
-  [41, "outages", "an old start failure kept a standby from replacing a copy with a failing check"],
+  [41, "outages", "an old start failure kept a standby from taking over an unhealthy service"],
   [
     1836571230,
     "restarts",
-    "short heartbeats that referred to the verifying heartbeat granted no lease",
+    "abbreviated heartbeats after a peer's replay check granted no lease",
   ],
 ];
 
 for (const [seed, load, found] of FOUND) {
-  Deno.test(`simulator: ${load} seed ${seed} no longer shows the bug that ${found}`, () => {
+  Deno.test(`simulator: workload ${load} with seed ${seed} no longer shows the bug that ${found}`, () => {
     const { summary, violation } = simulateSeed(seed, load);
     assertEquals(violation, null, summary);
   });

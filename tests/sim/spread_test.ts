@@ -1,11 +1,11 @@
 /**
- * Runs fixed seeds of most loads. They are separate from `seeds_test.ts`, so that the two files run
- * in parallel.
+ * Runs fixed seeds of most simulator workloads. They are separate from `seeds_test.ts`, so that the
+ * two files run in parallel.
  */
 import { assertEquals } from "@std/assert";
 import { simulateSeed } from "./run/simulate.ts";
 
-/** Each load and the first of its four seeds. */
+/** Each simulator workload, and the first of the four consecutive seeds that are run for it. */
 const SPREAD = [
   ["groups", 1],
   ["mixture", 1],
@@ -37,7 +37,7 @@ Deno.test("simulator: health checks recover frozen services", () => {
 
 for (const [load, first] of SPREAD) {
   for (let seed = first; seed < first + 4; seed += 1) {
-    Deno.test(`simulator: ${load} seed ${seed} has no split brain and converges`, () => {
+    Deno.test(`simulator: workload ${load} with seed ${seed} has no split brain and converges`, () => {
       const { summary, violation } = simulateSeed(seed, load);
       assertEquals(violation, null, summary);
     });

@@ -4,7 +4,10 @@ import { resourceId } from "../../src/model/mod.ts";
 import { generateFocusedRun } from "./generate/focused.ts";
 import { executeRun } from "./run/execute.ts";
 
-/** A resource dies, and its starts fail on all nodes for a while. No failure expires. */
+/**
+ * Simulates a resource that dies and then fails to start on all nodes for a while, with no
+ * `failure_timeout`. Returns the simulator's violation, or null.
+ */
 function violationAfterFailedStarts(retryFailed: boolean): string | null {
   const spec = generateFocusedRun(1, "cuts");
   const resources = spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));

@@ -1,6 +1,6 @@
 /**
- * Checks that the load `versions` really mixes two versions. `spread_test.ts` runs more seeds of
- * it.
+ * Checks that the simulator workload `versions` really mixes two versions of hb. `spread_test.ts`
+ * runs more seeds of it.
  */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
@@ -12,7 +12,7 @@ import { NEWER_RELEASE, releaseOf } from "./cluster/versions.ts";
 const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
-Deno.test("releaseOf assigns both versions, and always the same one to a given generation", () => {
+Deno.test("releaseOf assigns both hb versions, and always the same one to a given node and generation", () => {
   const assigned = Array.from(
     { length: 200 },
     (_, at) => releaseOf(7, nodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),

@@ -1,4 +1,4 @@
-/** The files, scripts and description that both packages share. */
+/** The files, scripts and description that the RPM and the Debian package share. */
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
 import {
@@ -31,7 +31,10 @@ export const PACKAGE_DESCRIPTION: readonly string[] = [
 ];
 export const MINIMUM_GLIBC = "2.27";
 
-/** Both package managers sort 1.0.0~rc.1 before 1.0.0. */
+/**
+ * Converts hb's version to a package version by replacing "-" with "~", so that rpm and dpkg sort
+ * 1.0.0~rc.1 before 1.0.0.
+ */
 export const packageVersion = (version: string): string => version.replaceAll("-", "~");
 
 export function packageTarget({ executable }: PackageOptions): BuildTarget {
@@ -42,7 +45,10 @@ export function packageTarget({ executable }: PackageOptions): BuildTarget {
 
 export const isConfigFile = (path: string): boolean => path.startsWith("/etc/");
 
-/** A script in which `call` can use the functions of scripts.sh. */
+/**
+ * Returns a package install or removal script that defines the shell functions of scripts.sh and
+ * then runs `call`.
+ */
 export const maintainerScript = (call: string): string => `set -e\n${functions}\n${call}\n`;
 
 export async function writeFile(

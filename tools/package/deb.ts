@@ -21,7 +21,7 @@ const SCRIPTS: Readonly<Record<string, string>> = {
   postrm: 'case "$1" in remove) reload_units ;; purge) purge ;; esac',
 };
 
-/** @returns the path of the package. */
+/** Builds the Debian package, and returns its path. */
 export function buildDeb(options: PackageOptions): Promise<string> {
   const version = `${packageVersion(options.version)}-${options.release}`;
   const architecture = packageTarget(options).debianName;

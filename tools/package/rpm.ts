@@ -15,7 +15,7 @@ import {
 
 const LICENSES = "/usr/share/licenses/hb";
 
-/** @returns the path of the package. */
+/** Builds the RPM package, and returns its path. */
 export function buildRpm(options: PackageOptions): Promise<string> {
   const { version, release, directory } = options;
   const architecture = packageTarget(options).name;

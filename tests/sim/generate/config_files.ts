@@ -1,4 +1,4 @@
-/** Compares the configuration files that one run uses. */
+/** Compares the versions of cluster.toml that one simulation run uses. */
 import { isTwoNodeCluster, totalVotesOf } from "../../../src/engine/membership/mod.ts";
 import { type ClusterConfig, type NodeName, quorumDigestInput } from "../../../src/model/mod.ts";
 import type { ScheduledFault } from "../faults/fault.ts";

@@ -1,6 +1,6 @@
 /**
- * Generates the fault schedule of a run: a random subset of the fault categories, at closely spaced
- * times.
+ * Generates the fault schedule of a simulation run: closely spaced faults from a random subset of
+ * the fault categories.
  */
 import { type Fault as PromisedFault, guaranteesOf } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
@@ -34,8 +34,8 @@ const CATEGORY_PROBABILITY: Readonly<Record<FaultCategory, number>> = {
 };
 
 /**
- * The guarantees that each category needs, if a run is restricted to the faults that its
- * configuration covers.
+ * For each fault category, the fault classes against which the configuration must guarantee
+ * split-brain prevention. Applies to runs that inject only faults that their configuration covers.
  */
 const REQUIRED_GUARANTEES: Readonly<Record<FaultCategory, readonly PromisedFault[]>> = {
   crashes: ["crash"],
@@ -70,7 +70,8 @@ export function generateFaultSchedule(
     const fault = draw.faultOf(trouble);
     if (fault !== null) scheduled.push({ at, fault });
   }
-  // Generated last, so that the other faults of each known seed stay the same.
+  // Sometimes add a time-limited standby or maintenance. This is drawn last, so that the other
+  // faults of each known seed stay the same.
   if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));

@@ -1,4 +1,4 @@
-/** Generates focused runs: small clusters that repeatedly suffer one kind of fault. */
+/** Generates simulation runs in which a small cluster repeatedly suffers one kind of fault. */
 import { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
@@ -6,7 +6,7 @@ import type { Fault, ScheduledFault } from "../faults/fault.ts";
 import type { RunSpec } from "./run_spec.ts";
 
 /**
- * The focused loads:
+ * The simulator workloads that each repeat one kind of fault:
  * - cuts: one of three nodes is isolated, or cannot send.
  * - late: resources move while datagrams are delayed, nodes are isolated and daemons restart.
  * - busy: hosts are overloaded while resources move and daemons are killed.
@@ -51,7 +51,8 @@ export function generateFocusedRun(seed: number, focus: FocusedLoad): RunSpec {
       late: focus === "late" ? 0.4 : 0,
       latest: DEADTIME * 2,
     },
-    // Three stops use most of the quarter of deadtime that a node has after a loss of quorum.
+    // After losing quorum, a node has a quarter of deadtime to stop its resources. Stopping a group
+    // of three at this speed uses most of that time.
     agentProfile: { slowestStart: 20, slowestStop: 70, startFails: 0 },
     hardware: {
       rates: {},
@@ -120,7 +121,8 @@ function drawFaults(
 }
 
 /**
- * With four agents running, the daemon stalls five times as long, which is a quarter of deadtime.
+ * The longest basic stall of a daemon on a busy host, in milliseconds. With four agents running, a
+ * stall is five times as long, which is a quarter of deadtime.
  */
 const MAX_STALL = 50;
 

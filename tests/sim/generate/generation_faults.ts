@@ -32,7 +32,9 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
   [4, []],
 ];
 
-/** The three-node layouts, for loads that need a third node between two others. */
+/**
+ * The three-node clusters, for the workloads in which a third node connects two partitioned ones.
+ */
 const THREE = GUARDS.slice(0, 2);
 
 export function generateGenerationFaultRun(seed: number, load: GenerationFaultLoad): RunSpec {
@@ -64,7 +66,8 @@ export function generateGenerationFaultRun(seed: number, load: GenerationFaultLo
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
-    // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
+    // After losing quorum, a node must stop a group of three resources before the others take over,
+    // even with 5% clock drift.
     agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     hardware: {
       rates: Object.fromEntries(names.map((name) => [name, rate()])),
@@ -119,8 +122,8 @@ class FaultBursts {
   }
 
   /**
-   * One node shuts down and returns. Another node restarts while partitioned from it, and receives
-   * a replay of its final heartbeat.
+   * Returns faults in which node A shuts down and returns. Node B then restarts while partitioned
+   * from A, and receives a replay of the heartbeat that announced A's shutdown.
    */
   #replayFinalHeartbeat(at: number): readonly ScheduledFault[] {
     const gone = this.#node;
@@ -149,8 +152,8 @@ class FaultBursts {
   }
 
   /**
-   * A node is isolated, and regains one peer earlier than the other. As it returns, single messages
-   * are lost or delayed, usually those from the peer that reaches it to the peer that does not.
+   * Returns faults in which node A is isolated, and then reconnects to node B earlier than to node
+   * C. As A returns, single messages are lost or delayed, usually those from B to C.
    */
   #loseMessagesDuringHeal(at: number): readonly ScheduledFault[] {
     const { random } = this;

@@ -26,8 +26,8 @@ const KINDS: readonly Kind[] = [
 ];
 
 /**
- * Optional additions to a generated file. The defaults keep the results of the load `mixture`
- * stable for known seeds.
+ * Optional additions to a generated cluster.toml. The defaults keep known seeds of the `mixture`
+ * workload reproducible.
  */
 export interface MixtureOptions {
   readonly policies: readonly string[];
@@ -171,8 +171,8 @@ function resourceTable(
     `stickiness = ${random.pick([0, 1, 100, 2000])}`,
     ...lone ? drawMeta(random) : [],
     ...lone && random.chance(0.5) ? ["allow_migrate = true"] : [],
-    // Groups get no utilization: if one fits only partly, its instances swap nodes forever, in
-    // Pacemaker too.
+    // Groups get no utilization, because a group that fits only partly on a node makes its
+    // instances swap nodes forever, in Pacemaker too.
     ...scarce && members.length === 1 ? [`utilization = { cpu = ${random.between(0, 2)} }`] : [],
     ...kind === "promotable" ? ['monitor = "off"'] : [],
     ...kind === "promotable" ? [...monitor("promoted", 2), ...monitor("unpromoted", 3)] : [],
@@ -229,7 +229,11 @@ const pairsOf = (
     units.slice(0, index).map((former) => [former, latter] as const)
   );
 
-/** Some resources become addresses, and others may run on two nodes while they move. */
+/**
+ * Returns the configuration with a random one of `kinds` applied to each resource: "address" makes
+ * it a virtual IP, "overlap" lets it run on two nodes while it moves, and "plain" leaves it
+ * unchanged.
+ */
 export function withOverlaps(
   config: ClusterConfig,
   random: Random,

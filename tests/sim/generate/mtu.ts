@@ -1,13 +1,15 @@
 /**
- * Generates runs with MTU black holes around network partitions. They pass heartbeats but drop
- * reports.
+ * Generates runs with MTU black holes, which pass the small heartbeats but drop the larger reports.
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ScheduledFault } from "../faults/fault.ts";
 import { generateFocusedRun } from "./focused.ts";
 import type { RunSpec } from "./run_spec.ts";
 
-/** A node that rejoins after a partition must exchange full reports, which are the largest. */
+/**
+ * Generates a run with MTU black holes during and after network partitions. A node that rejoins
+ * must exchange full reports, which are the largest messages.
+ */
 export function generateMtuRun(seed: number): RunSpec {
   const random = new Random(seed).fork();
   const spec = generateFocusedRun(seed, random.pick(["cuts", "cuts", "late", "fencing"] as const));

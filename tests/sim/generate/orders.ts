@@ -1,6 +1,6 @@
 /**
- * Generates runs whose resources fail to stop in the wrong order, on nodes that repeatedly lose
- * quorum.
+ * Generates runs in which nodes repeatedly lose quorum, and a resource's stop fails if its
+ * dependents have not been stopped first.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { parseConfigLines } from "./config.ts";
@@ -17,7 +17,10 @@ interface Layer {
   readonly members: readonly string[];
 }
 
-/** A stack of layers, each of which uses all layers below it. Only neighbors have a constraint. */
+/**
+ * Generates a run whose resources form a stack, in which each layer depends on all layers below it.
+ * Only adjacent layers have an order constraint.
+ */
 export function generateStopOrderRun(seed: number): RunSpec {
   const spec = generateFocusedRun(seed, "cuts");
   const { nodes, keepalive, deadtime } = spec.config;

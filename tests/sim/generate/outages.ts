@@ -1,6 +1,6 @@
 /**
- * The loads `outages` and `restarts`: clusters like those of `hb setup`, with one incident at a time.
- * No failure expires, and no operator runs `hb cleanup`.
+ * Generates runs for the workloads `outages` and `restarts`: clusters like those that `hb setup`
+ * creates, with one incident at a time. No failure expires, and no operator runs `hb cleanup`.
  */
 import { Random } from "../../../src/base/mod.ts";
 import {
@@ -19,7 +19,10 @@ import type { RunSpec } from "./run_spec.ts";
 const DEADTIME: Millis = 2000;
 const INITDEAD: Millis = 6000;
 const START_TIMEOUT: Millis = 10_000;
-/** Separates two incidents, so that the first cannot explain a stop during the second. */
+/**
+ * The pause between two incidents, long enough that the first cannot justify a resource stop during
+ * the second.
+ */
 const PAUSE: Millis = 30_000;
 /** The longest back-off before hb retries a failed start, and a margin. */
 export const MAX_RETRY_WAIT: Millis = 65_000;
@@ -32,7 +35,7 @@ const FENCING =
 const PING = '[[ping]]\naddress = "10.0.0.1"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 
-/** Faults with times relative to the beginning of the incident. */
+/** Generates the faults of one incident, with times relative to its beginning. */
 type Incident = (random: Random, nodes: readonly NodeName[]) => readonly ScheduledFault[];
 
 export function generateOutageRun(seed: number): RunSpec {
@@ -40,7 +43,8 @@ export function generateOutageRun(seed: number): RunSpec {
   const incidents = Array.from({ length: 2 }, () => random.pick(OUTAGES));
   const isLate = random.chance(0.25);
   const spec = generateIncidentRun(random, seed, isLate ? [powerLoss, ...incidents] : incidents);
-  // The agent is missing from the first probe on, and is installed before the active node fails.
+  // In some runs, the standby nodes lack the agent at their first probe, and it is installed before
+  // the active node fails.
   const nodes = spec.config.nodes.slice(1).map(({ name }) => name);
   const missing: Fault = { kind: "agentMissing", nodes, resource: WEB, for: PAUSE / 2 };
   const faults = [
@@ -59,7 +63,10 @@ function restartDuringRecovery(
   return [{ at: at + random.between(1, 6000), fault: restart(random, random.pick(fault.nodes)) }];
 }
 
-/** For the engine, a restart, a crash and an upgrade of the daemon are the same. */
+/**
+ * Generates a run in which daemons restart. This also covers daemon crashes and upgrades, which
+ * look the same to the engine.
+ */
 export function generateRestartRun(seed: number): RunSpec {
   const spec = generateIncidentRun(new Random(seed), seed, [rollingRestart, restartWithoutPeer]);
   return { ...spec, load: "restarts" };
@@ -116,7 +123,7 @@ function drawCluster(random: Random): ClusterConfig {
     "[resource.check]",
     random.pick(['http = "http://127.0.0.1/"', 'command = ["/usr/local/bin/check-site"]']),
     `interval = "${random.pick([500, 2000])}ms"\ntimeout = "750ms"`,
-    // No fault concerns this resource, so only the loss of its node may stop it.
+    // No fault targets the `mail` resource, so hb may stop it only if its node is lost.
     '[[resource]]\nname = "mail"\nagent = "ocf:sim:mail"\nprefer = ["n1"]',
     ...safeguards,
   ]);
@@ -171,7 +178,10 @@ const rollingRestart: Incident = (random, nodes) => {
   return nodes.map((node, index) => ({ at: index * interval, fault: restart(random, node) }));
 };
 
-/** One node is down for long, and a remaining node restarts twice, sometimes within `initdead`. */
+/**
+ * An incident in which one node is down for a long time, and another node's daemon restarts twice,
+ * sometimes within `initdead`.
+ */
 const restartWithoutPeer: Incident = (random, nodes) => {
   const absent = random.pick(nodes);
   const node = random.pick(nodes.filter((name) => name !== absent));

@@ -1,6 +1,6 @@
 /**
- * Enumerates every pair of a permanent network fault and one further event, for each column of the
- * guarantee table (docs/operate/split-brain.md).
+ * Enumerates every pair of a permanent network fault and one further event, for each cluster type
+ * in the guarantee table of docs/operate/split-brain.md.
  */
 import type { ClusterConfig, NodeName } from "../../../src/model/mod.ts";
 import { parseConfigLines } from "./config.ts";
@@ -22,8 +22,8 @@ export const GUARANTEE_COLUMNS = [
 export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
 
 /**
- * The further events. "holder" is the active node, "lead" is the DC, and "back" means that the node
- * returns after three deadtimes.
+ * The events that can follow the permanent network fault. "holder" is the active node, "lead" is
+ * the DC, and "back" means that the node returns after three deadtimes.
  */
 export const PAIR_EVENTS = [
   "nothing",
@@ -41,8 +41,8 @@ export const PAIR_EVENTS = [
 export type PairEvent = typeof PAIR_EVENTS[number];
 
 /**
- * The times of the event, in deadtimes after the fault: as the fault is detected, and after the
- * cluster has settled.
+ * When the second event occurs, in deadtimes after the network fault: either just as the fault is
+ * detected, or after the cluster has settled.
  */
 export const EVENT_DELAYS = [0.9, 6] as const;
 
@@ -68,7 +68,10 @@ const FENCING = [
 const ARBITER = [
   '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "2s"\ntimeout = "400ms"',
 ];
-/** The watchdog's timeout is in whole seconds, so its column needs a longer deadtime. */
+/**
+ * The watchdog's timeout is in whole seconds, so the cluster with a watchdog needs a longer
+ * deadtime.
+ */
 const WATCHDOG = ['[watchdog]\ntimeout = "1s"'];
 
 export function configForColumn(column: GuaranteeColumn): ClusterConfig {
@@ -89,12 +92,16 @@ export function configForColumn(column: GuaranteeColumn): ClusterConfig {
   ]);
 }
 
-/** Returns all cases of a column, in a stable order. */
+/**
+ * Returns all combinations of a network fault and a further event for one cluster type, in a stable
+ * order.
+ */
 export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
   const { nodes } = configForColumn(column);
   const names = nodes.map(({ name }) => name);
   const runners = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  // By symmetry, two of five nodes are enough as the DC and as the active node.
+  // In a five-node cluster, try only two nodes as the DC and as the active node. The other cases
+  // are symmetric.
   const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
   return few(names).flatMap((lead) =>
     few(runners).flatMap((holder) =>
@@ -110,7 +117,9 @@ export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
   );
 }
 
-/** Every single one-way and two-way fault, of a link and of a node. */
+/**
+ * Returns every way in which one link or one node's network can fail, in one direction or in both.
+ */
 function faultsOf(names: readonly NodeName[]): readonly LinkFailure[] {
   const both = (one: NodeName, two: NodeName) => [{ from: one, to: two }, { from: two, to: one }];
   return names.flatMap((one, index) => {
@@ -142,8 +151,8 @@ export const describePairCase = (
   (event === "nothing" ? "" : ` ${moment} deadtimes later`);
 
 /**
- * Returns at least `count` cases, spread evenly over a column. The stride is prime, so that it does
- * not keep selecting the same event or fault.
+ * Returns at least `count` test cases for a cluster type, evenly spaced among all its cases. The
+ * stride is prime, so that it does not keep selecting the same event or fault.
  */
 export function samplePairCases(column: GuaranteeColumn, count: number): readonly PairCase[] {
   const all = pairCasesOf(column);

@@ -50,7 +50,8 @@ export function generatePermanentFaultRun(seed: number): RunSpec {
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
-    // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
+    // After losing quorum, a node must stop a group of three resources before the others take over,
+    // even with 5% clock drift.
     agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     hardware: {
       rates: Object.fromEntries(names.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),

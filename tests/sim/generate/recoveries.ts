@@ -14,7 +14,7 @@ export function generateRecoveryRun(seed: number): RunSpec {
   const config: ClusterConfig = {
     ...spec.config,
     autoFailback: random.chance(0.3),
-    // Only a cleanup resets fail counts.
+    // Disable `failure_timeout`, so that only a cleanup resets fail counts.
     resources: spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 })),
   };
   const faults = Array.from(
@@ -25,7 +25,10 @@ export function generateRecoveryRun(seed: number): RunSpec {
   return { ...spec, load: "recoveries", config, faults };
 }
 
-/** Long enough for the node's lease to expire, and mostly too short for it to be declared dead. */
+/**
+ * Isolates a node for long enough that its lease expires, but usually too briefly for it to be
+ * declared dead.
+ */
 function shortPartition(
   random: Random,
   { nodes, deadtime }: ClusterConfig,
@@ -36,7 +39,10 @@ function shortPartition(
   return [{ at, fault: isolationFault(random.pick(names), names, random.chance(0.3), length) }];
 }
 
-/** A member fails to start on every node. An operator cleans up one node and, a moment later, all nodes. */
+/**
+ * Makes one member of a group fail to start on every node. An operator then cleans up one node and,
+ * a moment later, all nodes.
+ */
 function failureAndCleanup(
   random: Random,
   config: ClusterConfig,

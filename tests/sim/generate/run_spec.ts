@@ -24,12 +24,12 @@ import { slowestStopFor } from "./stop_time.ts";
 import type { AgentProfile } from "../cluster/host.ts";
 
 export interface RunSpec {
-  /** The load that generated this run. */
+  /** The simulator workload that generated this run. */
   readonly load: ScheduledLoad;
   readonly seed: number;
   /**
-   * The configuration. If `files` is set, it lists every host that any file has, and the longest
-   * timers.
+   * The cluster configuration. If the run has several versions of cluster.toml (`files`), this one
+   * has the hosts of all versions and their longest timers.
    */
   readonly config: ClusterConfig;
   /**
@@ -46,11 +46,14 @@ export interface RunSpec {
   readonly faults: readonly ScheduledFault[];
   /** The faults that are not repaired at the end of the run, if any. */
   readonly permanentFaults?: PermanentFaults;
-  /** If set, availability is also judged during the faults. */
+  /** If set, the service that must stay available to clients even during the faults. */
   readonly clients?: ClientExpectation;
 }
 
-/** Generates a run of the load `world`. Throws if hb rejects the generated configuration. */
+/**
+ * Generates a run of the general `world` workload. Throws if hb rejects the generated
+ * configuration.
+ */
 export function generateWorldRun(seed: number): RunSpec {
   const random = new Random(seed);
   const config = drawCluster(random.fork());
@@ -110,9 +113,9 @@ function drawCluster(random: Random): ClusterConfig {
 }
 
 /**
- * Returns true if the guarantee table rules out a split brain for every fault of this run. Any of
- * the run's files can be active, or two during joint consensus, so each file must give the
- * guarantee.
+ * Returns true if hb guarantees to prevent split brain under every fault of this run. Each version
+ * of cluster.toml in the run must give that guarantee, because any of them can be active, or two
+ * during joint consensus.
  */
 export function forbidsSplitBrain(spec: RunSpec): boolean {
   const { config, files = [config] } = spec;

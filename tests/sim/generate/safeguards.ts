@@ -7,8 +7,8 @@ import type { MixtureOptions } from "./mixture.ts";
 import type { GeneratedClusterShape } from "./shape.ts";
 
 /**
- * The safeguards' configuration lines, and the nodes that location constraints may name, which
- * excludes a witness.
+ * The generated cluster.toml lines that prevent split brain, and the nodes that may run resources
+ * (all but a witness).
  */
 export interface Safeguards {
   readonly mixtureOptions: MixtureOptions;

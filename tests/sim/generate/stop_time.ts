@@ -1,8 +1,14 @@
-/** Without fencing, hb prevents split brain only if a node stops its resources in a quarter of deadtime. */
+/**
+ * Limits how long simulated stops take. Without fencing, hb prevents split brain only if a node
+ * stops its resources within a quarter of deadtime.
+ */
 import { resourceInstancesOf, stopOrder, type StopStep } from "../../../src/engine/executor/mod.ts";
 import type { ClusterConfig, Millis } from "../../../src/model/mod.ts";
 
-/** Shortens `usual` so that the longest chain of ordered stops takes at most a fifth of deadtime. */
+/**
+ * Returns the maximum duration of one stop: `usual`, or less if the longest chain of ordered stops
+ * would otherwise take more than a fifth of deadtime.
+ */
 export function slowestStopFor(config: ClusterConfig, usual: Millis): Millis {
   const promotable = resourceInstancesOf(config).flatMap(([{ id }, clone]) =>
     clone?.promoted ? [id] : []

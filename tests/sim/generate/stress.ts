@@ -1,6 +1,7 @@
 /**
- * Two stress loads. `harsh` is `world` with more packet loss, up to 5% clock drift, and two links
- * that fail independently. `many` has up to 32 nodes and few faults.
+ * Generates two stress workloads. `harsh` extends the general `world` workload with more packet
+ * loss, up to 5% clock drift, and two links that fail independently. `many` has up to 32 nodes and
+ * few faults.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { linkName, type Millis, nodeName } from "../../../src/model/mod.ts";
@@ -30,8 +31,8 @@ export function generateHarshRun(seed: number): RunSpec {
     load: "harsh",
     config: { ...config, links },
     networkConditions: { ...networkConditions, loss: random.pick([0, 0.1, 0.2, 0.3]) },
-    // Three stops must fit into the shorter time that this clock drift leaves after a loss of
-    // quorum.
+    // Make stops faster, because this much clock drift leaves a node less time to stop its
+    // resources after it loses quorum.
     agentProfile: { ...agentProfile, slowestStop: Math.floor(agentProfile.slowestStop * 4 / 5) },
     hardware: {
       ...hardware,

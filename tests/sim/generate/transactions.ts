@@ -11,7 +11,9 @@ import type { RunSpec } from "./run_spec.ts";
 
 const DEADTIME = 1000;
 const EPISODES = 2;
-/** Long enough for an episode's faults and commands to end. */
+/**
+ * The length of one round of faults and configuration changes, long enough for all of them to end.
+ */
 const EPISODE: Millis = 12_000;
 const MERGE_AT: Millis = 10_000;
 const SHAPES = [
@@ -31,7 +33,7 @@ interface EpisodeContext {
   readonly random: Random;
   readonly names: readonly NodeName[];
   readonly episode: number;
-  /** Picks a time during the transactions that begin the episode. */
+  /** Picks a time at which the round's first configuration changes are still in progress. */
   readonly midChange: () => Millis;
 }
 
@@ -63,7 +65,10 @@ export function generateTransactionRun(seed: number): RunSpec {
   };
 }
 
-/** Commands before a fault, while it lasts, and as the nodes rejoin. */
+/**
+ * Returns `hb set` commands at three times: before a fault, while it lasts, and as the nodes
+ * rejoin.
+ */
 function commands({ random, names }: EpisodeContext): ScheduledFault[] {
   return [0, random.between(1000, 3000), random.between(3000, 5000)].flatMap((at) =>
     Array.from({ length: random.between(1, 2) }, (): ScheduledFault => ({
@@ -88,8 +93,8 @@ function drawFault({ random, names }: EpisodeContext, node: NodeName): Fault {
 }
 
 /**
- * Interrupts the commands with faults. A two-node cluster gets only one, because its revisions may
- * fork if each node runs alone in turn.
+ * Returns `hb set` commands and faults that interrupt them. A two-node cluster gets only one fault,
+ * because its configurations may diverge if each node runs alone in turn.
  */
 function interruption(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;
@@ -105,7 +110,10 @@ function interruption(draw: EpisodeContext): ScheduledFault[] {
   return [...commands(draw), ...faults];
 }
 
-/** One host's file is edited around the commands, possibly while that host has a fault. */
+/**
+ * Returns `hb set` commands and a concurrent manual edit of one host's cluster.toml, possibly while
+ * that host has a fault.
+ */
 function manualEdit(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, episode: edit, midChange } = draw;
   const node = random.pick(names);
@@ -128,8 +136,8 @@ function rollout(draw: EpisodeContext): ScheduledFault[] {
 }
 
 /**
- * Reinstalls a host. The episode has no other fault, because a change may be saved on a bare
- * majority that includes the lost disk.
+ * Reinstalls a host, usually during `hb set` commands. No other fault is added, because a change
+ * may be saved only on a bare majority that includes the reinstalled host.
  */
 function reinstallation(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;

@@ -1,4 +1,7 @@
-/** Adds failing readiness verifications around the faults of another run. */
+/**
+ * Adds faults to a run that make a resource's preflight command fail on a node, shortly before each
+ * existing fault.
+ */
 import { Random } from "../../../src/base/mod.ts";
 import type { ScheduledFault } from "../faults/fault.ts";
 import type { RunSpec } from "./run_spec.ts";

@@ -1,5 +1,5 @@
 /**
- * Generates the cluster and network for the loads `groups` and `mixture`. `injectRandomFault`
+ * Generates the cluster and network for the workloads `groups` and `mixture`. `injectRandomFault`
  * chooses their faults during the run.
  */
 import { Random } from "../../../src/base/mod.ts";
@@ -9,9 +9,9 @@ import { generateConfig, type SimulatorLoad, type UnscheduledLoad } from "./conf
 import { slowestStopFor } from "./stop_time.ts";
 
 /**
- * The faults of an unscheduled run. Every mix has host crashes and commands. `cuts` adds one-way
- * and two-way link failures. `stalls` adds daemons that are killed or stopped for any length of
- * time.
+ * The kinds of fault in a run that chooses its faults as it goes. Every mix has host crashes and
+ * commands. `cuts` adds one-way and two-way link failures. `stalls` adds daemons that are killed or
+ * stopped for any length of time.
  */
 export type FaultMix = "crashes" | "cuts" | "stalls";
 
@@ -20,7 +20,8 @@ export interface RunContext {
   readonly load: SimulatorLoad;
   readonly config: ClusterConfig;
   /**
-   * The configuration that must be active on all nodes at the end. Null if the run has only one.
+   * The configuration that must be active on all nodes at the end of the run. Null if the run never
+   * changes the configuration.
    */
   readonly last: ClusterConfig | null;
   readonly cluster: SimulatedCluster;

@@ -13,8 +13,8 @@ import {
 import { runFaultPair } from "./fault_pair.ts";
 
 /**
- * Returns the exit status. `named` is a column, `all`, or `COLUMN:N` to print the trace of one
- * case.
+ * Runs the fault pairs and returns the exit status. `named` is a cluster type from
+ * `GUARANTEE_COLUMNS`, `all`, or `TYPE:N` to print the trace of case N.
  */
 export function runAllFaultPairs(named: string, sampled: number | null): number {
   const [column, number] = named.split(":");

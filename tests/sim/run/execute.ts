@@ -22,7 +22,7 @@ export interface ExecutionOptions {
   readonly logging?: boolean;
   /** If true, the run ends after the faults, without the recovery check. */
   readonly short?: boolean;
-  /** Receives the coverage counts of the run. */
+  /** Collects how often the run reaches each rare situation. */
   readonly coverage?: CoverageCounts;
 }
 
@@ -126,8 +126,8 @@ export function executeRun(
 }
 
 /**
- * Returns the time of the last fault. For rollbacks, cloned hosts and receive loss, the end of the
- * fault counts.
+ * Returns the time of the last fault. For a snapshot rollback, a cloned host or a node that
+ * receives no heartbeats, this is the time at which the fault ends.
  */
 const endOf = (faults: RunSpec["faults"]): number =>
   Math.max(

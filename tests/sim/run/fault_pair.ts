@@ -22,8 +22,8 @@ const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
 /**
- * The wait after the event, in deadtimes. The resource must then run within `BOUND` deadtimes, for
- * `STEADY` deadtimes in a row.
+ * How long the simulation runs after the injected event, in deadtimes. The resource must then be
+ * running within `BOUND` deadtimes, and stay so for `STEADY` deadtimes.
  */
 const SETTLE_TIME = 5;
 const BOUND = 40;
@@ -38,9 +38,9 @@ const DOWNTIME = 3;
 const MAX_ELECTIONS = 4;
 
 export interface FaultPairResult {
-  /** False if the initial state could not be set up, so nothing was checked. */
+  /** False if the intended DC and active node could not be set up, so that nothing was checked. */
   readonly placed: boolean;
-  /** Null if all guarantees held. */
+  /** The violated guarantee, or null if all guarantees held. */
   readonly violation: string | null;
   readonly events: number;
   readonly log: readonly string[];

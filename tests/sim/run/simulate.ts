@@ -16,9 +16,15 @@ const FAULTS_PER_RUN = 30;
 
 export interface SimulateOptions {
   readonly logging?: boolean;
-  /** If set, a scheduled load repeats its faults for about this long. */
+  /**
+   * If set, the run repeats its faults for about this long. Applies only to workloads whose faults
+   * are scheduled in advance.
+   */
   readonly length?: Millis;
-  /** Receives the coverage counts of a scheduled load. */
+  /**
+   * Collects which rare situations the run reaches. Applies only to workloads whose faults are
+   * scheduled in advance.
+   */
   readonly coverage?: CoverageCounts;
 }
 

@@ -9,8 +9,8 @@ import { forecast, initialScheduleInput } from "../../../src/engine/scheduler/mo
 import { placementsOf } from "../../../src/engine/scheduler/planner/output/placements.ts";
 
 /**
- * Returns each unit's score on each node, after a JSON round trip of the state as on the control
- * socket.
+ * Returns the placement scores that `hb explain` would compute for each resource and node. The
+ * state first makes a JSON round trip, as it does on the control socket.
  */
 function explained(state: ClusterState): readonly string[] {
   const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));
