@@ -1,4 +1,7 @@
-/** `deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]`: builds hb, its packages and their checksums. */
+/**
+ * `deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]`: builds hb, its packages and
+ * their checksums.
+ */
 import { parseArgs } from "@std/cli";
 import { basename } from "node:path";
 import project from "../deno.json" with { type: "json" };

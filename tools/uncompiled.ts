@@ -6,7 +6,7 @@
  * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher
  * script therefore takes its place, and starts a copy of Deno that is named hb.
  */
-import { shellWord } from "../src/base/mod.ts";
+import { quoteShellArgument } from "../src/base/mod.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "./executable.ts";
 import { ROOT } from "./suite.ts";
@@ -25,8 +25,10 @@ export const UNCOMPILED_COMMAND: readonly string[] = [RUNTIME, ...RUNTIME_ARGUME
 
 const LAUNCHER_SCRIPT = `#!/bin/bash --norc
 # A daemon that replaces itself repeats its whole command line, including Deno's arguments.
-[ "\${${RUNTIME_ARGUMENTS.length}}" != ${shellWord(ENTRY)} ] || shift ${RUNTIME_ARGUMENTS.length}
-DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(shellWord).join(" ")} "$@"
+[ "\${${RUNTIME_ARGUMENTS.length}}" != ${
+  quoteShellArgument(ENTRY)
+} ] || shift ${RUNTIME_ARGUMENTS.length}
+DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(quoteShellArgument).join(" ")} "$@"
 `;
 
 /**

@@ -18,8 +18,8 @@ const FLAGS: readonly string[] = [
   // repeatedly in a busy daemon, beyond 100 MB, and each scavenge takes longer. Objects that do not
   // fit move to the old generation.
   "--max-semi-space-size=1",
-  // Optimized code accumulates as functions become hot, and each compilation pauses the main thread.
-  // Maglev without inlining produces less code, in shorter pauses.
+  // Optimized code accumulates as functions become hot, and each compilation pauses the main
+  // thread. Maglev without inlining produces less code, in shorter pauses.
   "--no-turbofan",
   "--no-maglev-inlining",
 ];

@@ -1,4 +1,6 @@
-/** `deno task vms [FILE…] [--filter=TEXT]`: tests the built executable on emulated virtual machines. */
+/**
+ * `deno task vms [FILE…] [--filter=TEXT]`: tests the built executable on emulated virtual machines.
+ */
 import { prepareImage } from "../tests/system/vms/lab/image.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import { printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";

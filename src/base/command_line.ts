@@ -83,7 +83,7 @@ function splitLetter(word: string, known: KnownOptions): Split {
 }
 
 /** Splits NAME=VALUE at the first `=`. Returns null if the word has no `=` or no name. */
-export function splitPair(word: string): readonly [name: string, value: string] | null {
+export function splitNameValue(word: string): readonly [name: string, value: string] | null {
   const at = word.indexOf("=");
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }
@@ -91,7 +91,7 @@ export function splitPair(word: string): readonly [name: string, value: string] 
 /**
  * An error in a list of NAME=VALUE arguments. It never contains the VALUE, which may be a password.
  */
-export type PairFault =
+export type NameValueError =
   | { readonly kind: "malformed"; readonly index: number; readonly lastName: string | undefined }
   | { readonly kind: "repeated"; readonly name: string };
 
@@ -99,13 +99,13 @@ export type PairFault =
  * Parses NAME=VALUE arguments into a map. With `allowIdentical`, a name may be repeated with the
  * same value.
  */
-export function readPairs(
+export function parseNameValuePairs(
   words: readonly string[],
   { allowIdentical = false } = {},
-): Result<ReadonlyMap<string, string>, PairFault> {
+): Result<ReadonlyMap<string, string>, NameValueError> {
   const pairs = new Map<string, string>();
   for (const [index, word] of words.entries()) {
-    const pair = splitPair(word);
+    const pair = splitNameValue(word);
     if (pair === null) {
       return refuse({ kind: "malformed", index, lastName: [...pairs.keys()].at(-1) });
     }

@@ -41,10 +41,11 @@ export function parseCidr(text: string): Cidr | null {
   const [, host = "", length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
   const address = parseIp(host);
   const prefix = length === undefined ? null : Number(length);
-  return address === null || (prefix ?? 0) > bitLength(address) ? null : { address, prefix };
+  return address === null || (prefix ?? 0) > addressBitLength(address) ? null : { address, prefix };
 }
 
-export const bitLength = (address: IpAddress): number => typeof address === "number" ? 32 : 128;
+export const addressBitLength = (address: IpAddress): number =>
+  typeof address === "number" ? 32 : 128;
 
 /** Whether both addresses have the same family and the same first `prefix` bits. */
 export function sharePrefix(one: IpAddress, other: IpAddress, prefix: number): boolean {
@@ -62,7 +63,7 @@ export const hasHostBits = (address: IpAddress, prefix: number): boolean =>
     : address.some((byte, at) => (byte & ~maskByte(prefix, at)) !== 0);
 
 /** The last address of an IPv4 subnet. */
-export const broadcastOf = (address: number, prefix: number): number =>
+export const broadcastAddressOf = (address: number, prefix: number): number =>
   (address | ~netmask(prefix)) >>> 0;
 
 const netmask = (prefix: number): number => prefix === 0 ? 0 : -1 << (32 - prefix);

@@ -3,13 +3,13 @@ import { printable } from "./printable.ts";
 
 export type Colour = "bold" | "green" | "yellow" | "red" | "dim";
 
-export type Paint = (text: string, colour: Colour) => string;
+export type Colourizer = (text: string, colour: Colour) => string;
 
 /** SGR (select graphic rendition) parameters from ECMA-48. */
 const CODES: Readonly<Record<Colour, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
 
-export const plain: Paint = (text) => text;
-export const coloured: Paint = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
+export const plain: Colourizer = (text) => text;
+export const coloured: Colourizer = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
 
 /** Matches the escape sequences that `coloured` emits, and no others. */
 const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`);

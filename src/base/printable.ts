@@ -19,7 +19,9 @@ const PLAIN = /^[ -~]*$/;
 
 const SHORT: ReadonlyMap<string, string> = new Map([["\n", "\\n"], ["\r", "\\r"], ["\t", "\\t"]]);
 
-/** The text on one line, with escapes such as `\n` and `\u001b` for characters that cannot be shown. */
+/**
+ * The text on one line, with escapes such as `\n` and `\u001b` for characters that cannot be shown.
+ */
 export const printable = (text: string): string =>
   PLAIN.test(text) ? text : text.replace(UNPRINTABLE, (code) => SHORT.get(code) ?? escaped(code));
 

@@ -1,6 +1,6 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
-import { closestMatch, ok, refuse, type Result, splitPair } from "../base/mod.ts";
+import { closestMatch, ok, refuse, type Result, splitNameValue } from "../base/mod.ts";
 import type { Command, CommandOption, ParsedArgs } from "./command.ts";
 
 /** The --help option, which every command accepts. */
@@ -38,7 +38,7 @@ export function parseArguments(
   });
   if (unknown[0] !== undefined) return refuse(explainUnknown(unknown[0], options));
 
-  for (const [spelling, value] of head.map(splitPair).filter((pair) => pair !== null)) {
+  for (const [spelling, value] of head.map(splitNameValue).filter((pair) => pair !== null)) {
     const option = options.find(({ name, letter }) =>
       spelling === `--${name}` || spelling === `--${letter}`
     );

@@ -6,15 +6,15 @@ import type { World } from "./world.ts";
 
 /** Prints the error and asks for a bug report. Returns the exit status. */
 export function reportBug(error: unknown, args: readonly string[], world: World): ExitCode {
-  world.complain([
+  world.printError([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,
     "Please report it. Include this output, any input file (with secrets removed) " +
     `and the version: hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`,
   ]);
   const stack = error instanceof Error ? error.stack : undefined;
   if (world.environment("HB_DEBUG") === "1" && stack !== undefined) {
-    world.complain(stack.split("\n"));
-  } else world.complain("Run the command with HB_DEBUG=1 to print a stack trace");
+    world.printError(stack.split("\n"));
+  } else world.printError("Run the command with HB_DEBUG=1 to print a stack trace");
   return ExitCode.bug;
 }
 

@@ -53,18 +53,22 @@ export interface Command {
    * Runs the command. Returns the exit status, which is an `ExitCode` except for `hb status
    * --nagios`.
    */
-  readonly run: (given: ParsedArgs, world: World, commands: Commands) => number | Promise<number>;
+  readonly run: (
+    given: ParsedArgs,
+    world: World,
+    commands: CommandRegistry,
+  ) => number | Promise<number>;
 }
 
 /** A command with the heading under which the help lists it. */
-export interface ListedCommand extends Command {
+export interface CommandWithHeading extends Command {
   readonly heading: string;
 }
 
 /** Access to all commands, for the commands that document or call others. */
-export interface Commands {
+export interface CommandRegistry {
   /** Loads all commands, in the order in which the help lists them. */
-  readonly all: () => Promise<readonly ListedCommand[]>;
+  readonly all: () => Promise<readonly CommandWithHeading[]>;
   /** Runs `args` as if they were typed after `hb`. @returns the exit status. */
   readonly run: (args: readonly string[], world: World) => Promise<number>;
 }
@@ -81,8 +85,8 @@ export interface ParsedArgs {
 }
 
 /**
- * Formats the named options as `--name=value` arguments for `Commands.run`, skipping those that are
- * not set.
+ * Formats the named options as `--name=value` arguments for `CommandRegistry.run`, skipping those
+ * that are not set.
  */
 export const forwardOptions = (
   { values }: ParsedArgs,

@@ -14,7 +14,7 @@ import type { World } from "./world.ts";
 export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
   const content = await world.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
-  const batch = (await import("../interop/cib/mod.ts")).parseBatch(content.value);
+  const batch = (await import("../interop/cib/mod.ts")).parseBatchFile(content.value);
   if (batch === null) return content;
   if (!batch.ok) return batch;
   if ("text" in batch.value) return ok(batch.value.text);
@@ -27,7 +27,7 @@ export async function readConfigText(file: string, world: World): Promise<Result
     stamp,
   });
   if (!applied.ok) return applied;
-  for (const note of applied.value.notes) world.complain(`Note: ${note}`);
+  for (const note of applied.value.notes) world.printError(`Note: ${note}`);
   return ok(applied.value.text);
 }
 

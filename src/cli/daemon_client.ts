@@ -2,7 +2,7 @@
 import type { ControlRequestError } from "../daemon/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterState } from "../model/mod.ts";
-import { CLUSTER_STATE_PATH, CONFIG_PATH, type StatusDocument } from "../views/status/mod.ts";
+import { CLUSTER_STATE_PATH, CONFIG_URL_PATH, type StatusDocument } from "../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
@@ -55,7 +55,7 @@ export async function fetchConfigText(
   world: World,
   which: "inForce" | "loaded" = "inForce",
 ): Promise<Result<string, CommandFailure>> {
-  const body = await fetchDaemonText(CONFIG_PATH, given, world);
+  const body = await fetchDaemonText(CONFIG_URL_PATH, given, world);
   if (!body.ok) return body;
   const texts = (read(body.value) ?? {}) as Readonly<Record<string, unknown>>;
   const text = texts[which] ?? texts.inForce;
@@ -150,7 +150,7 @@ export async function postToDaemon(
     return refuse({ code: ExitCode.couldNot, text: sentence(what, errorReasonOf(answer.value)) });
   }
   const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
-  if (warning !== undefined) world.complain(`Warning: ${warning}`);
+  if (warning !== undefined) world.printError(`Warning: ${warning}`);
   return ok(null);
 }
 
@@ -165,7 +165,7 @@ const sentence = (what: string, problem: string): string =>
 
 /** Prints a failure and returns its exit status. */
 export function reportFailure(failure: CommandFailure<TextLines>, world: World): ExitCode {
-  world.complain(failure.text);
+  world.printError(failure.text);
   return failure.code;
 }
 

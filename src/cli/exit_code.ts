@@ -22,13 +22,13 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-export const CHECK_OPTION: CommandOption = {
+export const CHECK_MODE_OPTION: CommandOption = {
   name: "check",
   help: `Like --dry-run, but exit with status ${ExitCode.wouldChange} if anything would change`,
 };
 
 /** Prints a usage error with a pointer to the help, and returns the exit status. */
 export function reportUsageError(command: string, why: string, world: World): ExitCode {
-  world.complain([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
+  world.printError([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
   return ExitCode.usage;
 }

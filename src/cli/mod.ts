@@ -30,10 +30,10 @@
 import { closestMatch, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { reportBug } from "./bug.ts";
-import type { Command, ListedCommand, ParsedArgs } from "./command.ts";
+import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
 import { ExitCode, reportUsageError } from "./exit_code.ts";
 import { commandHelp, overviewHelp } from "./help/help.ts";
-import { realWorld } from "./real_world.ts";
+import { realSystemIo } from "./real_world.ts";
 import { type SystemIo, withEscapedOutput, type World } from "./world.ts";
 
 const help: Command = {
@@ -63,7 +63,7 @@ const help: Command = {
     }
     const found = configKeyHelp(key);
     if (found.ok) world.print(found.value);
-    else world.complain([`Cannot explain ${key}: ${found.problem}`, "Try: hb help config"]);
+    else world.printError([`Cannot explain ${key}: ${found.problem}`, "Try: hb help config"]);
     return found.ok ? ExitCode.done : ExitCode.usage;
   },
 };
@@ -73,83 +73,86 @@ type Loaders = Readonly<Record<string, () => Promise<Command>>>;
 /** The table of commands, in the order of the help. The headings follow the manual's sections. */
 const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
   "Start": {
-    demo: async () => (await import("./demo/demo.ts")).demo,
-    install: async () => (await import("./install/install.ts")).install,
-    setup: async () => (await import("./setup/setup.ts")).setup,
-    keygen: async () => (await import("./config/keygen.ts")).keygen,
-    run: async () => (await import("./run.ts")).run,
+    demo: async () => (await import("./demo/demo.ts")).demoCommand,
+    install: async () => (await import("./install/install.ts")).installCommand,
+    setup: async () => (await import("./setup/setup.ts")).setupCommand,
+    keygen: async () => (await import("./config/keygen.ts")).keygenCommand,
+    run: async () => (await import("./run.ts")).runDaemonCommand,
   },
   "Operate: inspect": {
-    status: async () => (await import("./inspect/status.ts")).status,
-    why: async () => (await import("./inspect/why.ts")).why,
-    history: async () => (await import("./inspect/history.ts")).history,
-    explain: async () => (await import("./inspect/explain.ts")).explain,
-    simulate: async () => (await import("./inspect/simulate.ts")).simulate,
-    failcount: async () => (await import("./inspect/failcount.ts")).failcount,
-    check: async () => (await import("./check/check.ts")).check,
-    report: async () => (await import("./report/report.ts")).report,
-    agent: async () => (await import("./check/agent.ts")).agent,
-    "node list": async () => (await import("./inspect/list.ts")).nodeList,
-    "resource list": async () => (await import("./inspect/list.ts")).resourceList,
-    "constraint list": async () => (await import("./config/constraint.ts")).constraintList,
+    status: async () => (await import("./inspect/status.ts")).statusCommand,
+    why: async () => (await import("./inspect/why.ts")).whyCommand,
+    history: async () => (await import("./inspect/history.ts")).historyCommand,
+    explain: async () => (await import("./inspect/explain.ts")).explainCommand,
+    simulate: async () => (await import("./inspect/simulate.ts")).simulateCommand,
+    failcount: async () => (await import("./inspect/failcount.ts")).failcountCommand,
+    check: async () => (await import("./check/check.ts")).checkCommand,
+    report: async () => (await import("./report/report.ts")).reportCommand,
+    agent: async () => (await import("./check/agent.ts")).agentCommand,
+    "node list": async () => (await import("./inspect/list.ts")).nodeListCommand,
+    "resource list": async () => (await import("./inspect/list.ts")).resourceListCommand,
+    "constraint list": async () => (await import("./config/constraint.ts")).constraintListCommand,
   },
   "Operate: control": {
-    standby: async () => (await import("./control/standby.ts")).standby,
-    online: async () => (await import("./control/standby.ts")).online,
-    start: async () => (await import("./control/start_stop.ts")).start,
-    stop: async () => (await import("./control/start_stop.ts")).stop,
-    restart: async () => (await import("./control/start_stop.ts")).restart,
-    reload: async () => (await import("./control/reload.ts")).reload,
-    move: async () => (await import("./control/move.ts")).move,
-    ban: async () => (await import("./control/ban.ts")).ban,
-    clear: async () => (await import("./control/ban.ts")).clear,
-    takeover: async () => (await import("./control/takeover.ts")).takeover,
-    drill: async () => (await import("./control/drill.ts")).drill,
-    cleanup: async () => (await import("./control/cleanup.ts")).cleanup,
-    acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledge,
-    unmanage: async () => (await import("./control/manage.ts")).unmanage,
-    manage: async () => (await import("./control/manage.ts")).manage,
-    maintenance: async () => (await import("./control/manage.ts")).maintenance,
-    fence: async () => (await import("./control/fence.ts")).fence,
-    attribute: async () => (await import("./control/attribute.ts")).attribute,
+    standby: async () => (await import("./control/standby.ts")).standbyCommand,
+    online: async () => (await import("./control/standby.ts")).onlineCommand,
+    start: async () => (await import("./control/start_stop.ts")).startCommand,
+    stop: async () => (await import("./control/start_stop.ts")).stopCommand,
+    restart: async () => (await import("./control/start_stop.ts")).restartCommand,
+    reload: async () => (await import("./control/reload.ts")).reloadCommand,
+    move: async () => (await import("./control/move.ts")).moveCommand,
+    ban: async () => (await import("./control/ban.ts")).banCommand,
+    clear: async () => (await import("./control/ban.ts")).clearBansCommand,
+    takeover: async () => (await import("./control/takeover.ts")).takeoverCommand,
+    drill: async () => (await import("./control/drill.ts")).drillCommand,
+    cleanup: async () => (await import("./control/cleanup.ts")).cleanupCommand,
+    acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledgeCommand,
+    unmanage: async () => (await import("./control/manage.ts")).unmanageCommand,
+    manage: async () => (await import("./control/manage.ts")).manageCommand,
+    maintenance: async () => (await import("./control/manage.ts")).maintenanceCommand,
+    fence: async () => (await import("./control/fence.ts")).fenceCommand,
+    attribute: async () => (await import("./control/attribute.ts")).attributeCommand,
   },
   "Operate: configure": {
-    config: async () => (await import("./config/config.ts")).config,
-    "config edit": async () => (await import("./config/config_edit.ts")).configEdit,
-    "config history": async () => (await import("./config/config_history.ts")).configHistory,
-    "config diff": async () => (await import("./config/config_history.ts")).configDiff,
-    "config rollback": async () => (await import("./config/config_history.ts")).configRollback,
-    apply: async () => (await import("./config/apply.ts")).apply,
-    set: async () => (await import("./config/apply.ts")).set,
-    "node add": async () => (await import("./setup/node_add.ts")).nodeAdd,
-    "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemove,
-    "resource add": async () => (await import("./config/edit_resources.ts")).resourceAdd,
-    "resource remove": async () => (await import("./config/edit_resources.ts")).resourceRemove,
-    "group add": async () => (await import("./config/edit_resources.ts")).groupAdd,
-    "group remove": async () => (await import("./config/edit_resources.ts")).groupRemove,
-    "clone add": async () => (await import("./config/edit_resources.ts")).cloneAdd,
-    "clone remove": async () => (await import("./config/edit_resources.ts")).cloneRemove,
-    "constraint add": async () => (await import("./config/constraint.ts")).constraintAdd,
-    "constraint remove": async () => (await import("./config/constraint.ts")).constraintRemove,
-    "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAdd,
-    "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemove,
-    "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotate,
+    config: async () => (await import("./config/config.ts")).configCommand,
+    "config edit": async () => (await import("./config/config_edit.ts")).configEditCommand,
+    "config history": async () => (await import("./config/config_history.ts")).configHistoryCommand,
+    "config diff": async () => (await import("./config/config_history.ts")).configDiffCommand,
+    "config rollback": async () =>
+      (await import("./config/config_history.ts")).configRollbackCommand,
+    apply: async () => (await import("./config/apply.ts")).applyCommand,
+    set: async () => (await import("./config/apply.ts")).setCommand,
+    "node add": async () => (await import("./setup/node_add.ts")).nodeAddCommand,
+    "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemoveCommand,
+    "resource add": async () => (await import("./config/edit_resources.ts")).resourceAddCommand,
+    "resource remove": async () =>
+      (await import("./config/edit_resources.ts")).resourceRemoveCommand,
+    "group add": async () => (await import("./config/edit_resources.ts")).groupAddCommand,
+    "group remove": async () => (await import("./config/edit_resources.ts")).groupRemoveCommand,
+    "clone add": async () => (await import("./config/edit_resources.ts")).cloneAddCommand,
+    "clone remove": async () => (await import("./config/edit_resources.ts")).cloneRemoveCommand,
+    "constraint add": async () => (await import("./config/constraint.ts")).constraintAddCommand,
+    "constraint remove": async () =>
+      (await import("./config/constraint.ts")).constraintRemoveCommand,
+    "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAddCommand,
+    "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemoveCommand,
+    "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotateCommand,
   },
   "Migrate": {
-    convert: async () => (await import("./config/convert.ts")).convertFiles,
-    tool: async () => (await import("./tool.ts")).tool,
+    convert: async () => (await import("./config/convert.ts")).convertCommand,
+    tool: async () => (await import("./tool.ts")).toolCommand,
   },
   "Reference": {
     help: () => Promise.resolve(help),
-    completion: async () => (await import("./help/completion.ts")).completion,
-    version: async () => (await import("./version.ts")).version,
+    completion: async () => (await import("./help/completion.ts")).completionCommand,
+    version: async () => (await import("./version.ts")).versionCommand,
   },
 };
 
 const COMMANDS: Loaders = Object.assign({}, ...Object.values(COMMANDS_BY_HEADING));
 
 /** Loads every command, in the order of the help. */
-export const allCommands = (): Promise<readonly ListedCommand[]> =>
+export const allCommands = (): Promise<readonly CommandWithHeading[]> =>
   Promise.all(
     Object.entries(COMMANDS_BY_HEADING).flatMap(([heading, loaders]) =>
       Object.values(loaders).map(async (load) => ({ ...await load(), heading }))
@@ -163,7 +166,7 @@ const commandOf = (name: string): Promise<Command> | undefined =>
 /** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
-  outside: SystemIo = realWorld,
+  outside: SystemIo = realSystemIo,
 ): Promise<number> {
   const world = withEscapedOutput(outside);
   try {
@@ -191,7 +194,7 @@ async function withCalledName(
 async function runCommand(args: readonly string[], world: World): Promise<number> {
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
-    world.complain(await overview());
+    world.printError(await overview());
     return ExitCode.usage;
   }
   const command = await commandOf(name);
@@ -258,6 +261,6 @@ function refuseName(name: string, world: World): number {
     ? "install --uninstall"
     : closestMatch(name, Object.keys(COMMANDS));
   const question = meant === null ? "" : `; did you mean "${meant}"?`;
-  world.complain([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
+  world.printError([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
   return ExitCode.usage;
 }

@@ -3,7 +3,7 @@ import { METADATA_TIMEOUT, metadataFromOutcome } from "../engine/executor/mod.ts
 import type { PcsAgent, PcsAgents } from "../interop/convert/mod.ts";
 import { COMMAND_PATH } from "../host/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
-import { installedAgents, trialResource } from "./check/agent.ts";
+import { installedAgents, standaloneResourceConfig } from "./check/agent.ts";
 import type { World } from "./world.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;
@@ -48,8 +48,8 @@ async function metadataOf(name: string, world: World): Promise<PcsAgent["metadat
   const agent = parseAgentRef(name);
   if (!agent.ok || agent.value.class !== "ocf") return null;
   const host = world.agentHost(nodeName(world.hostname()));
-  const outcome = await world.runInquiry(
-    trialResource(agent.value, {}),
+  const outcome = await world.queryAgent(
+    standaloneResourceConfig(agent.value, {}),
     "meta-data",
     host,
     METADATA_TIMEOUT,

@@ -6,18 +6,19 @@ import {
   agentHost,
   checkSbd,
   fenceHost,
+  queryAgent,
   queryFenceMetadata,
   runDaemon,
   runFence,
-  runInquiry,
   runOperation,
   sendControlRequest,
 } from "../daemon/mod.ts";
 import {
   acceptsTcpConnection,
   COMMAND_PATH,
-  createDraft,
+  createEditableTempFile,
   describeReadError,
+  detectTerminal,
   execProblem,
   fetchText,
   hostFacts,
@@ -26,22 +27,21 @@ import {
   listDirectoryNames,
   openRootShell,
   readLegacyText,
-  readPackedText,
+  readTextOrBzip2,
   runTool,
-  terminal,
   writeDurably,
+  writeFilesAtomically,
   writeInstalledFile,
-  writeTogether,
 } from "../host/mod.ts";
 import { ok, refuse } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { SystemIo } from "./world.ts";
 
-export const realWorld: SystemIo = {
+export const realSystemIo: SystemIo = {
   print,
-  complain: (text) => console.error(text),
-  colour: terminal().color,
+  printError: (text) => console.error(text),
+  colour: detectTerminal().color,
   calledAs: process.argv0.split("/").at(-1) ?? "",
   runtime: `deno ${process.versions["deno"]}, v8 ${process.versions.v8}`,
   onStray: (report) => {
@@ -57,11 +57,11 @@ export const realWorld: SystemIo = {
   wallClock: () => Math.floor(Date.now() / 1000),
   pause: (length) => new Promise((resolve) => setTimeout(resolve, length)),
   randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
-  readFile: readPackedText,
+  readFile: readTextOrBzip2,
   readOldFile: readLegacyText,
   namesIn: listDirectoryNames,
   writeFiles: (directory, files, replace) =>
-    writeTogether(directory, files, replace).then(() => null, (error) => ({
+    writeFilesAtomically(directory, files, replace).then(() => null, (error) => ({
       why: whyNotWritten(error),
       exists: error.code === "EEXIST",
     })),
@@ -76,7 +76,7 @@ export const realWorld: SystemIo = {
     return writeDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);
   },
   runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
-  createDraft,
+  createDraft: createEditableTempFile,
   openRootShell,
   getText: (url) => fetchText(url, 5000),
   // The timeout is below TCP's first retransmission at 1 s, so a lost SYN counts as a failed
@@ -92,7 +92,7 @@ export const realWorld: SystemIo = {
   runDaemon,
   agentHost: (node) => agentHost("test", node, null),
   runOperation,
-  runInquiry,
+  queryAgent,
   whyNotRun: async (file) => (await execProblem(file, COMMAND_PATH.join(":")))?.why ?? null,
   queryFenceMetadata: (name, timeout) =>
     queryFenceMetadata(name, fenceHost("test", nodeName(hostname())), timeout),

@@ -3,7 +3,7 @@ import { BUILD } from "./build_info.ts";
 import { type Command, CONFIG_FILE } from "./command.ts";
 import { reportUsageError } from "./exit_code.ts";
 
-export const run: Command = {
+export const runDaemonCommand: Command = {
   name: "run",
   operands: "",
   summary: "Run the daemon in the foreground",

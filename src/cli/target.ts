@@ -6,8 +6,8 @@ import { isFullyActive, type NodeName, stripInstanceSuffix, type UnitName } from
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   failedStopWarningText,
-  possiblyActiveOn,
-  reportsOf,
+  possiblyActiveNodesOf,
+  resourceReportsOnNode,
   type StatusDocument,
   unmanagedLabelOf,
   upNodeNames,
@@ -45,8 +45,8 @@ export function nodesRunningTarget(
 ): readonly NodeName[] {
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
-  return possiblyActiveOn(target, snapshot).filter((node) =>
-    groups.some((group) => isFullyActive(reportsOf(group, node), false))
+  return possiblyActiveNodesOf(target, snapshot).filter((node) =>
+    groups.some((group) => isFullyActive(resourceReportsOnNode(group, node), false))
   );
 }
 
@@ -80,7 +80,7 @@ export function unmanagedReason(
   target: CommandTarget,
   { snapshot }: StatusDocument,
 ): string | null {
-  const places = possiblyActiveOn(target, snapshot);
+  const places = possiblyActiveNodesOf(target, snapshot);
   const upkeep = unmanagedLabelOf(target.resources[0] ?? target.unit, places, snapshot);
   if (upkeep === null) return null;
   if (upkeep === "unmanaged") return `it is not managed (hb manage ${target.name})`;
@@ -101,7 +101,7 @@ export function targetMembersSuffix({ name, resources }: CommandTarget): string 
 }
 
 /** Returns the other units that were running in `before` and are not running in `after`. */
-export function otherStoppedUnits(
+export function otherNewlyStoppedUnits(
   { unit }: CommandTarget,
   before: StatusDocument,
   after: StatusDocument,

@@ -1,17 +1,17 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
 import {
-  AGENT_QUERY,
+  AGENT_CALL_QUERY_STRING,
   type EditRequest,
   type HbCommands,
-  isRefusal,
-  REFUSAL_PATH,
+  isRefusedToolCall,
   runTool,
   TOOL_NAMES,
-  type ToolWorld,
+  TOOL_REFUSAL_CONTROL_PATH,
+  type ToolDependencies,
 } from "../interop/tools/mod.ts";
 import { ok, refuse, type Result } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
-import type { Command, Commands, ParsedArgs } from "./command.ts";
+import type { Command, CommandRegistry, ParsedArgs } from "./command.ts";
 import {
   type CommandFailure,
   fetchConfigText,
@@ -22,7 +22,7 @@ import { ExitCode, reportUsageError } from "./exit_code.ts";
 import { wrapWords } from "./help/help.ts";
 import type { World } from "./world.ts";
 
-export const tool: Command = {
+export const toolCommand: Command = {
   name: "tool",
   operands: "NAME [ARGUMENT…]",
   fewest: 0,
@@ -59,22 +59,26 @@ async function emulateForAgent(
   resource: string,
   given: ParsedArgs,
   world: World,
-  commands: Commands,
+  commands: CommandRegistry,
 ): Promise<number> {
   const errors: string[] = [];
-  const complain: World["complain"] = (lines) => {
+  const printError: World["printError"] = (lines) => {
     errors.push(...[lines].flat());
-    world.complain(lines);
+    world.printError(lines);
   };
-  const status = await emulate(given, { ...world, complain }, commands);
-  if (status !== DISCONNECTED && isRefusal(status, errors)) {
+  const status = await emulate(given, { ...world, printError }, commands);
+  if (status !== DISCONNECTED && isRefusedToolCall(status, errors)) {
     const call = { resource, command: given.operands, status, errors };
-    await postToDaemon("log the refusal", REFUSAL_PATH, call, given, world);
+    await postToDaemon("log the refusal", TOOL_REFUSAL_CONTROL_PATH, call, given, world);
   }
   return status;
 }
 
-async function emulate(given: ParsedArgs, world: World, commands: Commands): Promise<number> {
+async function emulate(
+  given: ParsedArgs,
+  world: World,
+  commands: CommandRegistry,
+): Promise<number> {
   const [name, ...args] = given.operands;
   const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
   if (typeof outcome === "number") return outcome;
@@ -90,7 +94,7 @@ async function runInstead(
   outcome: HbCommands | EditRequest,
   given: ParsedArgs,
   world: World,
-  { run }: Commands,
+  { run }: CommandRegistry,
 ): Promise<number> {
   const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
   const steps = commands.map((words) => () => run(words, world));
@@ -115,9 +119,13 @@ const DISCONNECTED = 102;
  * Builds the I/O of the emulated commands. They find the daemon through $HB_SOCKET, which is set
  * for agents.
  */
-const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWorld => ({
+const toolWorld = (
+  given: ParsedArgs,
+  world: World,
+  commands: CommandRegistry,
+): ToolDependencies => ({
   print: (line) => world.tabulate([line]),
-  complain: world.complain,
+  printError: world.printError,
   environment: world.environment,
   status: async (ifStopped) => {
     const answer = await fetchDaemonStatus(given, world);
@@ -127,7 +135,7 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
   },
   config: async () => reasonOnly(await fetchConfigText(given, world)),
   ask: async (path, body) => {
-    const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_QUERY : "";
+    const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_CALL_QUERY_STRING : "";
     const taken = await postToDaemon("apply the change", path + query, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
@@ -152,7 +160,7 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
     administer: async (request) =>
       request.action === "setup"
         ? (await import("./setup/pcs_setup.ts")).setUpCluster(request, world)
-        : (await import("./setup/pcs_nodes.ts")).controlNodes(request, given, world),
+        : (await import("./setup/pcs_nodes.ts")).runPcsNodesRequest(request, given, world),
     run: (request) => runInstead(request, given, world, commands),
     awaitIdle: async (timeout, started) =>
       (await import("./control/await_idle.ts")).awaitIdle(timeout, started, given, world),

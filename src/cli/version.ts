@@ -3,7 +3,7 @@ import { BUILD } from "./build_info.ts";
 import type { Command } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 
-export const version: Command = {
+export const versionCommand: Command = {
   name: "version",
   operands: "",
   summary: "Print the version, commit and runtime of this executable",

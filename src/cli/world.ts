@@ -10,7 +10,7 @@ import type { HostFacts } from "../config/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
 import type { ControlRequestError, ControlResponse, DaemonOptions } from "../daemon/mod.ts";
 import type {
-  EditorDraft,
+  EditableTempFile,
   InstalledFile,
   InstallState,
   NewFile,
@@ -31,7 +31,7 @@ import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../mod
  */
 export interface World extends SystemIo {
   readonly print: (lines: TextLines) => void;
-  readonly complain: (lines: TextLines) => void;
+  readonly printError: (lines: TextLines) => void;
   /**
    * Prints lines but preserves their color codes, for the output of `renderStatusText` and
    * `renderFencing`.
@@ -47,7 +47,7 @@ export interface SystemIo {
   /** Writes the text and a newline to standard output, without escaping. */
   readonly print: (text: string) => void;
   /** Writes the text and a newline to standard error, without escaping. */
-  readonly complain: (text: string) => void;
+  readonly printError: (text: string) => void;
   /** True if standard output is a terminal and NO_COLOR is not set. */
   readonly colour: boolean;
   /** The name under which hb was invoked, without its directory: `hb`, or the name of a symlink. */
@@ -115,7 +115,7 @@ export interface SystemIo {
    * Creates a private temporary file for the user to edit. An error is only the reason, without the
    * path.
    */
-  readonly createDraft: (name: string, text: string) => Promise<Result<EditorDraft, string>>;
+  readonly createDraft: (name: string, text: string) => Promise<Result<EditableTempFile, string>>;
   /**
    * Fetches a URL with a timeout of a few seconds. Returns the body, or the reason for the failure.
    */
@@ -144,7 +144,7 @@ export interface SystemIo {
    * Runs an agent's meta-data or validate-all action. Returns null if the agent's class does not
    * support it.
    */
-  readonly runInquiry: (
+  readonly queryAgent: (
     resource: ResourceConfig,
     inquiry: AgentInquiry,
     host: AgentHost,
@@ -178,7 +178,7 @@ const printableInColumns = (line: string): string => line.split("\t").map(printa
 export const withEscapedOutput = (outside: SystemIo): World => ({
   ...outside,
   print: (lines) => outside.print(printableLines(lines).join("\n")),
-  complain: (lines) => outside.complain(printableLines(lines).join("\n")),
+  printError: (lines) => outside.printError(printableLines(lines).join("\n")),
   draw: (lines) => outside.print([lines].flat().map(printableInColour).join("\n")),
   tabulate: (lines) => outside.print(lines.map(printableInColumns).join("\n")),
   clear: () => outside.print(CLEAR),

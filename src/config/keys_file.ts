@@ -30,13 +30,13 @@ const MAX_BYTES = 64;
 const SECRET_LIKE = /^[0-9A-Fa-f]{16,}$/;
 const ID = /^[A-Za-z0-9._-]{1,32}$/;
 
-export interface ParsedKeys {
+export interface ParsedKeysFile {
   /** The parsed keys, or null if the keys file has any error. */
   readonly keys: ClusterKeys | null;
   readonly problems: readonly Problem[];
 }
 
-export function parseKeys(text: string, file: string): ParsedKeys {
+export function parseKeysFile(text: string, file: string): ParsedKeysFile {
   const problems = new ProblemList(file);
   const keys: ClusterKey[] = [];
   const seen = new Map<string, number>();
@@ -64,7 +64,7 @@ export function parseKeys(text: string, file: string): ParsedKeys {
 }
 
 /** Returns the text of a keys file, with a header that explains its use. */
-export function printKeys(keys: ClusterKeys): string {
+export function printKeysFile(keys: ClusterKeys): string {
   return [HEADER, ...keys.map((key) => `${printKey(key)}\n`)].join("");
 }
 
@@ -84,8 +84,8 @@ export const generateKey = (randomBytes: (count: number) => Uint8Array): Cluster
 });
 
 /** Returns the text of a new keys file with one key. */
-export const generateKeys = (randomBytes: (count: number) => Uint8Array): string =>
-  printKeys([generateKey(randomBytes)]);
+export const generateKeysFileText = (randomBytes: (count: number) => Uint8Array): string =>
+  printKeysFile([generateKey(randomBytes)]);
 
 function explainKey(words: readonly string[]): string | null {
   const [id = "", secret = ""] = words;

@@ -36,8 +36,12 @@ export {
   type InterfaceFacts,
   type KeysFileFacts,
 } from "./host/host.ts";
-export { explainAttributeName } from "./schema/constraint_values.ts";
-export { type ChangedCheck, changedChecks, virtualIpsOf } from "./change/changed_checks.ts";
+export { explainInvalidAttributeName } from "./schema/constraint_values.ts";
+export {
+  type ChangedHealthCheck,
+  changedHealthChecks,
+  virtualIpsOf,
+} from "./change/changed_checks.ts";
 export {
   changedQuorumKeys,
   type ConfigDifference,
@@ -46,8 +50,8 @@ export {
 } from "./change/difference.ts";
 export {
   ConfigDigests,
-  digestOfDefinition,
   digestOfQuorumConfig,
+  digestOfResourceDefinition,
   keyFingerprintOf,
 } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
@@ -63,19 +67,19 @@ export { explainExposedSecretFile } from "./host/path_trust.ts";
 export { equivalentKeyOf, foreignKeyHint } from "./schema/foreign_names.ts";
 export {
   generateKey,
-  generateKeys,
-  type ParsedKeys,
-  parseKeys,
+  generateKeysFileText,
+  type ParsedKeysFile,
+  parseKeysFile,
   printKey,
-  printKeys,
+  printKeysFile,
 } from "./keys_file.ts";
-export { hasCloneOnlyMeta, writeMeta } from "./schema/resource_schema.ts";
+export { encodeMetaAttributes, hasCloneOnlyMeta } from "./schema/resource_schema.ts";
 export {
+  canonicalIpv6,
   isInNetwork,
   isLinkLocalIpv6,
   type Network,
   parseNetwork,
-  shortIpv6,
 } from "./schema/address.ts";
 export { allowsOnFail } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
@@ -88,7 +92,7 @@ export {
   summarizeGuarantee,
 } from "./guarantees/guarantees.ts";
 export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
-export { redactForReport, secretsForReport } from "./secrets/redact_report.ts";
+export { redactForDiagnosticReport, secretsForDiagnosticReport } from "./secrets/redact_report.ts";
 export { redactText } from "./secrets/redact_text.ts";
 export { redactToml } from "./secrets/redact_toml.ts";
 export { printConfig } from "./print.ts";
@@ -96,9 +100,9 @@ export { configReference, type KeyReference, type TableReference } from "./refer
 export { printRule } from "./rule/print_rule.ts";
 export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
 export {
-  addressWords,
   parseGarpRefresh,
   parseLifetime,
+  splitListParam,
   VIP_PARAMS,
   vipInterface,
 } from "./schema/vip_params.ts";
@@ -106,42 +110,51 @@ export { parseRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export type { PathFacts } from "./host/path_trust.ts";
 export { type FilePosition, formatProblem, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
-export { explainCorosyncAgent } from "./check/corosync_agents.ts";
+export { corosyncAgentProblem } from "./check/corosync_agents.ts";
 export { CLUSTER_TIME_RANGES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
-export { parseTime, writeScore } from "./schema/values.ts";
+export { encodeScore, parseTime } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
-export { spansOf } from "./toml/spans.ts";
+export { tomlSpansOf } from "./toml/spans.ts";
 export { readTomlValue } from "./toml/document.ts";
-export { inSequence, insertItem, setValue, unsetValue } from "./toml/edits.ts";
+export { composeEdits, insertItem, setValue, unsetValue } from "./toml/edits.ts";
 export {
-  addObject,
+  addConfigObject,
   CONSTRAINT_KINDS,
   isConstraint,
   listConfigObjects,
   type ObjectKind,
 } from "./change/objects.ts";
-export { dissolveContainer, removeObject, removeObjects } from "./change/remove_object.ts";
+export {
+  dissolveGroupOrClone,
+  removeConfigObject,
+  removeConfigObjects,
+} from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
-export { addClone, moveToClone, redirectConstraints, removeClone } from "./change/clones.ts";
+export {
+  addClone,
+  moveConstraintsAndPreferToClone,
+  redirectConstraints,
+  removeClone,
+} from "./change/clones.ts";
 export { resourceAddressesOf } from "./check/addresses.ts";
 export {
-  clientZones,
-  closedScopes,
+  clientFirewallZones,
   type Firewall,
   FIREWALL_SCOPES,
   firewallCmdLine,
+  firewallPortOptions,
   type FirewallProtocol,
   type FirewallScope,
   type FirewallZone,
-  linkPorts,
-  portOptions,
-  type ZonePort,
+  type FirewallZonePort,
+  heartbeatFirewallPorts,
+  scopesWithPortClosed,
 } from "./host/firewall_zones.ts";
 export {
   addManualFencing,
   addNode,
-  type LinkEnd,
-  missingFenceDevice,
+  nameOfNeededManualFenceDevice,
+  type NodeLinkAddress,
   removeNode,
 } from "./change/nodes.ts";

@@ -5,10 +5,10 @@ import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
 import { checkDuplicateAddresses, checkVips } from "./check/addresses.ts";
-import { checkNotify } from "./check/notify.ts";
-import { checkCompat } from "./check/compat.ts";
+import { checkNotifyScripts } from "./check/notify.ts";
+import { checkHeartbeat3Compatibility } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
-import { checkColocations, checkLocations, checkOrders } from "./check/constraints.ts";
+import { checkColocations, checkLocations, checkOrderConstraints } from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
 import { checkHealthChecks } from "./check/health_checks.ts";
 import { checkLinks, checkNodes } from "./check/links.ts";
@@ -16,38 +16,38 @@ import { checkOperations } from "./check/operations.ts";
 import { checkOrderLoops } from "./check/order_loops.ts";
 import { checkArbiter, checkPings, checkWatchdog } from "./check/integrations.ts";
 import { checkPlacement } from "./check/placement.ts";
-import { checkRuns } from "./check/runs.ts";
-import { checkRisks } from "./check/risks.ts";
-import { checkSafety } from "./check/safety.ts";
+import { checkSupervisedPrograms } from "./check/runs.ts";
+import { warnOfRiskySettings } from "./check/risks.ts";
+import { warnOfUnsafeSettings } from "./check/safety.ts";
 import { checkCapacities, checkTargetRoles } from "./check/settings.ts";
-import { checkSizes } from "./check/sizes.ts";
+import { checkTableCounts } from "./check/sizes.ts";
 import { checkTags, checkTemplates } from "./check/templates.ts";
-import { checkMembers, checkNames, checkPrefer } from "./check/units.ts";
-import { checkTimes } from "./check/times.ts";
+import { checkGroupMembers, checkPreferredNodes, checkUniqueNames } from "./check/units.ts";
+import { checkHeartbeatTimes } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
 import { CheckContext, type ConfigCheck } from "./check/checking.ts";
 import { type FilePosition, type Problem, ProblemList } from "./toml/problem.ts";
-import { readDraft } from "./schema/cluster_schema.ts";
+import { decodeConfigFile } from "./schema/cluster_schema.ts";
 import { readToml } from "./toml/syntax.ts";
-import { locateIn, type TomlPath } from "./toml/tree.ts";
+import { sourcePositionOf, type TomlPath } from "./toml/tree.ts";
 
 const CHECKS: readonly ConfigCheck[] = [
-  checkTimes,
+  checkHeartbeatTimes,
   checkNodes,
   checkVotes,
   checkLinks,
-  checkNames,
-  checkMembers,
+  checkUniqueNames,
+  checkGroupMembers,
   checkClones,
   checkTemplates,
   checkTags,
-  checkPrefer,
+  checkPreferredNodes,
   checkOperations,
   checkTargetRoles,
   checkCapacities,
   checkLocations,
   checkColocations,
-  checkOrders,
+  checkOrderConstraints,
   checkPlacement,
   checkOrderLoops,
   checkVips,
@@ -57,9 +57,9 @@ const CHECKS: readonly ConfigCheck[] = [
   checkArbiter,
   checkPings,
   checkAlerts,
-  checkNotify,
-  checkRuns,
-  checkCompat,
+  checkNotifyScripts,
+  checkSupervisedPrograms,
+  checkHeartbeat3Compatibility,
 ];
 
 export interface ParsedConfig {
@@ -84,9 +84,9 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
-  const draft = readDraft(root, { what: "this file", problems: list });
-  const locate = (path: TomlPath) => locateIn(root, path);
-  if (draft === undefined || !checkSizes(draft, root, list)) {
+  const draft = decodeConfigFile(root, { what: "this file", problems: list });
+  const locate = (path: TomlPath) => sourcePositionOf(root, path);
+  if (draft === undefined || !checkTableCounts(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }
   const checking = new CheckContext(draft, root, list);
@@ -100,8 +100,8 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   // removes the risk.
   if (config !== null) {
     checkFenceConflicts(checking, config);
-    checkRisks(checking, config);
-    checkSafety(checking, config);
+    warnOfRiskySettings(checking, config);
+    warnOfUnsafeSettings(checking, config);
   }
   return { config, problems: list.inOrder(), locate };
 }

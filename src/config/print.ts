@@ -1,14 +1,14 @@
 /** Prints a configuration as cluster.toml, with every default written out. */
 import {
+  ACTIONS_WITH_TIMEOUT,
   type ClusterConfig,
   type FenceDeviceConfig,
   type LocationConstraint,
   type MonitorConfig,
   type ResourceConfig,
-  TIMED_ACTIONS,
 } from "../model/mod.ts";
-import { writeFileTables } from "./schema/cluster_schema.ts";
-import { tomlFile } from "./toml/toml_text.ts";
+import { encodeConfigFile } from "./schema/cluster_schema.ts";
+import { formatTomlFile } from "./toml/toml_text.ts";
 
 /**
  * Returns TOML that `parseConfig` parses to the same configuration. The schema encodes each key;
@@ -16,7 +16,7 @@ import { tomlFile } from "./toml/toml_text.ts";
  * does.
  */
 export const printConfig = (config: ClusterConfig): string =>
-  tomlFile(writeFileTables({
+  formatTomlFile(encodeConfigFile({
     cluster: { ...config, ...config.options },
     node: config.nodes,
     link: config.links.map((link) =>
@@ -74,7 +74,7 @@ function resourceTable(resource: ResourceConfig) {
     ...resource.meta,
     monitor: plain?.interval ?? 0,
     operation: [
-      ...TIMED_ACTIONS.flatMap((name) => {
+      ...ACTIONS_WITH_TIMEOUT.flatMap((name) => {
         const { startDelay, enabled } = (name === "monitor" ? plain : undefined) ?? {};
         const settings = {
           timeout: resource.timeouts[name],

@@ -1,10 +1,10 @@
 /** Generates the reference of all keys of cluster.toml from the schema that parses the file. */
-import { FILE_FORM } from "./schema/cluster_schema.ts";
+import { CONFIG_FILE_FORMAT } from "./schema/cluster_schema.ts";
 import {
   encodeValue,
   type SchemaField,
   type TableSchema,
-  type ValueForm,
+  type ValueFormat,
 } from "./schema/decode.ts";
 import { type TomlValue, tomlValue } from "./toml/toml_text.ts";
 
@@ -40,7 +40,7 @@ export interface KeyReference {
 /** Returns the reference of every table, in the order of the schema. */
 export function configReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
-  const refer = (form: ValueForm, path: string, about: string): readonly TableReference[] => {
+  const refer = (form: ValueFormat, path: string, about: string): readonly TableReference[] => {
     const header = form.isMany ? `[[${path}]]` : `[${path}]`;
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
@@ -55,13 +55,13 @@ export function configReference(): readonly TableReference[] {
     const inner = tablesIn(form.keys, `${path}.`, refer);
     return keys.length === 0 ? inner : [{ header, about, keys }, ...inner];
   };
-  return tablesIn(FILE_FORM.keys, "", refer);
+  return tablesIn(CONFIG_FILE_FORMAT.keys, "", refer);
 }
 
 const tablesIn = (
   schema: TableSchema = {},
   before: string,
-  refer: (form: ValueForm, path: string, about: string) => readonly TableReference[],
+  refer: (form: ValueFormat, path: string, about: string) => readonly TableReference[],
 ): readonly TableReference[] =>
   Object.entries(schema).flatMap(([key, { read: { form }, about }]) =>
     form?.keys === undefined ? [] : refer(form, `${before}${key}`, about)

@@ -45,18 +45,18 @@ export { agentHost, type DaemonOptions, fenceHost } from "./core/paths.ts";
 export { TOOL_CLIENT_DIRECTORY } from "./agent/client_directory.ts";
 export {
   checkSbd,
+  queryAgent,
   queryFenceMetadata,
   runFence,
-  runInquiry,
   runOperation,
-  scanUnits,
+  scanSystemdUnits,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
 export { runDaemon } from "./core/run_daemon.ts";
 export {
+  drbdHandlerToolsProblem,
   type DrbdOptions,
   type DrbdResource,
   drbdResourceOf,
-  handlerToolsProblem,
   readDrbdOptions,
 } from "./checks/readiness/drbd_handlers.ts";

@@ -8,11 +8,11 @@ import type * as units from "./checks/strays/units.ts";
 export const runOperation: typeof agents.runOperation = async (...args) =>
   await (await import("./agent/run_agent.ts")).runOperation(...args);
 
-export const runInquiry: typeof agents.runInquiry = async (...args) =>
-  await (await import("./agent/run_agent.ts")).runInquiry(...args);
+export const queryAgent: typeof agents.queryAgent = async (...args) =>
+  await (await import("./agent/run_agent.ts")).queryAgent(...args);
 
-export const runFence: typeof fences.runFence = async (...args) =>
-  await (await import("./fence/run_fence.ts")).runFence(...args);
+export const runFence: typeof fences.runFenceOperation = async (...args) =>
+  await (await import("./fence/run_fence.ts")).runFenceOperation(...args);
 
 export const queryFenceMetadata: typeof fenceAgents.queryFenceMetadata = async (...args) =>
   await (await import("./fence/agents.ts")).queryFenceMetadata(...args);
@@ -20,5 +20,5 @@ export const queryFenceMetadata: typeof fenceAgents.queryFenceMetadata = async (
 export const checkSbd: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);
 
-export const scanUnits: typeof units.scanUnits = async (...args) =>
-  await (await import("./checks/strays/units.ts")).scanUnits(...args);
+export const scanSystemdUnits: typeof units.scanSystemdUnits = async (...args) =>
+  await (await import("./checks/strays/units.ts")).scanSystemdUnits(...args);

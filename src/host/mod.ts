@@ -11,8 +11,8 @@
  * heartbeat. The daemon imports the files of this module directly, so that it loads each one only
  * when it needs it.
  */
-export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
-export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";
+export { COMMAND_PATH, detectTerminal, hostFacts, hostname, type Terminal } from "./facts/host.ts";
+export { type NewFile, writeDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
   type InstalledFile,
   type InstallState,
@@ -23,10 +23,10 @@ export {
   describeReadError,
   listDirectoryNames,
   readLegacyText,
-  readPackedText,
+  readTextOrBzip2,
 } from "./file/text_file.ts";
 export { acceptsTcpConnection, fetchText } from "./net/client.ts";
-export { createDraft, type EditorDraft } from "./process/editor.ts";
+export { createEditableTempFile, type EditableTempFile } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
 export type { ToolResult } from "./process/run_tool.ts";
 export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";

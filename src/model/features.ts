@@ -1,4 +1,6 @@
-/** Features that work only if the other nodes support them. See docs/internals/protocol-versions.md. */
+/**
+ * Features that work only if the other nodes support them. See docs/internals/protocol-versions.md.
+ */
 import type { Release } from "./version.ts";
 
 /**
@@ -22,7 +24,7 @@ const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
   featureSet >= INTRODUCED[feature];
 
 /** The nodes that are known to run an hb without the feature. `hb` is null if it is unknown. */
-export const nodesLacking = <Name>(
+export const nodesLackingFeature = <Name>(
   feature: Feature,
   nodes: readonly { readonly name: Name; readonly hb: Release | null }[],
 ): readonly Name[] =>

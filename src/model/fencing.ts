@@ -3,23 +3,23 @@ import * as v from "valibot";
 import { orderIdSchema } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
 import {
-  BOUNDED_TEXT,
-  GENERATION,
+  BOUNDED_TEXT_SCHEMA,
+  type FieldSchemas,
+  GENERATION_SCHEMA,
   type Infer,
   nameSchema,
-  type SchemaStrictness,
-  WALL_TIME,
-  WHOLE_NUMBER,
-  WIRE_STRICTNESS,
+  WALL_TIME_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+  WIRE_FIELD_SCHEMAS,
 } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
 /** The schema of a fencing action. `on` powers a fenced node back on. */
-export const FENCE_ACTION = v.picklist(["off", "reboot", "on"]);
-export type FenceAction = Infer<typeof FENCE_ACTION>;
+export const FENCE_ACTION_SCHEMA = v.picklist(["off", "reboot", "on"]);
+export type FenceAction = Infer<typeof FENCE_ACTION_SCHEMA>;
 
 /** The actions that a fence device supports. */
-const DEVICE_ACTION = v.picklist([...FENCE_ACTION.options, "status"]);
+const DEVICE_ACTION = v.picklist([...FENCE_ACTION_SCHEMA.options, "status"]);
 
 /** The agent that implements a fence device. */
 export type FenceAgentRef =
@@ -110,7 +110,7 @@ export const isFencingEnabled = ({ enabled, devices }: FencingConfig): boolean =
   enabled && devices.length > 0;
 
 /** The defaults for a cluster.toml without fencing. */
-export const NO_FENCING: FencingConfig = {
+export const DEFAULT_FENCING_CONFIG: FencingConfig = {
   enabled: true,
   action: "reboot",
   startup: true,
@@ -126,25 +126,25 @@ export const NO_FENCING: FencingConfig = {
 export type PanicAction = "reboot" | "off" | readonly string[];
 
 /** The DC's order to a node to call a fence device's agent. */
-export const FENCE_ORDER = v.object({
-  serial: WHOLE_NUMBER,
+export const FENCE_ORDER_SCHEMA = v.object({
+  serial: WHOLE_NUMBER_SCHEMA,
   target: nameSchema<NodeName>(),
   /** The generation to fence: the latest known generation of the target. */
-  targetGeneration: GENERATION,
+  targetGeneration: GENERATION_SCHEMA,
   device: nameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,
   /** Why the node is fenced, as a clause that follows "because". */
-  because: BOUNDED_TEXT,
+  because: BOUNDED_TEXT_SCHEMA,
 });
-export interface FenceOrder extends Infer<typeof FENCE_ORDER> {}
+export interface FenceOrder extends Infer<typeof FENCE_ORDER_SCHEMA> {}
 
 /** The schema of one call of a fence agent, in progress or finished. */
-export const fenceAttemptSchema = (strictness: SchemaStrictness) =>
+export const fenceAttemptSchema = (strictness: FieldSchemas) =>
   v.object({
     id: orderIdSchema(strictness),
     target: strictness.name<NodeName>(),
     /** The generation of the target that the call fences. */
-    generation: GENERATION,
+    generation: GENERATION_SCHEMA,
     action: DEVICE_ACTION,
     device: strictness.name<FenceDeviceName>(),
     by: strictness.name<NodeName>(),
@@ -154,7 +154,7 @@ export const fenceAttemptSchema = (strictness: SchemaStrictness) =>
     /** One line of the agent's output, truncated. Empty if there was none. */
     why: strictness.sentence,
     /** When the call began. `took` is its duration, or 0 while it is in progress. */
-    wall: WALL_TIME,
+    wall: WALL_TIME_SCHEMA,
     took: strictness.number,
   });
 export interface FenceAttempt extends Infer<ReturnType<typeof fenceAttemptSchema>> {}
@@ -163,19 +163,19 @@ export interface FenceAttempt extends Infer<ReturnType<typeof fenceAttemptSchema
 const FENCE_DEVICE_REPORT = v.object({
   device: nameSchema<FenceDeviceName>(),
   state: v.picklist(["unknown", "works", "failed"]),
-  why: BOUNDED_TEXT,
+  why: BOUNDED_TEXT_SCHEMA,
 });
 export interface FenceDeviceReport extends Infer<typeof FENCE_DEVICE_REPORT> {}
 
 /** A fencing that the DC has not completed yet. */
-export const FENCE_PENDING = v.object({
+export const FENCE_PENDING_SCHEMA = v.object({
   node: nameSchema<NodeName>(),
-  action: FENCE_ACTION,
-  because: BOUNDED_TEXT,
+  action: FENCE_ACTION_SCHEMA,
+  because: BOUNDED_TEXT_SCHEMA,
   /** Why fencing has failed so far, or null if it has not. */
-  problem: v.nullable(BOUNDED_TEXT),
+  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface FencePending extends Infer<typeof FENCE_PENDING> {}
+export interface FencePending extends Infer<typeof FENCE_PENDING_SCHEMA> {}
 
 /**
  * The schema of a node's unfencing state. `pending` ends soon by itself, whereas `blocked` may need
@@ -183,18 +183,18 @@ export interface FencePending extends Infer<typeof FENCE_PENDING> {}
  */
 const UNFENCING_REPORT = v.object({
   state: v.picklist(["done", "pending", "blocked"]),
-  why: BOUNDED_TEXT,
+  why: BOUNDED_TEXT_SCHEMA,
 });
 export interface UnfencingReport extends Infer<typeof UNFENCING_REPORT> {}
 
 /** A node's report of its fencing activity. Only that node writes it. */
-export const FENCING_REPORT = v.object({
+export const FENCING_REPORT_SCHEMA = v.object({
   /** The most recent attempts, oldest first. */
-  attempts: v.array(fenceAttemptSchema(WIRE_STRICTNESS)),
+  attempts: v.array(fenceAttemptSchema(WIRE_FIELD_SCHEMAS)),
   devices: v.array(FENCE_DEVICE_REPORT),
   /** The node's unfencing state. Absent if none of its fence devices needs unfencing. */
   unfencing: v.optional(UNFENCING_REPORT),
 });
-export interface FencingReport extends Infer<typeof FENCING_REPORT> {}
+export interface FencingReport extends Infer<typeof FENCING_REPORT_SCHEMA> {}
 
-export const NO_FENCING_REPORT: FencingReport = { attempts: [], devices: [] };
+export const EMPTY_FENCING_REPORT: FencingReport = { attempts: [], devices: [] };

@@ -2,14 +2,14 @@
  * The types that all modules share: names, times, scores, epochs, events, reports and the
  * configuration. One schema defines each type that hb sends or stores:
  *
- *     schema.ts ─► HISTORY_ENTRY ─┬─► type HistoryEntry
- *                                 ├─► wire: messages
- *                                 └─► node, daemon: the saved state
+ *     schema.ts ─► HISTORY_ENTRY_SCHEMA ─┬─► type HistoryEntry
+ *                                        ├─► wire: messages
+ *                                        └─► node, daemon: the saved state
  *
  * This module has no I/O, clock or unseeded randomness, and imports only `base`.
  */
 export * from "./boolean.ts";
-export { FEATURE_SET, nodesLacking } from "./features.ts";
+export { FEATURE_SET, nodesLackingFeature } from "./features.ts";
 export * from "./config/agent_ref.ts";
 export * from "./state/ban.ts";
 export * from "./config/bounds.ts";

@@ -55,8 +55,8 @@ export const isConnectivityAttribute = (name: string): boolean => /^(cable|route
  * The levels of a virtual IP's network connectivity on a node, from best to worst: all clients,
  * only the local subnet, or none.
  */
-export const CONNECTIVITIES = ["full", "subnet", "none"] as const;
-export type Connectivity = typeof CONNECTIVITIES[number];
+export const CONNECTIVITY_LEVELS = ["full", "subnet", "none"] as const;
+export type Connectivity = typeof CONNECTIVITY_LEVELS[number];
 
 export function connectivityOf(
   address: ResourceId,
@@ -79,7 +79,7 @@ export const connectivityAttributes = (
 ];
 
 /** The message text for each kind of connectivity loss. It follows "the network interface …". */
-export const CONNECTIVITY_LOSSES = {
+export const CONNECTIVITY_LOSS_TEXTS = {
   subnet: "has lost its default route",
   none: "has no carrier or has lost the host's address",
 } as const;

@@ -1,5 +1,5 @@
 /** Formats a reason as a clause that can follow "because" or a colon. */
-import { clearCommand, describeBan } from "./state/ban.ts";
+import { describeBan, formatClearBanCommand } from "./state/ban.ts";
 import type { Reason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 
@@ -72,7 +72,7 @@ const FORMATTERS: {
     `over. Run hb status on ${node} for the cause`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
   bestToPromote: ({ of }) => `it is the best promotion candidate of ${of}`,
-  runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${clearCommand(ban)})`,
+  runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${formatClearBanCommand(ban)})`,
   otherPromoted: ({ of }) => `another instance of ${of} will be promoted`,
   notice: ({ when, operation, of }) => `${when}-${operation} of ${of}`,
   reload: ({ resource }) => `reloadable parameters of ${resource} have changed`,

@@ -1,38 +1,38 @@
 /**
- * SBD (storage-based death). The fence agent writes a poison pill to a shared disk, waits, and reports
- * success whether or not anything reads the pill. The result therefore counts only if the target
- * had reported that its sbd daemon watches those disks.
+ * SBD (storage-based death). The fence agent writes a poison pill to a shared disk, waits, and
+ * reports success whether or not anything reads the pill. The result therefore counts only if the
+ * target had reported that its sbd daemon watches those disks.
  */
 import * as v from "valibot";
 import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
-import { BOUNDED_TEXT, type Infer, nameSchema } from "./schema.ts";
+import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "./schema.ts";
 
 /** A node's check of its own sbd daemon against one fence device. */
-export const SBD_REPORT = v.object({
+export const SBD_REPORT_SCHEMA = v.object({
   device: nameSchema<FenceDeviceName>(),
   /**
    * The SBD disks as this node has them configured, which can differ from the DC's configuration
    * during a reload.
    */
-  disks: v.array(BOUNDED_TEXT),
-  slot: BOUNDED_TEXT,
+  disks: v.array(BOUNDED_TEXT_SCHEMA),
+  slot: BOUNDED_TEXT_SCHEMA,
   /** Why a poison pill would not reset the node, or null if it would. */
-  problem: v.nullable(BOUNDED_TEXT),
+  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface SbdReport extends Infer<typeof SBD_REPORT> {}
+export interface SbdReport extends Infer<typeof SBD_REPORT_SCHEMA> {}
 
 export const isSbdAgent = (name: string): boolean =>
   name === "fence_sbd" || name === "external/sbd";
 
-export const isSbd = ({ agent }: FenceDeviceConfig): boolean =>
+export const isSbdDevice = ({ agent }: FenceDeviceConfig): boolean =>
   "name" in agent && isSbdAgent(agent.name);
 
 export const sbdDevicesFor = (
   { devices }: FencingConfig,
   node: NodeName,
 ): readonly FenceDeviceConfig[] =>
-  devices.filter((device) => isSbd(device) && Object.hasOwn(device.targets, node));
+  devices.filter((device) => isSbdDevice(device) && Object.hasOwn(device.targets, node));
 
 /** The disks that the device's parameters name. */
 export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[] {
@@ -48,7 +48,7 @@ export function sbdProblem(
   node: NodeName,
   reports: readonly SbdReport[] = [],
 ): string | null {
-  if (!isSbd(device)) return null;
+  if (!isSbdDevice(device)) return null;
   const report = reports.find((each) => each.device === device.name);
   if (report === undefined) return "the node has not reported the state of its sbd daemon";
   const isSame = report.slot === device.targets[node] &&

@@ -25,16 +25,16 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
 export const narrowSchema = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
-export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
+export const NAME_SCHEMA = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
 /** The schema of a branded name: `nameSchema<NodeName>()`. */
-export const nameSchema = <Name extends string>() => narrowSchema<Name>(NAME);
-export const BOUNDED_TEXT = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
+export const nameSchema = <Name extends string>() => narrowSchema<Name>(NAME_SCHEMA);
+export const BOUNDED_TEXT_SCHEMA = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
 
-export const WHOLE_NUMBER = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-export const wholeNumberUpTo = (max: number) => v.pipe(WHOLE_NUMBER, v.maxValue(max));
-export const GENERATION = wholeNumberUpTo(MAX_GENERATION);
+export const WHOLE_NUMBER_SCHEMA = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+export const wholeNumberUpTo = (max: number) => v.pipe(WHOLE_NUMBER_SCHEMA, v.maxValue(max));
+export const GENERATION_SCHEMA = wholeNumberUpTo(MAX_GENERATION);
 /** A timestamp within the range of `Date` (ECMA-262, 21.4.1.1), so that it can be formatted. */
-export const WALL_TIME = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
+export const WALL_TIME_SCHEMA = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
 
 /**
  * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
@@ -57,7 +57,7 @@ export const recordByName = <Value, Name extends string = string>(
  * The schemas that differ between the wire and the saved state. An invalid message from a peer is
  * rejected, but as much as possible of the saved state is recovered.
  */
-export interface SchemaStrictness {
+export interface FieldSchemas {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;
   /** The schema for human-readable text, such as an error message. */
   readonly sentence: v.GenericSchema<unknown, string>;
@@ -69,9 +69,9 @@ export interface SchemaStrictness {
   ) => v.GenericSchema<unknown, Value | null>;
 }
 
-export const WIRE_STRICTNESS: SchemaStrictness = {
+export const WIRE_FIELD_SCHEMAS: FieldSchemas = {
   name: nameSchema,
-  sentence: BOUNDED_TEXT,
+  sentence: BOUNDED_TEXT_SCHEMA,
   number: v.number(),
   duration: v.number(),
   addedLater: (schema) => v.nullable(schema),
@@ -79,11 +79,13 @@ export const WIRE_STRICTNESS: SchemaStrictness = {
 
 const finite = v.pipe(v.number(), v.finite());
 
-export const SAVED_STRICTNESS: SchemaStrictness = {
+export const SAVED_FIELD_SCHEMAS: FieldSchemas = {
   // Reject names such as `__proto__`, because saved names are sent to peers, which use them as
   // object keys.
   name: <Name extends string>() =>
-    narrowSchema<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
+    narrowSchema<Name>(
+      v.pipe(NAME_SCHEMA, v.check((name) => !isPrototypeKey(name), "a reserved name")),
+    ),
   sentence: v.pipe(v.string(), v.transform((whole) => truncate(whole, MAX_REASON_LENGTH))),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),

@@ -2,8 +2,10 @@
 import type { FenceAgentRef, FenceAttempt, FenceDeviceConfig, FencingConfig } from "./fencing.ts";
 import type { NodeName } from "./names.ts";
 
-/** Agents for SCSI persistent reservations, which work only after each node has registered a key. */
-export const usesReservations = (agent: FenceAgentRef): boolean =>
+/**
+ * Agents for SCSI persistent reservations, which work only after each node has registered a key.
+ */
+export const usesScsiReservations = (agent: FenceAgentRef): boolean =>
   agent.kind === "fence" && (agent.name === "fence_scsi" || agent.name === "fence_mpath");
 
 /** The devices with which the node must unfence itself. */

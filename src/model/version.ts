@@ -1,23 +1,23 @@
 /** The hb release that a node runs, for clusters with mixed versions. */
 import * as v from "valibot";
 import { MAX_NAME_LENGTH } from "./config/bounds.ts";
-import { type Infer, WHOLE_NUMBER } from "./schema.ts";
+import { type Infer, WHOLE_NUMBER_SCHEMA } from "./schema.ts";
 
 /** A version of the wire protocol; see `engine/wire`. */
-export const PROTOCOL_LEVEL = v.pipe(WHOLE_NUMBER, v.minValue(1));
+export const PROTOCOL_LEVEL_SCHEMA = v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1));
 
 /** The release that a node advertises. */
-export const RELEASE = v.object({
+export const RELEASE_SCHEMA = v.object({
   /** The version as `hb version` prints it, or null if the node does not send it. */
   version: v.nullable(v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH))),
   /** The range of protocol levels that the node can read. */
-  lowest: PROTOCOL_LEVEL,
-  highest: PROTOCOL_LEVEL,
+  lowest: PROTOCOL_LEVEL_SCHEMA,
+  highest: PROTOCOL_LEVEL_SCHEMA,
   /**
    * The number that tells which optional features the release supports; see `features.ts`. Absent
    * in releases before feature set 1.
    */
-  featureSet: v.optional(WHOLE_NUMBER),
+  featureSet: v.optional(WHOLE_NUMBER_SCHEMA),
 });
-export interface Release extends Infer<typeof RELEASE> {}
+export interface Release extends Infer<typeof RELEASE_SCHEMA> {}
 export type ProtocolLevels = Omit<Release, "version">;

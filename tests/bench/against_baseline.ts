@@ -2,7 +2,7 @@
  * `deno task bench baseline EXECUTABLE [ROUNDS]`: the client's downtime with the README's two-node
  * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
  */
-import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
+import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
 import { GROUP_NAME, SERVICE_ADDRESS } from "../system/e2e/scenario.ts";
 import { awaitBothReportActive, setUpWebCluster } from "../system/hosts/host_scenario.ts";
@@ -21,7 +21,7 @@ import {
  */
 const MOVES = 7;
 
-async function measure(hb: HbCommand, executable: string): Promise<MoveAndCrashDowntime> {
+async function measure(hb: HbCommandLine, executable: string): Promise<MoveAndCrashDowntime> {
   const lab = await BootedLab.open(hb, 2);
   try {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
@@ -42,8 +42,8 @@ async function measure(hb: HbCommand, executable: string): Promise<MoveAndCrashD
   }
 }
 
-export async function againstBaseline(
-  hb: HbCommand,
+export async function compareWithBaseline(
+  hb: HbCommandLine,
   baseline: string,
   rounds: number,
   note: (text: string) => void,

@@ -8,7 +8,7 @@
 import { INFINITY } from "../../src/model/mod.ts";
 import type {
   Constraints,
-  ResourceFact,
+  ResourceStateOnNode,
   ScheduleInput,
   SchedulerInput,
 } from "../../src/engine/scheduler/mod.ts";
@@ -48,7 +48,7 @@ export function bigClusterLayout(nodeCount: number, resourceCount: number): BigC
 
 const pad = (value: number, width: number) => String(value).padStart(width, "0");
 
-export function bigCluster(
+export function bigSchedulerInput(
   nodes: number,
   resources: number,
   state: BigClusterState,
@@ -95,7 +95,7 @@ export function bigPlannerInput(
   return { ...input, config: { ...input.config, locations, colocations, orders } };
 }
 
-const factsOf = ({ nodes, groups, homes }: BigClusterLayout): readonly ResourceFact[] =>
+const factsOf = ({ nodes, groups, homes }: BigClusterLayout): readonly ResourceStateOnNode[] =>
   nodes.flatMap((node) =>
     groups.flatMap(({ members }, index) =>
       members.map((id) =>

@@ -3,7 +3,7 @@
  * duration.
  */
 import {
-  type HbCommand,
+  type HbCommandLine,
   type HttpProbe,
   Lab,
   type LabCluster,
@@ -31,7 +31,7 @@ export interface BenchmarkCase {
   readonly aim: string;
   readonly peers: string;
   /** Returns the measured duration in milliseconds. */
-  readonly measure: (hb: HbCommand) => Promise<number>;
+  readonly measure: (hb: HbCommandLine) => Promise<number>;
 }
 
 interface Stage {
@@ -207,7 +207,7 @@ async function partitionAndRepair(
  * by the `then` parameter serves the client.
  */
 function gapOf(
-  hb: HbCommand,
+  hb: HbCommandLine,
   cluster: Partial<LabCluster>,
   then: string,
   event: (stage: Stage) => Promise<unknown>,
@@ -229,7 +229,7 @@ function gapOf(
 
 /** Calls `measure` once the cluster is running and n1 serves the client. */
 function running(
-  hb: HbCommand,
+  hb: HbCommandLine,
   cluster: Partial<LabCluster>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
@@ -243,7 +243,7 @@ function running(
 }
 
 async function staged(
-  hb: HbCommand,
+  hb: HbCommandLine,
   cluster: Partial<LabCluster>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
@@ -251,7 +251,7 @@ async function staged(
   try {
     await lab.configure(labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
       ...cluster,
     }));

@@ -7,7 +7,7 @@ import { type Lab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/m
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
 import { PidNamespace } from "../system/e2e/pid_namespace.ts";
 
-export const ADDRESS = "10.77.0.200";
+export const BENCHMARK_VIRTUAL_IP = "10.77.0.200";
 const UNIT = "web";
 
 /** Controls a cluster manager that has been set up in a lab. */
@@ -37,11 +37,11 @@ const hb = (keepalive: string, deadtime: string, everywhere: boolean): Contender
     const agent = everywhere ? {} : { agent: `lsb:${lab.service}` };
     await lab.configure(labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       keepalive,
       deadtime,
       initdead: "2s",
-      groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"], ...agent }],
+      groups: [{ name: UNIT, address: BENCHMARK_VIRTUAL_IP, prefer: ["n1"], ...agent }],
     }));
     return {
       start: async (node) => {
@@ -62,11 +62,11 @@ const keepalived = (interval: number): Contender => ({
   needs: "keepalived",
   setUp: async (lab) => {
     for (const [at, node] of lab.nodes.entries()) {
-      await Deno.writeTextFile(`${node.room}/keepalived.conf`, vrrp(100 - at, interval));
+      await Deno.writeTextFile(`${node.directory}/keepalived.conf`, vrrp(100 - at, interval));
     }
     const start = async (node: LabNode) => {
       await serve(node);
-      await node.shell(`keepalived --use-file=${node.room}/keepalived.conf`);
+      await node.shell(`keepalived --use-file=${node.directory}/keepalived.conf`);
     };
     return {
       start,
@@ -89,7 +89,7 @@ vrrp_instance web {
   priority ${priority}
   advert_int ${interval}
   virtual_ipaddress {
-    ${ADDRESS}/24
+    ${BENCHMARK_VIRTUAL_IP}/24
   }
 }
 `;
@@ -103,7 +103,7 @@ const heartbeat: Contender = {
       its.set(node, new HeartbeatNode(node));
       await installHeartbeat(node, {
         autoFailback: "off",
-        haresources: [`n1 IPaddr::${ADDRESS}/24/eth0 ${lab.service}`],
+        haresources: [`n1 IPaddr::${BENCHMARK_VIRTUAL_IP}/24/eth0 ${lab.service}`],
         addresses: ["10.77.0.1", "10.77.0.2"],
         deadtime: 1,
       });
@@ -123,8 +123,8 @@ const pacemaker: Contender = {
     const its = new Map<LabNode, PidNamespace>();
     for (const node of lab.nodes) {
       its.set(node, new PidNamespace(node));
-      await Deno.writeTextFile(`${node.room}/corosync.conf`, COROSYNC_CONF);
-      await Deno.writeTextFile(`${node.room}/cib.xml`, vipAndServiceCib("lsb", lab.service));
+      await Deno.writeTextFile(`${node.directory}/corosync.conf`, COROSYNC_CONF);
+      await Deno.writeTextFile(`${node.directory}/cib.xml`, vipAndServiceCib("lsb", lab.service));
     }
     const standby = (node: LabNode, value: "on" | "off") =>
       its.get(node)?.run("crm_attribute", "-N", node.name, "-n", "standby", "-v", value) ??
@@ -157,15 +157,15 @@ logging {
 }
 `.replace(/\{ (ring0_addr: \S+) (name: \S+) (nodeid: \d) \}/g, "{\n    $1\n    $2\n    $3\n  }");
 
-export const pacemakerStartScript = ({ room }: LabNode): string => `
+export const pacemakerStartScript = ({ directory }: LabNode): string => `
 set -e
 mount -t tmpfs tmpfs /dev/shm
 for kept in /var/lib/corosync /var/lib/pacemaker /var/log/corosync /var/log/pacemaker; do
   mount -t tmpfs tmpfs $kept
 done
-mount --bind ${room}/corosync.conf /etc/corosync/corosync.conf
+mount --bind ${directory}/corosync.conf /etc/corosync/corosync.conf
 mkdir -p /run/crm /var/lib/pacemaker/cib /var/lib/pacemaker/pengine /var/lib/pacemaker/cores
-cp ${room}/cib.xml /var/lib/pacemaker/cib/cib.xml
+cp ${directory}/cib.xml /var/lib/pacemaker/cib/cib.xml
 chmod 600 /var/lib/pacemaker/cib/cib.xml
 chown -R hacluster:haclient /run/crm /var/lib/pacemaker /var/log/pacemaker
 set +e
@@ -181,7 +181,7 @@ const nvpairs = (id: string, pairs: Readonly<Record<string, string>>): string =>
 
 export const virtualIpXml = (operations: string): string =>
   `<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="vip-params">${
-    nvpairs("vip", { ip: ADDRESS, cidr_netmask: "24", nic: "eth0" })
+    nvpairs("vip", { ip: BENCHMARK_VIRTUAL_IP, cidr_netmask: "24", nic: "eth0" })
   }</instance_attributes>${operations}</primitive>`;
 
 /**

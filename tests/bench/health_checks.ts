@@ -1,9 +1,10 @@
 /**
  * Compares hb with keepalived at equal timers and check settings: the CPU time of an HTTP check,
- * and the downtime after a removed virtual IP and a frozen service. See docs/reference/benchmarks.md.
+ * and the downtime after a removed virtual IP and a frozen service. See
+ * docs/reference/benchmarks.md.
  */
 import {
-  type HbCommand,
+  type HbCommandLine,
   type HttpProbe,
   Lab,
   labClusterToml,
@@ -12,7 +13,7 @@ import {
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { ADDRESS } from "./contenders.ts";
+import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
 import { awaitServingNode } from "./side_by_side.ts";
 import { formatMedianAndRange } from "./table.ts";
 import { seededRandom } from "../support/seed.ts";
@@ -23,8 +24,8 @@ const random = seededRandom();
  * The benchmarks, in the order in which they run. A frozen service does not recover, so it comes
  * last.
  */
-export const CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service"] as const;
-type Benchmark = typeof CHECK_BENCHMARKS[number];
+export const HEALTH_CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service"] as const;
+type Benchmark = typeof HEALTH_CHECK_BENCHMARKS[number];
 
 const CHECK_URL = "http://127.0.0.1/";
 const DEADLINE = 30_000;
@@ -64,7 +65,7 @@ vrrp_instance web {
   priority ${priority}
   advert_int 1
   virtual_ipaddress {
-    ${ADDRESS}/24
+    ${BENCHMARK_VIRTUAL_IP}/24
   }
   track_script {
     http
@@ -75,20 +76,20 @@ vrrp_instance web {
 async function startHb(lab: Lab): Promise<void> {
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     keepalive: "1s",
     deadtime: "4s",
     initdead: "12s",
     defaults: "",
     more: HB_RESOURCES,
-    groups: [{ name: "web", address: ADDRESS, prefer: ["n1"] }],
+    groups: [{ name: "web", address: BENCHMARK_VIRTUAL_IP, prefer: ["n1"] }],
   }));
   for (const node of lab.nodes) node.start();
 }
 
 async function startKeepalived({ nodes }: Lab): Promise<void> {
   for (const [index, node] of nodes.entries()) {
-    const file = `${node.room}/keepalived.conf`;
+    const file = `${node.directory}/keepalived.conf`;
     await Deno.writeTextFile(file, keepalivedFile(101 - index));
     await node.shell(`/etc/init.d/nginx start && keepalived --vrrp --use-file=${file}`);
   }
@@ -100,7 +101,7 @@ const activeNode = ({ nodes }: Lab): Promise<LabNode> =>
     DEADLINE,
     async () => {
       for (const node of nodes) {
-        if ((await node.shell("ip -o address")).includes(` ${ADDRESS}/`)) return node;
+        if ((await node.shell("ip -o address")).includes(` ${BENCHMARK_VIRTUAL_IP}/`)) return node;
       }
       return null;
     },
@@ -134,7 +135,8 @@ async function cpuPerMinute(lab: Lab): Promise<number> {
 }
 
 const FAULTS = {
-  "removed-address": (node: LabNode) => node.shell(`ip address del ${ADDRESS}/24 dev eth0`),
+  "removed-address": (node: LabNode) =>
+    node.shell(`ip address del ${BENCHMARK_VIRTUAL_IP}/24 dev eth0`),
   "frozen-service": (node: LabNode) =>
     node.shell(`kill -STOP ${node.processes("nginx").join(" ")}`),
 } as const;
@@ -163,7 +165,7 @@ interface Candidate {
 }
 
 async function runRound(
-  hb: HbCommand,
+  hb: HbCommandLine,
   candidates: readonly Candidate[],
   selected: readonly Benchmark[],
   note: (text: string) => void,
@@ -184,7 +186,7 @@ async function runRound(
       await Promise.all(running.map((each) => record(each, "check-cpu", cpuPerMinute(each.lab))));
     }
     for (const each of [...running]) {
-      const probe = each.lab.probe(ADDRESS);
+      const probe = each.lab.probe(BENCHMARK_VIRTUAL_IP);
       for (const fault of selected.filter((name) => name !== "check-cpu")) {
         await record(each, fault, downtime(each.lab, probe, fault));
       }
@@ -195,8 +197,8 @@ async function runRound(
   }
 }
 
-export async function compareChecks(
-  hb: HbCommand,
+export async function compareHealthChecks(
+  hb: HbCommandLine,
   selected: readonly Benchmark[],
   rounds: number,
   note: (text: string) => void,

@@ -1,7 +1,7 @@
 /** Generates background load during a measurement. */
 
 /** An endless shell loop that occupies one processor. */
-export const CPU_HOG = "while :; do :; done";
+export const CPU_HOG_SCRIPT = "while :; do :; done";
 
 /**
  * Runs the shell `scripts` concurrently until `act` finishes. They receive `directory` as `$ROOM`.
@@ -21,12 +21,12 @@ export async function withBackgroundLoad<Value>(
 }
 
 /** The setpriv(1) arguments that kill a child process when this process exits, for any reason. */
-export const DIE_WITH_PARENT = ["--pdeathsig", "KILL"] as const;
+export const DIE_WITH_PARENT_ARGS = ["--pdeathsig", "KILL"] as const;
 
 /** Spawns the script in its own process group, so that its children can be killed with it. */
 const spawnHog = (script: string, directory: string): Deno.ChildProcess =>
   new Deno.Command("setpriv", {
-    args: [...DIE_WITH_PARENT, "setsid", "sh", "-c", script],
+    args: [...DIE_WITH_PARENT_ARGS, "setsid", "sh", "-c", script],
     env: { ROOM: directory },
     stdin: "null",
     stdout: "null",

@@ -1,6 +1,6 @@
 /** Measures the CPU time, memory and network traffic of an idle daemon. */
 import {
-  type HbCommand,
+  type HbCommandLine,
   Lab,
   labClusterToml,
   type LabNode,
@@ -15,12 +15,12 @@ const SETTLED = 5000;
 const TICKS = 100;
 
 /** Measures both daemons of a two-node cluster while no client sends requests. */
-export async function measureIdleCost(hb: HbCommand): Promise<readonly BenchmarkRow[]> {
+export async function measureIdleCost(hb: HbCommandLine): Promise<readonly BenchmarkRow[]> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
     await lab.configure(labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       defaults: 'monitor = "1s"',
       groups: [{
         name: "web",

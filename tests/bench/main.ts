@@ -16,25 +16,29 @@
  * - `memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled` does the same
  *   with the bundle of dist/hb, on the Deno that runs this task.
  */
-import { checkLabSupport, type HbCommand } from "../../src/cli/demo/lab/mod.ts";
+import { checkLabSupport, type HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
-import { againstBaseline } from "./against_baseline.ts";
-import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
+import { compareWithBaseline } from "./against_baseline.ts";
+import { compareHealthChecks, HEALTH_CHECK_BENCHMARKS } from "./health_checks.ts";
 import { measureEngine } from "./engine_time.ts";
 import { measureIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
 import { BENCHMARK_CASES } from "./cases.ts";
-import { measureLongestStages, measureScheduler, measureSimulate } from "./scheduler.ts";
+import {
+  measureLongestPlanningStages,
+  measureScheduler,
+  measureSimulateCommand,
+} from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
 import { measureOverload } from "./overload.ts";
-import { compareRouted } from "./routed.ts";
+import { compareRoutedWithSingleSubnet } from "./routed.ts";
 import { compareSideBySide } from "./side_by_side.ts";
 import { measureSpawnDelay } from "./starting.ts";
 import { compareSystemdMoves } from "./systemd_move.ts";
 import { type BenchmarkRow, formatMedianAndRange, printTable } from "./table.ts";
-import { compareVirtualIps, countFalseDeaths } from "./virtual_ips.ts";
+import { compareVirtualIps, countStartsWithFalseNodeDeaths } from "./virtual_ips.ts";
 
-const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
+const HB: HbCommandLine = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
 /**
  * Benchmarks on booted hosts run fewer rounds, because each round boots and installs four hosts.
@@ -54,7 +58,7 @@ if (first === "incidents") {
   Deno.exit(0);
 }
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {
-  await againstBaseline(HB, second, Number(third), note);
+  await compareWithBaseline(HB, second, Number(third), note);
   Deno.exit(0);
 }
 if (first === "systemd" && Number(second ?? MOVES) >= 1) {
@@ -62,7 +66,7 @@ if (first === "systemd" && Number(second ?? MOVES) >= 1) {
   Deno.exit(0);
 }
 if (first === "routed" && Number(second ?? ROUNDS) >= 1) {
-  await compareRouted(HB, Number(second ?? ROUNDS));
+  await compareRoutedWithSingleSubnet(HB, Number(second ?? ROUNDS));
   Deno.exit(0);
 }
 if (first === "engine") {
@@ -73,9 +77,9 @@ if (first === "side-by-side") {
   await compareSideBySide(HB, Number(second ?? ROUNDS), note);
   Deno.exit(0);
 }
-const checks = CHECK_BENCHMARKS.filter((name) => first === "checks" || first === name);
+const checks = HEALTH_CHECK_BENCHMARKS.filter((name) => first === "checks" || first === name);
 if (checks.length > 0 && Number(second ?? ROUNDS) >= 1) {
-  await compareChecks(HB, checks, Number(second ?? ROUNDS), note);
+  await compareHealthChecks(HB, checks, Number(second ?? ROUNDS), note);
   Deno.exit(0);
 }
 const sizes = Deno.args.slice(1).map(Number);
@@ -86,7 +90,7 @@ if (first === "virtual-ips" && sizes.every((size) => Number.isInteger(size) && s
 if (first === "cold-starts") {
   const [, starts = "20", nodes = "3", deadtime = "1s"] = Deno.args;
   if (Number(starts) >= 1 && Number(nodes) >= 2) {
-    await countFalseDeaths(HB, Number(starts), Number(nodes), deadtime);
+    await countStartsWithFalseNodeDeaths(HB, Number(starts), Number(nodes), deadtime);
     Deno.exit(0);
   }
 }
@@ -106,7 +110,7 @@ if (!(rounds >= 1)) {
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
       "routed [ROUNDS] | incidents [OPTIONS] | {memory|memory-uncompiled} [MINUTES] | " +
-      `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
+      `baseline EXECUTABLE [ROUNDS] | {checks|${HEALTH_CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);
 }
@@ -130,8 +134,8 @@ rows.push(...await measureSpawnDelay(rounds));
 note("the scheduler");
 rows.push(
   ...measureScheduler(rounds),
-  ...measureLongestStages(rounds),
-  ...measureSimulate(HB, rounds),
+  ...measureLongestPlanningStages(rounds),
+  ...measureSimulateCommand(HB, rounds),
 );
 note("");
 printTable(rows, rounds);

@@ -1,14 +1,14 @@
 /** Samples the daemons' memory during continuous moves, status requests and health checks. */
 import { sendControlRequest } from "../../src/daemon/mod.ts";
 import {
-  type HbCommand,
+  type HbCommandLine,
   Lab,
   labClusterToml,
   type LabNode,
   labNow,
   pause,
 } from "../../src/cli/demo/lab/mod.ts";
-import { ADDRESS } from "./contenders.ts";
+import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
 
 const SAMPLES = 10;
 const DEADLINE = 30_000;
@@ -18,7 +18,7 @@ const SCRAPE = "curl -fsS --fail-early --noproxy 127.0.0.1 -H 'Accept: text/html
   `'http://${LISTEN}/{metrics,api/v1/status,}' >/dev/null`;
 
 /** Prints one row of a Markdown table for each sample. */
-export async function measureMemory(hb: HbCommand, minutes: number): Promise<void> {
+export async function measureMemory(hb: HbCommandLine, minutes: number): Promise<void> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
     await startCluster(lab);
@@ -45,7 +45,7 @@ export async function measureMemory(hb: HbCommand, minutes: number): Promise<voi
 async function startCluster(lab: Lab): Promise<void> {
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     keepalive: "50ms",
     deadtime: "3s",
     initdead: "10s",
@@ -53,7 +53,7 @@ async function startCluster(lab: Lab): Promise<void> {
     more: `[status]\nlisten = "${LISTEN}"\n`,
     groups: [{
       name: "web",
-      address: ADDRESS,
+      address: BENCHMARK_VIRTUAL_IP,
       agent: "lsb:nginx",
       more: 'check = { http = "http://127.0.0.1/", interval = "200ms" }',
       prefer: ["n1"],

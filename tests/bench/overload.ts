@@ -3,14 +3,14 @@
  * often a live node is declared dead, and measures the client's downtime.
  */
 import {
-  type HbCommand,
+  type HbCommandLine,
   Lab,
   labClusterToml,
   labNow,
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { CPU_HOG, DIE_WITH_PARENT, withBackgroundLoad } from "./hogs.ts";
+import { CPU_HOG_SCRIPT, DIE_WITH_PARENT_ARGS, withBackgroundLoad } from "./hogs.ts";
 
 const ADDRESS = "10.77.0.200";
 
@@ -32,14 +32,14 @@ const TRIALS: readonly Trial[] = [
     what: "4 busy processes, a busy disk, no file kept in memory",
     keepalive: "100ms",
     deadtime: "400ms",
-    hogs: [CPU_HOG, CPU_HOG, CPU_HOG, CPU_HOG, DISK, DROP_CACHES],
+    hogs: [CPU_HOG_SCRIPT, CPU_HOG_SCRIPT, CPU_HOG_SCRIPT, CPU_HOG_SCRIPT, DISK, DROP_CACHES],
     minutes: 5,
   },
   {
     what: "2 busy processes",
     keepalive: "20ms",
     deadtime: "100ms",
-    hogs: [CPU_HOG, CPU_HOG],
+    hogs: [CPU_HOG_SCRIPT, CPU_HOG_SCRIPT],
     minutes: 10,
   },
 ];
@@ -47,7 +47,7 @@ const TRIALS: readonly Trial[] = [
 /**
  * @param length The duration of each load scenario in minutes, or null for the scenario's default.
  */
-export async function measureOverload(hb: HbCommand, length: number | null): Promise<void> {
+export async function measureOverload(hb: HbCommandLine, length: number | null): Promise<void> {
   for (const trial of TRIALS) {
     const { what, keepalive, deadtime } = trial;
     const minutes = length ?? trial.minutes;
@@ -57,7 +57,7 @@ export async function measureOverload(hb: HbCommand, length: number | null): Pro
 }
 
 async function tryOut(
-  hb: HbCommand,
+  hb: HbCommandLine,
   { keepalive, deadtime, hogs }: Trial,
   length: number,
 ): Promise<string> {
@@ -65,9 +65,9 @@ async function tryOut(
   try {
     const groups = [{ name: "web", address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }];
     await lab.configure(
-      labClusterToml({ nodes: lab.names, room: lab.room, keepalive, deadtime, groups }),
+      labClusterToml({ nodes: lab.names, directory: lab.directory, keepalive, deadtime, groups }),
     );
-    return await withBackgroundLoad(hogs, () => watch(lab, length), lab.room);
+    return await withBackgroundLoad(hogs, () => watch(lab, length), lab.directory);
   } finally {
     await lab.close();
   }
@@ -100,6 +100,6 @@ async function watch(lab: Lab, length: number): Promise<string> {
 
 function startControl(): Deno.ChildProcess {
   const script = new URL("./standstill.ts", import.meta.url).pathname;
-  const args = [...DIE_WITH_PARENT, Deno.execPath(), "run", "--no-check", "-A", script];
+  const args = [...DIE_WITH_PARENT_ARGS, Deno.execPath(), "run", "--no-check", "-A", script];
   return new Deno.Command("setpriv", { args, stdout: "piped" }).spawn();
 }

@@ -1,9 +1,9 @@
 /**
- * `deno task bench routed [ROUNDS]`: the client's downtime with config/routed.toml, beside a cluster
- * with the same timers in one subnet.
+ * `deno task bench routed [ROUNDS]`: the client's downtime with config/routed.toml, beside a
+ * cluster with the same timers in one subnet.
  */
 import {
-  type HbCommand,
+  type HbCommandLine,
   Lab,
   labClusterToml,
   labNow,
@@ -33,7 +33,7 @@ const NETWORKS: readonly Network[] = [
     build: (lab) =>
       lab.configure(labClusterToml({
         nodes: ["n1", "n2"],
-        room: lab.room,
+        directory: lab.directory,
         keepalive: "1s",
         deadtime: "3s",
         initdead: "12s",
@@ -48,7 +48,7 @@ const NETWORKS: readonly Network[] = [
 ];
 
 /** Returns the downtime of a planned move to n2, and of n2's power loss. */
-async function measure(hb: HbCommand, { address, build }: Network): Promise<readonly number[]> {
+async function measure(hb: HbCommandLine, { address, build }: Network): Promise<readonly number[]> {
   const lab = await Lab.open({ hb, ...ROUTED_LAB, realTimeService: true });
   try {
     await build(lab);
@@ -72,7 +72,10 @@ async function measure(hb: HbCommand, { address, build }: Network): Promise<read
   }
 }
 
-export async function compareRouted(hb: HbCommand, rounds: number): Promise<void> {
+export async function compareRoutedWithSingleSubnet(
+  hb: HbCommandLine,
+  rounds: number,
+): Promise<void> {
   const results = new Map(NETWORKS.map((network) => [network, [] as (readonly number[])[]]));
   for (let round = 0; round < rounds; round += 1) {
     for (const [network, found] of results) found.push(await measure(hb, network));

@@ -1,10 +1,10 @@
 /**
  * Times the scheduler for each cluster size and state, both in this process and as `hb simulate`.
  */
-import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
+import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
 import { runScheduler, scheduleInStages } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
-import { bigCluster, type BigClusterState, bigPlannerInput } from "./big_cluster.ts";
+import { type BigClusterState, bigPlannerInput, bigSchedulerInput } from "./big_cluster.ts";
 import { type BenchmarkRow, formatMedianAndRange } from "./table.ts";
 
 /**
@@ -31,7 +31,7 @@ const MAX_CIB_RESOURCES = 2000;
 
 export const measureScheduler = (rounds: number): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state, peer) => {
-    const input = bigCluster(nodes, resources, state);
+    const input = bigSchedulerInput(nodes, resources, state);
     const found = Array.from({ length: rounds }, () => {
       const begun = performance.now();
       runScheduler(input);
@@ -47,7 +47,7 @@ export const measureScheduler = (rounds: number): readonly BenchmarkRow[] =>
   });
 
 /** Times the longest planning stage, which is how long planning can delay a heartbeat. */
-export const measureLongestStages = (rounds: number): readonly BenchmarkRow[] =>
+export const measureLongestPlanningStages = (rounds: number): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state) => {
     if (resources < LARGE) return null;
     const input = bigPlannerInput(nodes, resources, state);
@@ -67,7 +67,10 @@ function longestOf(stages: Generator<void, unknown>): number {
 }
 
 /** Times the whole `hb simulate --cib` command, from reading the file to printing the result. */
-export const measureSimulate = (hb: HbCommand, rounds: number): readonly BenchmarkRow[] =>
+export const measureSimulateCommand = (
+  hb: HbCommandLine,
+  rounds: number,
+): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state, peer) => {
     if (resources > MAX_CIB_RESOURCES) return null;
     const file = Deno.makeTempFileSync({ suffix: ".xml" });

@@ -6,14 +6,14 @@
  */
 import {
   findProgram,
-  type HbCommand,
+  type HbCommandLine,
   type HttpProbe,
   Lab,
   labNow,
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { ADDRESS, type Contender, CONTENDERS } from "./contenders.ts";
+import { BENCHMARK_VIRTUAL_IP, type Contender, CONTENDERS } from "./contenders.ts";
 import { formatMedianAndRange } from "./table.ts";
 
 const TIMEOUT = 60_000;
@@ -28,11 +28,11 @@ export interface MoveAndCrashDowntime {
   readonly crash: number;
 }
 
-async function play(hb: HbCommand, { setUp }: Contender): Promise<MoveAndCrashDowntime> {
+async function play(hb: HbCommandLine, { setUp }: Contender): Promise<MoveAndCrashDowntime> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
     const running = await setUp(lab);
-    const probe = lab.probe(ADDRESS);
+    const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
     for (const node of lab.nodes) await running.start(node);
     const first = await awaitServingNode(probe);
     const [from, to] = first === "n1" ? [lab.node(1), lab.node(2)] : [lab.node(2), lab.node(1)];
@@ -73,7 +73,7 @@ export async function measureTakeover(
 
 /** Runs the comparison and prints the results in the format of the README's table. */
 export async function compareSideBySide(
-  hb: HbCommand,
+  hb: HbCommandLine,
   rounds: number,
   note: (text: string) => void,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Measures how much spawning many agents delays the daemon's event loop on a busy host. */
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
-import { CPU_HOG, withBackgroundLoad } from "./hogs.ts";
+import { CPU_HOG_SCRIPT, withBackgroundLoad } from "./hogs.ts";
 import type { BenchmarkRow } from "./table.ts";
 import { formatMedianAndRange } from "./table.ts";
 
@@ -8,7 +8,7 @@ const HOGS = 20;
 
 export async function measureSpawnDelay(rounds: number): Promise<readonly BenchmarkRow[]> {
   const found: number[] = [];
-  await withBackgroundLoad(Array(HOGS).fill(CPU_HOG), async () => {
+  await withBackgroundLoad(Array(HOGS).fill(CPU_HOG_SCRIPT), async () => {
     for (let round = 0; round < rounds; round += 1) found.push(await measure());
   });
   return [{

@@ -1,10 +1,16 @@
 /**
  * `deno task bench systemd [MOVES]`: the client's downtime during a planned move with the manual's
- * configuration, with Pacemaker, and during a bare stop and start of the same unit. Each has its own
- * booted hosts, and they take turns, so that load affects all equally.
+ * configuration, with Pacemaker, and during a bare stop and start of the same unit. Each has its
+ * own booted hosts, and they take turns, so that load affects all equally.
  */
 import { assert } from "@std/assert";
-import { findProgram, type HbCommand, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
+import {
+  findProgram,
+  type HbCommandLine,
+  labNow,
+  pause,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
 import { codeBlocks } from "../contracts/docs/markdown.ts";
 import { installCluster } from "../system/hosts/install_cluster.ts";
@@ -12,7 +18,7 @@ import { manualSetupSteps } from "../system/hosts/readme_steps.ts";
 import { serveHostName } from "../system/hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
-import { ADDRESS, COROSYNC_CONF, vipAndServiceCib } from "./contenders.ts";
+import { BENCHMARK_VIRTUAL_IP, COROSYNC_CONF, vipAndServiceCib } from "./contenders.ts";
 import { startPacemaker } from "./pacemaker_host.ts";
 import { formatMedianAndRange } from "./table.ts";
 
@@ -41,7 +47,8 @@ const WARM_UP_REQUESTS = 30;
 const BARE: Variant = {
   name: "systemctl stop and start, one host",
   hostCount: 1,
-  setUp: ([host]) => host!.shell(`ip address add ${ADDRESS}/24 dev eth0 && systemctl start nginx`),
+  setUp: ([host]) =>
+    host!.shell(`ip address add ${BENCHMARK_VIRTUAL_IP}/24 dev eth0 && systemctl start nginx`),
   move: () => "systemctl stop nginx && systemctl start nginx",
 };
 
@@ -78,7 +85,7 @@ const PACEMAKER: Variant = {
  */
 async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<number> {
   const [n1] = lab.hosts as [BootedHost];
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
   try {
     const isWarm = (): boolean => probe.answers.length >= WARM_UP_REQUESTS;
     await until("nginx responds", TIMEOUT, isWarm, () => n1.diagnostics());
@@ -99,7 +106,7 @@ const mean = (values: readonly number[]): number =>
   Math.round(values.reduce((sum, value) => sum + value, 0) / values.length);
 
 export async function compareSystemdMoves(
-  hb: HbCommand,
+  hb: HbCommandLine,
   moves: number,
   note: (text: string) => void,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Moves many virtual IPs with hb and with keepalived. See docs/reference/benchmarks.md. */
 import {
-  type HbCommand,
+  type HbCommandLine,
   Lab,
   labClusterToml,
   type LabNode,
@@ -63,9 +63,9 @@ name = "v${at}"
 agent = "hb:vip"
 params = { address = "${address}", interface = "eth0" }
 prefer = ["n1"]`).join("");
-  const { names: nodes, room } = lab;
+  const { names: nodes, directory } = lab;
   await lab.configure(
-    labClusterToml({ nodes, room, deadtime, initdead: "30s", defaults: "", more, groups: [] }),
+    labClusterToml({ nodes, directory, deadtime, initdead: "30s", defaults: "", more, groups: [] }),
   );
   for (const node of lab.nodes) node.start();
 }
@@ -158,7 +158,7 @@ async function keepalivedPair(lab: Lab, { size }: Layout): Promise<Figures> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [on1, on2] = [counter(n1), counter(n2)];
   const start = async (node: LabNode): Promise<void> => {
-    const file = `${node.room}/keepalived.conf`;
+    const file = `${node.directory}/keepalived.conf`;
     await Deno.writeTextFile(file, keepalivedFile(addresses(size), node === n1 ? 101 : 100));
     await node.shell(`keepalived --vrrp --use-file=${file}`);
   };
@@ -203,8 +203,8 @@ const COLD_START_RESOURCES = 1000;
  * Repeatedly starts all nodes together, and counts the starts in which a live node was declared
  * dead.
  */
-export async function countFalseDeaths(
-  hb: HbCommand,
+export async function countStartsWithFalseNodeDeaths(
+  hb: HbCommandLine,
   starts: number,
   nodes: number,
   deadtime: string,
@@ -233,7 +233,10 @@ export async function countFalseDeaths(
  * Benchmarks hb and keepalived with each number of virtual IPs in `sizes`, and prints a Markdown
  * table of times in milliseconds.
  */
-export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[]): Promise<void> {
+export async function compareVirtualIps(
+  hb: HbCommandLine,
+  sizes: readonly number[],
+): Promise<void> {
   const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
   const heads = ["Software", "Nodes", "Virtual IPs", "Resources", ...COLUMNS];
   print(heads);

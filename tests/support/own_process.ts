@@ -1,6 +1,7 @@
 /**
- * `deno test --parallel` runs test files as threads of one process. They share the descriptor table,
- * the environment, the umask and the OOM score, so a test that uses these needs its own process.
+ * `deno test --parallel` runs test files as threads of one process. They share the descriptor
+ * table, the environment, the umask and the OOM score, so a test that uses these needs its own
+ * process.
  */
 import { assertMatch } from "@std/assert";
 

@@ -2,7 +2,7 @@
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
 import {
-  EXECUTABLE,
+  INSTALLED_EXECUTABLE,
   PACKAGED_LAYOUT,
   supportFiles,
 } from "../../src/cli/install/installed_files.ts";
@@ -72,7 +72,7 @@ export async function stageFiles(
 ): Promise<readonly string[]> {
   const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
   const files = [
-    { ...EXECUTABLE, path: PACKAGED_LAYOUT.executable },
+    { ...INSTALLED_EXECUTABLE, path: PACKAGED_LAYOUT.executable },
     ...await supportFiles(
       PACKAGED_LAYOUT,
       await allCommands(),

@@ -2,7 +2,7 @@
  * `hb check --against`: shows which changes a reload can apply safely, and which need other steps
  * first.
  */
-import { isReloadable } from "../../engine/executor/mod.ts";
+import { canReloadDefinition } from "../../engine/executor/mod.ts";
 import {
   type ConfigDifference,
   diffConfigs,
@@ -20,7 +20,7 @@ import type { NodeView } from "../../engine/node/mod.ts";
 import { initialScheduleInput } from "../../engine/scheduler/mod.ts";
 import {
   inputAfterConfigChange,
-  simulateLive,
+  simulateHbCluster,
   simulationDocument,
 } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -31,7 +31,7 @@ import { type CommandFailure, fetchDaemonStatus, reportFailure } from "../daemon
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
-export const AGAINST_RUNNING = "running";
+export const RUNNING_CONFIG_ARGUMENT = "running";
 
 /** The configuration that the checked file is compared with. */
 interface Baseline {
@@ -48,7 +48,7 @@ interface Baseline {
  * Prints how `config` differs from the configuration that --against names. Returns `ExitCode.done`
  * if a reload can apply all changes safely.
  */
-export async function checkAgainst(
+export async function checkAgainstBaseline(
   config: ClusterConfig,
   against: string,
   given: ParsedArgs,
@@ -89,7 +89,7 @@ export async function checkAgainst(
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
-  const same = against === AGAINST_RUNNING
+  const same = against === RUNNING_CONFIG_ARGUMENT
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
@@ -105,7 +105,7 @@ async function readBaseline(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
-  if (against !== AGAINST_RUNNING) {
+  if (against !== RUNNING_CONFIG_ARGUMENT) {
     const config = await readConfig(against, world);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }
@@ -138,11 +138,11 @@ function orderLines(problem: string | null, notStopped: readonly NodeName[]): re
 }
 
 /** The node shut down cleanly, or a fence device or an administrator confirmed that it is off. */
-export const hasStopped = ({ because, state, stopEvidence }: NodeView): boolean =>
+export const isNodeKnownStopped = ({ because, state, stopEvidence }: NodeView): boolean =>
   because === "left" || (because !== "heard" && state === "offline" && stopEvidence === "fenced");
 
 const isStopped = (node: NodeName, document: StatusDocument | null): boolean =>
-  document?.snapshot.nodes.some((view) => view.name === node && hasStopped(view)) ?? false;
+  document?.snapshot.nodes.some((view) => view.name === node && isNodeKnownStopped(view)) ?? false;
 
 /** Simulates the change, and returns one line for each resource that it affects. */
 function resourceLines(
@@ -158,7 +158,7 @@ function resourceLines(
     initialScheduleInput(clusterStateFromStatus(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
-  const { resources, actions } = simulationDocument(simulateLive(changed));
+  const { resources, actions } = simulationDocument(simulateHbCluster(changed));
   // Take each resource's new node from its start action, because the simulated final state may
   // number clone instances differently.
   const starts = new Map(
@@ -189,7 +189,7 @@ function changeOf(
   const [old, wanted] = [before, after].map(({ resources }) =>
     resources.find(({ id }) => id === resourceId(stripInstanceSuffix(resource)))
   );
-  return old && wanted && isReloadable(old, wanted, new Map()) ? "reload" : "restart";
+  return old && wanted && canReloadDefinition(old, wanted, new Map()) ? "reload" : "restart";
 }
 
 function weakerLines({ before, after }: ConfigDifference["weaker"][number]): readonly string[] {

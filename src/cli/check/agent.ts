@@ -27,7 +27,7 @@ const DEFAULT_TIMEOUT = "20s";
 
 const OCF_ERR_UNIMPLEMENTED = 3;
 
-export const agent: Command = {
+export const agentCommand: Command = {
   name: "agent",
   operands: "WHAT [AGENT…]",
   summary: "List, describe or test the resource agents on this host",
@@ -62,7 +62,7 @@ export const agent: Command = {
       ? await validate(trial.value, world)
       : await testAgent(trial.value, given.flags.has("cycle"), world);
     if (rows.length === 0) {
-      world.complain("Cannot validate the parameters: only OCF agents support validation");
+      world.printError("Cannot validate the parameters: only OCF agents support validation");
       return ExitCode.couldNot;
     }
     const table = rows.map(({ step, status, meaning, took, wrong }) => [
@@ -74,7 +74,7 @@ export const agent: Command = {
     world.print(formatColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
     const wrong = rows.filter((row) => row.wrong !== null).length;
     if (wrong === 0) return ExitCode.done;
-    world.complain(`${wrong} of ${rows.length} steps failed`);
+    world.printError(`${wrong} of ${rows.length} steps failed`);
     return ExitCode.couldNot;
   },
 };
@@ -110,14 +110,14 @@ function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
     return [param.slice(0, at), param.slice(at + 1)];
   }));
   const host = world.agentHost(nodeName(world.hostname()));
-  return ok({ resource: trialResource(ref.value, values), host, timeout });
+  return ok({ resource: standaloneResourceConfig(ref.value, values), host, timeout });
 }
 
 /**
  * Builds a resource configuration with default settings, so that a command can call an agent
  * directly, without the daemon.
  */
-export const trialResource = (
+export const standaloneResourceConfig = (
   agent: ResourceConfig["agent"],
   params: ResourceConfig["params"],
 ): ResourceConfig => ({
@@ -167,7 +167,7 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
     return ExitCode.done;
   }
   const outcome = resource.agent.class === "ocf"
-    ? await world.runInquiry(resource, "meta-data", host, timeout)
+    ? await world.queryAgent(resource, "meta-data", host, timeout)
     : null;
   if (outcome?.kind === "exited" && outcome.status === 0) {
     world.print(outcome.output.trimEnd().split("\n"));
@@ -176,7 +176,7 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
   const why = outcome === null
     ? "only hb:vip and OCF agents provide metadata"
     : interpretOutcome(resource.agent, "start", outcome).reason || "the agent returned no metadata";
-  world.complain(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
+  world.printError(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -215,7 +215,7 @@ async function validate(
   world: World,
 ): Promise<readonly Row[]> {
   const start = world.now();
-  const outcome = await world.runInquiry(resource, "validate-all", host, timeout);
+  const outcome = await world.queryAgent(resource, "validate-all", host, timeout);
   if (outcome === null) return [];
   const { status, text, reason, verdict } = interpretOutcome(resource.agent, "start", outcome);
   // In the OCF resource agent API 1.1, validate-all is optional and status 3 means "unimplemented".

@@ -65,7 +65,7 @@ async function queryResourceAgent(
   world: World,
 ): Promise<Answer | null> {
   const host = world.agentHost(node);
-  const outcome = await world.runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
+  const outcome = await world.queryAgent(resource, "meta-data", host, METADATA_TIMEOUT);
   if (outcome === null) {
     const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
     return why === null ? null : refuse(why);

@@ -8,31 +8,31 @@ import {
   guaranteesOf,
   parseConfig,
   type ParsedConfig,
-  parseKeys,
+  parseKeysFile,
   type Problem,
   summarizeGuarantee,
 } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
 import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
 import { agentTraitsOf } from "../../engine/executor/mod.ts";
-import { readStoredEvents, recordingNodeOf } from "../inspect/event_file.ts";
+import { nodeThatRecordedEvents, readStoredEvents } from "../inspect/event_file.ts";
 import { failoverTimeLines } from "./failover_time.ts";
 import { configLines } from "../config/config.ts";
-import { AGAINST_RUNNING, checkAgainst } from "./against.ts";
+import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "./against.ts";
 import { firewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
-import { checkTwoNodePeer } from "./two_node_peer.ts";
-import { checkEnabledUnits } from "./units.ts";
+import { checkStaleTwoNodeConfig } from "./two_node_peer.ts";
+import { checkUnitsEnabledAtBoot } from "./units.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
-import { findSlowStops, slowStopWarning } from "./slow_stop.ts";
+import { findSlowStoppingServices, slowStopWarning } from "./slow_stop.ts";
 import type { World } from "../world.ts";
 
-export const check: Command = {
+export const checkCommand: Command = {
   name: "check",
   operands: "[FILE]",
   summary: "Check a configuration for errors and split-brain risks",
@@ -59,19 +59,20 @@ export const check: Command = {
     { name: "strict", help: "Treat warnings as errors" },
     {
       name: "against",
-      value: `FILE|${AGAINST_RUNNING}`,
-      help: `Compare with another file, or with the active configuration (${AGAINST_RUNNING})`,
+      value: `FILE|${RUNNING_CONFIG_ARGUMENT}`,
+      help:
+        `Compare with another file, or with the active configuration (${RUNNING_CONFIG_ARGUMENT})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
     SOCKET_OPTION,
   ],
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
-    const world = isPrinted ? { ...outside, print: outside.complain } : outside;
+    const world = isPrinted ? { ...outside, print: outside.printError } : outside;
     const file = given.operands[0] ?? CONFIG_FILE;
     const text = await readConfigText(file, world);
     if (!text.ok) {
-      world.complain(`Cannot read ${file}: ${text.problem}`);
+      world.printError(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;
     }
     const parsed = parseConfig(text.value, file);
@@ -83,7 +84,7 @@ export const check: Command = {
     const host = config === null || node === null
       ? { problems: [], agents: new Map() }
       : await inspectHost({ ...parsed, config }, config, node, world, file);
-    const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
+    const running = node === null ? [] : await checkStaleTwoNodeConfig(parsed, file, given, world);
     const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
@@ -93,7 +94,7 @@ export const check: Command = {
     if (parsed.config !== null && isPrinted) outside.print(configLines(parsed.config));
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
-      if (errors.length === 0) world.print(protectionLines(promises));
+      if (errors.length === 0) world.print(splitBrainProtectionLines(promises));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, world);
         world.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
@@ -106,7 +107,7 @@ export const check: Command = {
     const against = given.values.get("against");
     const compared = against === undefined || parsed.config === null
       ? ExitCode.done
-      : await checkAgainst(parsed.config, against, given, world);
+      : await checkAgainstBaseline(parsed.config, against, given, world);
     world.print(verdict(file, parsed.config, node, problems));
     return hasFailed(problems, given) ? ExitCode.badConfig : compared;
   },
@@ -152,7 +153,7 @@ async function inspectHost(
 ): Promise<HostFindings> {
   const facts = world.hostFacts(config.keysFile);
   const agents = await queryAgentMetadata(config, node, facts, world);
-  const slow = await findSlowStops(
+  const slow = await findSlowStoppingServices(
     config,
     node,
     async (argv) => (await world.runTool(argv)).output,
@@ -160,7 +161,7 @@ async function inspectHost(
   const problems = [
     ...checkHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
-    ...await checkEnabledUnits(parsed, node, file, world),
+    ...await checkUnitsEnabledAtBoot(parsed, node, file, world),
     ...slow.map((stop) => slowStopWarning(stop, parsed, file)),
     ...await keyProblems(config.keysFile, world),
     ...await sbdProblems(parsed, config, node, world, file),
@@ -204,7 +205,7 @@ async function timeLines(
   );
   const events = await readStoredEvents(given, world);
   const kept = events.ok ? events.value : [];
-  return failoverTimeLines(config, traits, kept, recordingNodeOf(kept, world));
+  return failoverTimeLines(config, traits, kept, nodeThatRecordedEvents(kept, world));
 }
 
 /**
@@ -213,7 +214,7 @@ async function timeLines(
  */
 async function keyProblems(keysFile: string, world: World): Promise<readonly Problem[]> {
   const text = await world.readFile(keysFile);
-  return text.ok ? parseKeys(text.value, keysFile).problems : [];
+  return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
 }
 
 const hasFailed = (problems: readonly Problem[], given: ParsedArgs): boolean =>
@@ -245,7 +246,7 @@ function verdict(
 }
 
 /** Lists the faults that can cause a split brain, with the preferred remedies. */
-export function protectionLines(promises: readonly Guarantee[]): readonly string[] {
+export function splitBrainProtectionLines(promises: readonly Guarantee[]): readonly string[] {
   const risks = promises.filter(({ atMostOne }) => !atMostOne);
   if (risks.length === 0) {
     return [`Split-brain protection: covers all ${promises.length} types of fault.`];

@@ -27,7 +27,7 @@ const ACCEPTABLE_WAIT: Millis = 10_000;
 
 const PROPERTIES = "--property=KillSignal,TimeoutStopUSec,ExecStop";
 
-export interface SlowStop {
+export interface SlowStoppingService {
   readonly resource: ResourceConfig;
   readonly unit: string;
   /**
@@ -41,13 +41,13 @@ export interface SlowStop {
  * Finds the systemd resources on `node` whose stop can wait a long time for open connections.
  * @param run runs a command on the node and returns its output.
  */
-export async function findSlowStops(
+export async function findSlowStoppingServices(
   config: ClusterConfig,
   node: NodeName,
   run: (argv: readonly [string, ...string[]]) => Promise<string>,
-): Promise<readonly SlowStop[]> {
+): Promise<readonly SlowStoppingService[]> {
   const moving = singleInstanceResources(config, node);
-  const found: SlowStop[] = [];
+  const found: SlowStoppingService[] = [];
   for (const resource of config.resources) {
     const { id, agent, overlap } = resource;
     if (agent.class !== "systemd" || overlap || !moving.has(id)) continue;
@@ -68,7 +68,7 @@ export async function findSlowStops(
 }
 
 export function slowStopWarning(
-  { resource, unit, wait }: SlowStop,
+  { resource, unit, wait }: SlowStoppingService,
   { config, locate }: ParsedConfig,
   file: string,
 ): Problem {

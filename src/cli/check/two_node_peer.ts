@@ -4,12 +4,12 @@
  */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { isTwoNodeCluster } from "../../model/mod.ts";
-import { describeTwoNodePeer } from "../../engine/node/mod.ts";
+import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
-export async function checkTwoNodePeer(
+export async function checkStaleTwoNodeConfig(
   { config, locate }: ParsedConfig,
   file: string,
   given: ParsedArgs,
@@ -23,5 +23,5 @@ export async function checkTwoNodePeer(
   const index = config.nodes.findIndex(({ name }) => name === peer);
   if (peer === undefined || index < 0) return [];
   const { line, column } = locate(["node", index, "name"]);
-  return [{ severity: "warning", file, line, column, message: describeTwoNodePeer(peer) }];
+  return [{ severity: "warning", file, line, column, message: outdatedTwoNodePeerWarning(peer) }];
 }

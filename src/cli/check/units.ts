@@ -1,6 +1,6 @@
 /** Warns of systemd units that hb manages as resources but that systemd also starts at boot. */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
-import { scanUnits } from "../../daemon/mod.ts";
+import { scanSystemdUnits } from "../../daemon/mod.ts";
 import {
   configPartsByName,
   effectiveMeta,
@@ -13,7 +13,7 @@ import {
 import { describeStray } from "../../views/status/mod.ts";
 import type { World } from "../world.ts";
 
-export async function checkEnabledUnits(
+export async function checkUnitsEnabledAtBoot(
   { config, locate }: ParsedConfig,
   node: NodeName,
   file: string,
@@ -26,7 +26,7 @@ export async function checkEnabledUnits(
     return part !== undefined &&
       effectiveMeta(part, config.defaults, NO_OVERRIDES).managed !== false;
   };
-  const found = await scanUnits(config.resources, runTool);
+  const found = await scanSystemdUnits(config.resources, runTool);
   // Ignore a failed query, because systemd does not run during an image build. The daemon logs such
   // failures.
   if (!found.ok) return [];

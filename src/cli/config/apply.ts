@@ -1,7 +1,11 @@
 /** `hb apply` and `hb set`: change cluster.toml atomically on all nodes. */
 import { type ConfigEdit, editToml } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
-import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import {
+  changeConfig,
+  CONFIG_CHANGE_OPTIONS,
+  FORCE_HEALTH_CHECKS_OPTION,
+} from "./change_config.ts";
 import type { Command } from "../command.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -13,7 +17,7 @@ const HOW =
   "and loads it. Unchanged resources are not affected. An offline node receives the file\n" +
   "when it rejoins. This command requires root because the file specifies commands to run.";
 
-export const apply: Command = {
+export const applyCommand: Command = {
   name: "apply",
   operands: "FILE",
   summary: "Apply a cluster.toml to all nodes, or to none if one rejects it",
@@ -29,13 +33,13 @@ export const apply: Command = {
   options: [
     { name: "force", help: "Overwrite manual edits (with a backup); accept failing health checks" },
     { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
-    ...CHANGE_OPTIONS,
+    ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
     const file = given.operands[0] ?? "";
     const text = await readConfigText(file, world);
     if (!text.ok) {
-      world.complain(`Cannot read ${file}: ${text.problem}`);
+      world.printError(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;
     }
     return await changeConfig(
@@ -52,7 +56,7 @@ export const apply: Command = {
   },
 };
 
-export const set: Command = {
+export const setCommand: Command = {
   name: "set",
   operands: "PATH [VALUE]",
   takesScores: true,
@@ -67,13 +71,13 @@ export const set: Command = {
   ],
   options: [
     { name: "unset", help: "Remove the key so that its default applies" },
-    FORCE_CHECKS,
-    ...CHANGE_OPTIONS,
+    FORCE_HEALTH_CHECKS_OPTION,
+    ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
     const [path = "", typed] = given.operands;
     if ((typed === undefined) !== given.flags.has("unset")) {
-      world.complain(`Cannot set ${path}: specify either a value or --unset`);
+      world.printError(`Cannot set ${path}: specify either a value or --unset`);
       return ExitCode.usage;
     }
     const edit: ConfigEdit = (text) => editToml(text, path, typed ?? null);

@@ -3,7 +3,7 @@ import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model
 import type { ParsedArgs } from "../command.ts";
 import { fetchClusterState, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { IdleWatch } from "../control/pending_work.ts";
+import { ClusterIdleDetector } from "../control/pending_work.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 100;
@@ -12,27 +12,27 @@ const POLL: Millis = 100;
  * Waits until the `removed` resources have stopped, and fails if a stop fails or times out. If hb
  * leaves a resource running on purpose, as in maintenance mode, this only prints a warning.
  */
-export async function awaitRemoval(
+export async function awaitRemovedResourcesStopped(
   removed: readonly string[],
   deadline: Millis,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
-  const watch = new IdleWatch(removed, world.now());
+  const watch = new ClusterIdleDetector(removed, world.now());
   for (;; await world.pause(POLL)) {
-    const [status, picture] = [
+    const [status, state] = [
       await fetchDaemonStatus(given, world),
       await fetchClusterState(given, world),
     ];
     if (!status.ok) return reportFailure(status.problem, world);
-    if (!picture.ok) return reportFailure(picture.problem, world);
-    const active = activeIn(picture.value, removed);
+    if (!state.ok) return reportFailure(state.problem, world);
+    const active = activeIn(state.value, removed);
     if (active.length === 0) return ExitCode.done;
     const places = active.map(({ id, node }) => `${id} on ${node}`).join(", ");
     const isIdle = active.every(({ busy }) => busy === null) && watch.isDue(world.now()) &&
-      watch.isIdle({ document: status.value, picture: picture.value }, world.now());
+      watch.isIdle({ document: status.value, state: state.value }, world.now());
     if (isIdle && active.every(({ state }) => state !== "stopFailed")) {
-      world.complain(
+      world.printError(
         `Warning: removed resources keep running: ${places}. hb does not stop them during ` +
           "maintenance, or on a node where hb is not running",
       );
@@ -47,8 +47,8 @@ export async function awaitRemoval(
   }
 }
 
-const activeIn = (picture: ClusterState | null, names: readonly string[]) =>
-  (picture?.nodes ?? []).flatMap(({ name: node, resources }) =>
+const activeIn = (state: ClusterState | null, names: readonly string[]) =>
+  (state?.nodes ?? []).flatMap(({ name: node, resources }) =>
     Object.entries(resources ?? {}).flatMap(([id, { state, busy }]) =>
       state !== "stopped" && names.includes(stripInstanceSuffix(id))
         ? [{ id, node, state, busy }]

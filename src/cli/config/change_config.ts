@@ -2,42 +2,46 @@
  * Changes cluster.toml on all nodes. Every command that edits the configuration uses this module.
  */
 import {
-  type ChangedCheck,
-  changedChecks,
+  type ChangedHealthCheck,
+  changedHealthChecks,
   type ConfigEdit,
   formatProblem,
   hashOfText,
   parseConfig,
 } from "../../config/mod.ts";
-import { nodesLacking } from "../../model/mod.ts";
+import { nodesLackingFeature } from "../../model/mod.ts";
 import {
   type ConfigChangeRequest,
-  describeTwoNodePeer,
-  isTrialRejected,
+  isCheckTrialRejected,
+  outdatedTwoNodePeerWarning,
   type Snapshot,
 } from "../../engine/node/mod.ts";
 import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { newAgentWarnings } from "../check/agent_warnings.ts";
 import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
-import { AGAINST_RUNNING, checkAgainst } from "../check/against.ts";
-import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
+import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
+import {
+  printHealthCheckTrials,
+  printUntriedChecksWarning,
+  warnOfUntriedHealthChecks,
+} from "./check_trials.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import { commitChange, type CommitResult } from "./commit_change.ts";
+import { commitConfigChange, type ConfigCommitResult } from "./commit_change.ts";
 import { fetchConfigText, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
-import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
+import { CHECK_MODE_OPTION, ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "./fence_guard.ts";
 import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
 
 /** The --force option of the commands that can change the health check of a running resource. */
-export const FORCE_CHECKS: CommandOption = {
+export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
   name: "force",
   help: "Accept a new or changed health check that does not pass",
 };
 
-export const CHANGE_OPTIONS: readonly CommandOption[] = [
+export const CONFIG_CHANGE_OPTIONS: readonly CommandOption[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
-  CHECK_OPTION,
+  CHECK_MODE_OPTION,
   ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
 ];
 
@@ -73,7 +77,7 @@ export interface ConfigChange {
 
 interface Prepared {
   readonly text: string;
-  readonly checks: readonly ChangedCheck[];
+  readonly checks: readonly ChangedHealthCheck[];
   readonly removedResources: readonly string[];
   /** The cluster status before the configuration change. */
   readonly document: StatusDocument;
@@ -121,7 +125,7 @@ export async function changeConfig(
     }
     start ??= world.now();
     const { text, checks, removedResources, document, previewStatus } = edited;
-    const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
+    const olderNodes = nodesLackingFeature("checkTrials", document.snapshot.nodes);
     const request: ConfigChangeRequest = {
       ...{ id, base, text, what, login, force, withoutQuorum },
       // Send `forceChecks` and `dryRun` only if needed, because an older daemon rejects these
@@ -129,21 +133,21 @@ export async function changeConfig(
       ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
       ...previewStatus !== undefined && { dryRun: true },
     };
-    const result = await commitChange(request, start + timeout, given, world);
+    const result = await commitConfigChange(request, start + timeout, given, world);
     const elapsed = world.now() - start;
     if (result.kind !== "conflict" || elapsed >= timeout) {
       const { trials = [] } = result;
-      printTrials(trials, world);
+      printHealthCheckTrials(trials, world);
       if (["active", "committed", "validated"].includes(result.kind)) {
-        warnOfUntried(checks, trials, document, world);
+        warnOfUntriedHealthChecks(checks, trials, document, world);
       }
       if (previewStatus !== undefined) {
         return reportDryRun(what, result, checks, world) ?? previewStatus;
       }
       const status = report(what, result, elapsed, world);
       if (status !== ExitCode.done || removedResources.length === 0) return status;
-      const { awaitRemoval } = await import("./await_removal.ts");
-      return await awaitRemoval(removedResources, start + timeout, given, world);
+      const { awaitRemovedResourcesStopped } = await import("./await_removal.ts");
+      return await awaitRemovedResourcesStopped(removedResources, start + timeout, given, world);
     }
     // Retry after a random delay, so that two concurrent commands do not conflict again.
     await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
@@ -163,7 +167,7 @@ async function prepare(
   const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
   const edited = edit(before);
   if (!edited.ok) {
-    world.complain(`Cannot ${what}: ${edited.problem}`);
+    world.printError(`Cannot ${what}: ${edited.problem}`);
     return ExitCode.couldNot;
   }
   const text = edited.value;
@@ -171,14 +175,14 @@ async function prepare(
   const { config, problems } = parsed;
   const conflicts = config === null ? [] : newFenceConflicts(previous.config, config);
   if (conflicts.length > 0) {
-    world.complain([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
+    world.printError([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
     return ExitCode.badConfig;
   }
   const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
-  if (!change.hasWarned) news.forEach((problem) => world.complain(formatProblem(problem)));
+  if (!change.hasWarned) news.forEach((problem) => world.printError(formatProblem(problem)));
   if (config === null) {
-    world.complain(`Cannot apply ${file}: fix the errors above; nothing was changed`);
+    world.printError(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;
   }
   const status = await fetchDaemonStatus(given, world);
@@ -195,9 +199,15 @@ async function prepare(
     status.value.snapshot.node,
     world,
   );
-  warnings.forEach((problem) => world.complain(formatProblem(problem)));
-  const compared = await checkAgainst(config, AGAINST_RUNNING, given, world, withoutQuorum);
-  const checks = previous.config === null ? [] : changedChecks(previous.config, config);
+  warnings.forEach((problem) => world.printError(formatProblem(problem)));
+  const compared = await checkAgainstBaseline(
+    config,
+    RUNNING_CONFIG_ARGUMENT,
+    given,
+    world,
+    withoutQuorum,
+  );
+  const checks = previous.config === null ? [] : changedHealthChecks(previous.config, config);
   const remaining = new Set(config.resources.map(({ id }) => id));
   const removedResources =
     previous.config?.resources.flatMap(({ id }) => remaining.has(id) ? [] : id) ?? [];
@@ -217,17 +227,17 @@ async function prepare(
  */
 function reportDryRun(
   what: string,
-  result: CommitResult,
-  checks: readonly ChangedCheck[],
+  result: ConfigCommitResult,
+  checks: readonly ChangedHealthCheck[],
   world: World,
 ): ExitCode | null {
   if (result.kind === "validated" || result.kind === "active") return null;
   const { trials = [], why } = result;
-  if (trials.some(({ results }) => results.some(isTrialRejected))) {
+  if (trials.some(({ results }) => results.some(isCheckTrialRejected))) {
     return report(what, result, 0, world);
   }
-  if (trials.length === 0) warnNotTried(checks, why, world);
-  else world.complain(`Warning: ${why}`);
+  if (trials.length === 0) printUntriedChecksWarning(checks, why, world);
+  else world.printError(`Warning: ${why}`);
   return null;
 }
 
@@ -238,7 +248,7 @@ function reportDryRun(
 const isConverged = ({ nodes, config, quorum }: Snapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 
-function report(what: string, result: CommitResult, elapsed: number, world: World): ExitCode {
+function report(what: string, result: ConfigCommitResult, elapsed: number, world: World): ExitCode {
   switch (result.kind) {
     case "active":
       world.print([
@@ -249,29 +259,29 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));
       if (result.twoNodePeer !== undefined) {
-        world.complain(`Warning: ${describeTwoNodePeer(result.twoNodePeer)}`);
+        world.printError(`Warning: ${outdatedTwoNodePeerWarning(result.twoNodePeer)}`);
       }
       if (result.rival !== null) {
-        world.complain(
+        world.printError(
           `Warning: ${result.rival} is unreachable and may still be running. A configuration ` +
             "change made there before the nodes rejoin can supersede this one",
         );
       }
       return ExitCode.done;
     case "committed":
-      world.complain([
+      world.printError([
         `Revision ${result.number} is committed, but is not active on all online nodes: ${result.why}`,
         "Check the nodes with hb status and hb config history",
       ]);
       break;
     case "unknown":
-      world.complain([
+      world.printError([
         `Outcome unknown (${what}): ${result.why}`,
         "The change may still take effect; check with hb config history on a node with quorum",
       ]);
       break;
     default:
-      world.complain([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
+      world.printError([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
   }
   return ExitCode.couldNot;
 }

@@ -1,12 +1,16 @@
 /** Prints the results of trying the health checks that a configuration change adds or changes. */
-import type { ChangedCheck } from "../../config/mod.ts";
-import { nodesLacking } from "../../model/mod.ts";
-import { describeTrial, type NodeTrials, type TrialResult } from "../../engine/node/mod.ts";
+import type { ChangedHealthCheck } from "../../config/mod.ts";
+import { nodesLackingFeature } from "../../model/mod.ts";
+import {
+  type CheckTrialResult,
+  describeCheckTrial,
+  type NodeCheckTrials,
+} from "../../engine/node/mod.ts";
 import { joinAbbreviated, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { nodesRunningTarget, resolveTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
-const EXCUSES: Readonly<Record<NonNullable<TrialResult["excuse"]>, string>> = {
+const EXCUSES: Readonly<Record<NonNullable<CheckTrialResult["excuse"]>, string>> = {
   inconclusive: "the trial was inconclusive",
   altersService: "the same change restarts the service or changes its address",
   unmanaged: "the resource is unmanaged or in maintenance",
@@ -18,13 +22,13 @@ const EXCUSES: Readonly<Record<NonNullable<TrialResult["excuse"]>, string>> = {
  * Prints the result of each health check that the nodes tried. Failures that block the change are
  * omitted, because the error message reports them.
  */
-export function printTrials(trials: readonly NodeTrials[], world: World): void {
+export function printHealthCheckTrials(trials: readonly NodeCheckTrials[], world: World): void {
   for (const { node, results, omitted } of trials) {
     for (const result of results) {
-      const text = `On ${node}, ${describeTrial(result)}`;
+      const text = `On ${node}, ${describeCheckTrial(result)}`;
       if (result.verdict === "passed") world.print(text);
       if (result.excuse === null) continue;
-      world.complain(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);
+      world.printError(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);
     }
     if (omitted > 0) world.print(`On ${node}, hb tried ${omitted} more health checks`);
   }
@@ -34,16 +38,16 @@ export function printTrials(trials: readonly NodeTrials[], world: World): void {
  * Warns of each new or changed health check that no node has tried, because the resource is not
  * running or a node has an older hb.
  */
-export function warnOfUntried(
-  changed: readonly ChangedCheck[],
-  trials: readonly NodeTrials[],
+export function warnOfUntriedHealthChecks(
+  changed: readonly ChangedHealthCheck[],
+  trials: readonly NodeCheckTrials[],
   document: StatusDocument,
   world: World,
 ): void {
-  const older = nodesLacking("checkTrials", document.snapshot.nodes);
+  const older = nodesLackingFeature("checkTrials", document.snapshot.nodes);
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
   const isComplete = trials.every(({ omitted }) => omitted === 0);
-  const reasonFor = ({ resource, check: { role } }: ChangedCheck): string | null => {
+  const reasonFor = ({ resource, check: { role } }: ChangedHealthCheck): string | null => {
     const target = resolveTarget(resource, document);
     const running = target === null ? [] : nodesRunningTarget(target, document);
     const skipping = older.filter((node) => running.includes(node) || node === document.madeBy);
@@ -52,11 +56,15 @@ export function warnOfUntried(
     return `the resource is not running${role === undefined ? "" : ` in the ${role} role`}`;
   };
   for (const [reason, checks] of Map.groupBy(changed, reasonFor)) {
-    if (reason !== null) warnNotTried(checks, reason, world);
+    if (reason !== null) printUntriedChecksWarning(checks, reason, world);
   }
 }
 
-export function warnNotTried(checks: readonly ChangedCheck[], reason: string, world: World): void {
+export function printUntriedChecksWarning(
+  checks: readonly ChangedHealthCheck[],
+  reason: string,
+  world: World,
+): void {
   const names = joinAbbreviated(checks.map(({ resource }) => resource));
-  world.complain(`Warning: the new health check of ${names} was not tried: ${reason}`);
+  world.printError(`Warning: the new health check of ${names} was not tried: ${reason}`);
 }

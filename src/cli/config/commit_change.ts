@@ -1,14 +1,18 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
 import { jsonBytes, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
-import type { ConfigChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
-import { cannotBeRunning, CHANGE_PATH, joinWithAnd } from "../../views/status/mod.ts";
+import type { ConfigChangeRequest, NodeCheckTrials, Snapshot } from "../../engine/node/mod.ts";
+import {
+  CHANGE_CONFIG_URL_PATH,
+  isKnownToRunNoResources,
+  joinWithAnd,
+} from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { controlSocketPath, errorReasonOf, fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 25;
 
-export type CommitResult = Outcome & { readonly trials?: readonly NodeTrials[] };
+export type ConfigCommitResult = Outcome & { readonly trials?: readonly NodeCheckTrials[] };
 
 type Outcome =
   | {
@@ -35,18 +39,23 @@ type Outcome =
 /** The outcome of the configuration change so far. It can still change unless `isFinal` is true. */
 type Progress = Outcome & { readonly isFinal: boolean };
 
-export async function commitChange(
+export async function commitConfigChange(
   request: ConfigChangeRequest,
   deadline: Millis,
   given: ParsedArgs,
   world: World,
-): Promise<CommitResult> {
+): Promise<ConfigCommitResult> {
   if (jsonBytes(request) > MAX_REQUEST_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
       "run: systemctl reload hb";
     return { kind: "refused", why };
   }
-  const answer = await world.request(controlSocketPath(given, world), "POST", CHANGE_PATH, request);
+  const answer = await world.request(
+    controlSocketPath(given, world),
+    "POST",
+    CHANGE_CONFIG_URL_PATH,
+    request,
+  );
   if (!answer.ok) return { kind: "unknown", why: answer.problem.why };
   const { status } = answer.value;
   if (status === 400 || status === 404 || status === 405) {
@@ -121,7 +130,7 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
 
 function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {
   if (nodes.length !== 2 || quorum.votes * 2 > quorum.of) return null;
-  return nodes.filter((node) => !cannotBeRunning(node)).find(({ because, standing }) =>
+  return nodes.filter((node) => !isKnownToRunNoResources(node)).find(({ because, standing }) =>
     (because === "silent" || because === "unseen") && !(fencing.enabled && standing === "offline")
   )?.name ?? null;
 }

@@ -12,7 +12,7 @@ export const SECRETS_OPTION: CommandOption = {
   help: "Print secrets instead of redacting them",
 };
 
-export const config: Command = {
+export const configCommand: Command = {
   name: "config",
   operands: "",
   summary: "Print the active configuration, including all defaults",

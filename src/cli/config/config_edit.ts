@@ -1,8 +1,12 @@
 /** `hb config edit`: changes the active configuration in a text editor. */
 import { formatProblem, parseConfig } from "../../config/mod.ts";
-import type { EditorDraft } from "../../host/mod.ts";
+import type { EditableTempFile } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import {
+  changeConfig,
+  CONFIG_CHANGE_OPTIONS,
+  FORCE_HEALTH_CHECKS_OPTION,
+} from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { SECRETS_OPTION } from "./config.ts";
 import { fetchConfigText, reportFailure } from "../daemon_client.ts";
@@ -13,7 +17,7 @@ import type { World } from "../world.ts";
 const CONFLICT = "the active configuration changed while you were editing. Run hb config history " +
   "to see that change, then repeat your edit; applying your file would undo it";
 
-export const configEdit: Command = {
+export const configEditCommand: Command = {
   name: "config edit",
   operands: "",
   summary: "Edit the active configuration and apply it to all nodes",
@@ -27,15 +31,15 @@ export const configEdit: Command = {
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },
     SECRETS_OPTION,
-    FORCE_CHECKS,
-    ...CHANGE_OPTIONS,
+    FORCE_HEALTH_CHECKS_OPTION,
+    ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
     const active = await fetchConfigText(given, world, "loaded");
     if (!active.ok) return reportFailure(active.problem, world);
     const created = await world.createDraft("cluster.toml", active.value);
     if (!created.ok) {
-      world.complain(`Cannot create a temporary file: ${created.problem}`);
+      world.printError(`Cannot create a temporary file: ${created.problem}`);
       return ExitCode.couldNot;
     }
     const draft = created.value;
@@ -45,14 +49,14 @@ export const configEdit: Command = {
     const saved = await world.readFile(draft.path);
     if (isApplied || (saved.ok && saved.value === active.value)) {
       const problem = await draft.remove();
-      if (problem !== null) world.complain(`Cannot remove ${draft.path}: ${problem}`);
-    } else world.complain(`Your edited file is kept as ${draft.path}`);
+      if (problem !== null) world.printError(`Cannot remove ${draft.path}: ${problem}`);
+    } else world.printError(`Your edited file is kept as ${draft.path}`);
     return code;
   },
 };
 
 async function editAndApply(
-  draft: EditorDraft,
+  draft: EditableTempFile,
   original: string,
   given: ParsedArgs,
   world: World,
@@ -61,7 +65,7 @@ async function editAndApply(
   do {
     const status = await draft.edit(editor);
     if (status !== 0) {
-      world.complain(
+      world.printError(
         `Editor failed: ${editor} exited with status ${status}; nothing was changed. ` +
           "To use another editor, set VISUAL or EDITOR",
       );
@@ -69,7 +73,7 @@ async function editAndApply(
     }
     const text = await world.readFile(draft.path);
     if (!text.ok) {
-      world.complain(`Cannot read ${draft.path}: ${text.problem}`);
+      world.printError(`Cannot read ${draft.path}: ${text.problem}`);
       continue;
     }
     if (text.value === original) {
@@ -78,9 +82,9 @@ async function editAndApply(
     }
     const { config, problems } = parseConfig(text.value, draft.path);
     if (config !== null) return await applyEdit(original, text.value, draft.path, given, world);
-    world.complain(problems.filter(({ severity }) => severity === "error").map(formatProblem));
+    world.printError(problems.filter(({ severity }) => severity === "error").map(formatProblem));
   } while (world.confirm("Edit the file again?"));
-  world.complain("Cannot apply the edit: the file has errors; nothing was changed");
+  world.printError("Cannot apply the edit: the file has errors; nothing was changed");
   return ExitCode.badConfig;
 }
 

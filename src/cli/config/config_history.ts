@@ -1,6 +1,10 @@
 /** `hb config history`, `diff` and `rollback`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import {
+  changeConfig,
+  CONFIG_CHANGE_OPTIONS,
+  FORCE_HEALTH_CHECKS_OPTION,
+} from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { SECRETS_OPTION } from "./config.ts";
 import {
@@ -18,13 +22,13 @@ import {
   fetchConfigHistory,
   fetchRevision,
   isRevisionLabel,
+  MISSING_REVISION_HINT,
   missingRevisionRanges,
-  TRY_ANOTHER_NODE,
 } from "./revisions.ts";
 import { type NamedText, printDiff } from "./unified_diff.ts";
 import type { World } from "../world.ts";
 
-export const configHistory: Command = {
+export const configHistoryCommand: Command = {
   name: "config history",
   operands: "",
   summary: "List the configuration revisions, with author and time",
@@ -68,11 +72,11 @@ function historyLines(history: ConfigHistory): readonly string[] {
     ),
     ...missing.length === 0
       ? []
-      : [`Revisions missing on this node: ${missing.join(", ")}`, TRY_ANOTHER_NODE],
+      : [`Revisions missing on this node: ${missing.join(", ")}`, MISSING_REVISION_HINT],
   ];
 }
 
-export const configDiff: Command = {
+export const configDiffCommand: Command = {
   name: "config diff",
   operands: "[REV [REV]]",
   summary: "Compare revisions, the active configuration or the file",
@@ -128,7 +132,7 @@ async function readOperand(
     : refuse({ code: ExitCode.couldNot, text: `Cannot read ${history.file}: ${text.problem}` });
 }
 
-export const configRollback: Command = {
+export const configRollbackCommand: Command = {
   name: "config rollback",
   operands: "[REV]",
   summary: "Restore an earlier revision of the configuration",
@@ -140,7 +144,7 @@ export const configRollback: Command = {
     { args: "", purpose: "Undo the latest change" },
     { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
-  options: [FORCE_CHECKS, ...CHANGE_OPTIONS],
+  options: [FORCE_HEALTH_CHECKS_OPTION, ...CONFIG_CHANGE_OPTIONS],
   run: async (given, world) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isRevisionLabel(typed)) {
@@ -190,6 +194,8 @@ function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   if (latest === undefined || latest.parent === null) return refuse("there is no earlier revision");
   const parent = entries.slice(0, -1).findLast(({ revision }) => revision.digest === latest.parent);
   return parent === undefined
-    ? refuse(`the revision before ${latest.number} is not stored on this node. ${TRY_ANOTHER_NODE}`)
+    ? refuse(
+      `the revision before ${latest.number} is not stored on this node. ${MISSING_REVISION_HINT}`,
+    )
     : ok(parent.label);
 }

@@ -1,18 +1,23 @@
 /** `hb constraint`: adds, removes and lists location, colocation and order constraints. */
 import {
-  addObject,
+  addConfigObject,
+  composeEdits,
   CONSTRAINT_KINDS,
-  inSequence,
   isConstraint,
   listConfigObjects,
-  removeObjects,
+  removeConfigObjects,
   setValueFromInput,
   tomlValue,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
-import { defineEditCommand, type PreparedEdit, setOption, withSetOptions } from "./edit_command.ts";
+import {
+  appendSetOptionEdits,
+  defineEditCommand,
+  keyValueSetOption,
+  type PreparedConfigEdit,
+} from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
@@ -27,7 +32,7 @@ const OPERANDS = {
   order: ["first", "then", "-then-"],
 } as const;
 
-function prepareConstraint(given: ParsedArgs): PreparedEdit {
+function prepareConstraint(given: ParsedArgs): PreparedConfigEdit {
   const { operands: [word, first = "", second, extra], values } = given;
   const kind = CONSTRAINT_KINDS.find((each) => each === word);
   if (kind === undefined) return refuse(`expected location, colocation or order, not ${word}`);
@@ -54,13 +59,13 @@ function prepareConstraint(given: ParsedArgs): PreparedEdit {
     ...rule === undefined ? { [secondKey]: second ?? "" } : { rule },
   };
   const edits = [
-    addObject(kind, table),
+    addConfigObject(kind, table),
     score === null ? ok : setValueFromInput([kind, name, "score"], score),
   ];
-  return withSetOptions(inSequence(edits), kind, name, given);
+  return appendSetOptionEdits(composeEdits(edits), kind, name, given);
 }
 
-export const constraintAdd: Command = defineEditCommand({
+export const constraintAddCommand: Command = defineEditCommand({
   name: "constraint add",
   operands: "KIND TARGET…",
   takesScores: true,
@@ -79,22 +84,22 @@ export const constraintAdd: Command = defineEditCommand({
     { name: "score", value: "SCORE", help: "A number, INFINITY (default) or -INFINITY" },
     { name: "rule", value: "RULE", help: "Select the nodes of a location by a rule" },
     { name: "name", value: "NAME", help: "The constraint's name (default: from the operands)" },
-    setOption("KIND"),
+    keyValueSetOption("KIND"),
   ],
   prepare: prepareConstraint,
 });
 
-export const constraintRemove: Command = defineEditCommand({
+export const constraintRemoveCommand: Command = defineEditCommand({
   name: "constraint remove",
   operands: "CONSTRAINT…",
   summary: "Remove constraints",
   details: "hb constraint list shows the names of the constraints.",
   examples: [{ args: "location-web-node1", purpose: "Remove a location constraint" }],
   options: [],
-  prepare: ({ operands }) => ok(removeObjects(operands, CONSTRAINT_KINDS)),
+  prepare: ({ operands }) => ok(removeConfigObjects(operands, CONSTRAINT_KINDS)),
 });
 
-export const constraintList: Command = {
+export const constraintListCommand: Command = {
   name: "constraint list",
   operands: "",
   summary: "List the constraints with their names",

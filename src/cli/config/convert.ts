@@ -1,8 +1,8 @@
 /** `hb convert`: converts a Heartbeat, Pacemaker or keepalived configuration to cluster.toml. */
 import {
   agentsInScripts,
-  type Conversion,
   type ConversionRemark,
+  type ConversionResult,
   convertConfigFiles,
   convertibleFileNames,
   type InputFile,
@@ -14,7 +14,7 @@ import { findAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
 import type { World } from "../world.ts";
 
-export const convertFiles: Command = {
+export const convertCommand: Command = {
   name: "convert",
   operands: "DIR|FILE…",
   summary: "Convert a Heartbeat, Pacemaker or keepalived configuration",
@@ -38,14 +38,14 @@ export const convertFiles: Command = {
   run: async (given, world) => {
     const files = await readAll(given.operands, world);
     if (!files.ok) {
-      world.complain(files.problem);
+      world.printError(files.problem);
       return ExitCode.couldNot;
     }
     const agents = await findAgents(agentsInScripts(files.value), world);
     const made = convertConfigFiles(files.value, world.randomBytes, world.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {
-      world.complain(made.open);
+      world.printError(made.open);
       return ExitCode.couldNot;
     }
     if (directory === undefined) world.print(made.config.split("\n"));
@@ -59,9 +59,9 @@ export const convertFiles: Command = {
       ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
     ];
     const messages = [...remarks.map(formatRemark), ...open];
-    if (messages.length > 0) world.complain(messages);
+    if (messages.length > 0) world.printError(messages);
     if (problem !== null) {
-      world.complain(problem);
+      world.printError(problem);
       return ExitCode.couldNot;
     }
     if (made.remarks.some(({ fate }) => fate === "refused")) return ExitCode.badConfig;
@@ -75,7 +75,7 @@ export const convertFiles: Command = {
  * success.
  */
 async function write(
-  { config, keys, attachments }: Conversion,
+  { config, keys, attachments }: ConversionResult,
   directory: string,
   replace: boolean,
   world: World,

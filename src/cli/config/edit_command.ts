@@ -1,19 +1,19 @@
 /** The common part of the commands that add objects to cluster.toml or remove them. */
 import {
-  addObject,
+  addConfigObject,
+  composeEdits,
   type ConfigEdit,
-  inSequence,
   type ObjectKind,
   setValueFromInput,
   type TomlTable,
 } from "../../config/mod.ts";
-import { ok, readPairs, refuse, type Result } from "../../base/mod.ts";
-import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
+import { ok, parseNameValuePairs, refuse, type Result } from "../../base/mod.ts";
+import { changeConfig, CONFIG_CHANGE_OPTIONS } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import { reportUsageError } from "../exit_code.ts";
 
 /** An edit of cluster.toml that is ready to apply, or a usage error. */
-export type PreparedEdit = Result<ConfigEdit, string>;
+export type PreparedConfigEdit = Result<ConfigEdit, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
   /**
@@ -21,7 +21,7 @@ interface EditCommand extends Omit<Command, "run"> {
    * operands may contain passwords.
    */
   readonly publicOperands?: number;
-  readonly prepare: (given: ParsedArgs) => PreparedEdit;
+  readonly prepare: (given: ParsedArgs) => PreparedConfigEdit;
 }
 
 export const defineEditCommand = (
@@ -30,7 +30,7 @@ export const defineEditCommand = (
   ...command,
   details: `${command.details}\n\n` +
     "This command edits cluster.toml on all nodes, like hb apply, and requires root.",
-  options: [...command.options, ...CHANGE_OPTIONS],
+  options: [...command.options, ...CONFIG_CHANGE_OPTIONS],
   run: (given, world) => {
     const edit = prepare(given);
     if (!edit.ok) return reportUsageError(command.name, edit.problem, world);
@@ -40,7 +40,7 @@ export const defineEditCommand = (
   },
 });
 
-export const setOption = (table: string): CommandOption => ({
+export const keyValueSetOption = (table: string): CommandOption => ({
   name: "set",
   value: "KEY=VALUE",
   many: true,
@@ -55,7 +55,7 @@ function readKeyValues(
   words: readonly string[],
   noun: string,
 ): Result<ReadonlyMap<string, string>, string> {
-  const pairs = readPairs(words);
+  const pairs = parseNameValuePairs(words);
   if (pairs.ok) return pairs;
   const fault = pairs.problem;
   return refuse(
@@ -69,30 +69,33 @@ function readKeyValues(
  * Returns an edit of cluster.toml that runs `edit` and then applies each `--set KEY=VALUE` to the
  * table with this kind and name.
  */
-export function withSetOptions(
+export function appendSetOptionEdits(
   edit: ConfigEdit,
   kind: ObjectKind,
   name: string,
   given: ParsedArgs,
-): PreparedEdit {
+): PreparedConfigEdit {
   const pairs = readKeyValues(given.lists.get("set") ?? [], "--set option");
   if (!pairs.ok) return pairs;
   if (pairs.value.has("name")) return refuse("--set cannot change the name");
   const settings = [...pairs.value].map(([key, value]) =>
     setValueFromInput([kind, name, ...key.split(".")], value)
   );
-  return ok(inSequence([edit, ...settings]));
+  return ok(composeEdits([edit, ...settings]));
 }
 
 /**
  * Builds the edit of cluster.toml that adds a resource or fence device, from the operands NAME
  * AGENT [PARAM=VALUE…].
  */
-export function prepareAddWithAgent(kind: "resource" | "fence", given: ParsedArgs): PreparedEdit {
+export function prepareAddResourceOrFenceDevice(
+  kind: "resource" | "fence",
+  given: ParsedArgs,
+): PreparedConfigEdit {
   const [name = "", agent = "", ...words] = given.operands;
   if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");
   const pairs = readKeyValues(words, "parameter");
   if (!pairs.ok) return pairs;
   const params: TomlTable = words.length === 0 ? {} : { params: Object.fromEntries(pairs.value) };
-  return withSetOptions(addObject(kind, { name, agent, ...params }), kind, name, given);
+  return appendSetOptionEdits(addConfigObject(kind, { name, agent, ...params }), kind, name, given);
 }

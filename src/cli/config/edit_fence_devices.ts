@@ -1,10 +1,14 @@
 /** `hb fence add` and `hb fence remove`: the [[fence]] tables of cluster.toml. */
-import { removeObjects } from "../../config/mod.ts";
+import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
-import { defineEditCommand, prepareAddWithAgent, setOption } from "./edit_command.ts";
+import {
+  defineEditCommand,
+  keyValueSetOption,
+  prepareAddResourceOrFenceDevice,
+} from "./edit_command.ts";
 
-export const fenceAdd: Command = defineEditCommand({
+export const fenceAddCommand: Command = defineEditCommand({
   name: "fence add",
   operands: "NAME AGENT [PARAM…]",
   publicOperands: 1,
@@ -23,16 +27,16 @@ export const fenceAdd: Command = defineEditCommand({
       purpose: "Add a second device for node1",
     },
   ],
-  options: [setOption("fence")],
-  prepare: (given) => prepareAddWithAgent("fence", given),
+  options: [keyValueSetOption("fence")],
+  prepare: (given) => prepareAddResourceOrFenceDevice("fence", given),
 });
 
-export const fenceRemove: Command = defineEditCommand({
+export const fenceRemoveCommand: Command = defineEditCommand({
   name: "fence remove",
   operands: "DEVICE…",
   summary: "Remove fence devices",
   details: "Removing the last device disables fencing. hb fence list shows the devices.",
   examples: [{ args: "ipmi1", purpose: "Remove the device ipmi1" }],
   options: [],
-  prepare: ({ operands }) => ok(removeObjects(operands, ["fence"])),
+  prepare: ({ operands }) => ok(removeConfigObjects(operands, ["fence"])),
 });

@@ -2,22 +2,22 @@
 import {
   addClone,
   addToGroup,
+  composeEdits,
   type ConfigEdit,
-  dissolveContainer,
-  inSequence,
+  dissolveGroupOrClone,
   removeClone,
+  removeConfigObjects,
   removeFromGroup,
-  removeObjects,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import { FORCE_CHECKS } from "./change_config.ts";
+import { FORCE_HEALTH_CHECKS_OPTION } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import {
+  appendSetOptionEdits,
   defineEditCommand,
-  prepareAddWithAgent,
-  type PreparedEdit,
-  setOption,
-  withSetOptions,
+  keyValueSetOption,
+  prepareAddResourceOrFenceDevice,
+  type PreparedConfigEdit,
 } from "./edit_command.ts";
 
 const POSITION: readonly CommandOption[] = [
@@ -31,7 +31,7 @@ function joinGroup(
   group: string,
   members: readonly string[],
   { values }: ParsedArgs,
-): PreparedEdit {
+): PreparedConfigEdit {
   const [before, after] = [values.get("before"), values.get("after")];
   return before !== undefined && after !== undefined
     ? refuse("specify either --before or --after")
@@ -42,7 +42,7 @@ const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigEdit =>
   addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
-function addToParent(name: string, given: ParsedArgs): PreparedEdit {
+function addToParent(name: string, given: ParsedArgs): PreparedConfigEdit {
   const { flags, values } = given;
   const group = values.get("group");
   const isCloned = flags.has("clone") || flags.has("promotable");
@@ -57,7 +57,7 @@ function addToParent(name: string, given: ParsedArgs): PreparedEdit {
   return ok(isCloned ? cloneOf(name, `${name}-clone`, given) : ok);
 }
 
-export const resourceAdd: Command = defineEditCommand({
+export const resourceAddCommand: Command = defineEditCommand({
   name: "resource add",
   operands: "NAME AGENT [PARAM…]",
   publicOperands: 1,
@@ -71,21 +71,21 @@ export const resourceAdd: Command = defineEditCommand({
     { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
   ],
   options: [
-    setOption("resource"),
+    keyValueSetOption("resource"),
     { name: "group", value: "GROUP", help: "Add it to this group, which is created if necessary" },
     ...POSITION,
     { name: "clone", help: "Run it on all nodes, as the clone NAME-clone" },
     PROMOTABLE,
   ],
   prepare: (given) => {
-    const resource = prepareAddWithAgent("resource", given);
+    const resource = prepareAddResourceOrFenceDevice("resource", given);
     if (!resource.ok) return resource;
     const parent = addToParent(given.operands[0] ?? "", given);
-    return parent.ok ? ok(inSequence([resource.value, parent.value])) : parent;
+    return parent.ok ? ok(composeEdits([resource.value, parent.value])) : parent;
   },
 });
 
-export const resourceRemove: Command = defineEditCommand({
+export const resourceRemoveCommand: Command = defineEditCommand({
   name: "resource remove",
   operands: "RESOURCE…",
   summary: "Stop resources and remove them",
@@ -95,10 +95,10 @@ export const resourceRemove: Command = defineEditCommand({
     "or hb clone remove.",
   examples: [{ args: "nginx --dry-run", purpose: "Preview the removal of nginx" }],
   options: [],
-  prepare: ({ operands }) => ok(removeObjects(operands, ["resource", "group", "clone"])),
+  prepare: ({ operands }) => ok(removeConfigObjects(operands, ["resource", "group", "clone"])),
 });
 
-export const groupAdd: Command = defineEditCommand({
+export const groupAddCommand: Command = defineEditCommand({
   name: "group add",
   operands: "GROUP RESOURCE…",
   summary: "Create a group, or add resources to it",
@@ -109,15 +109,15 @@ export const groupAdd: Command = defineEditCommand({
     { args: "web vip nginx", purpose: "Group two resources" },
     { args: "web disk --before nginx", purpose: "Start disk before nginx" },
   ],
-  options: [...POSITION, setOption("group")],
+  options: [...POSITION, keyValueSetOption("group")],
   prepare: (given) => {
     const [group = "", ...members] = given.operands;
     const joined = joinGroup(group, members, given);
-    return joined.ok ? withSetOptions(joined.value, "group", group, given) : joined;
+    return joined.ok ? appendSetOptionEdits(joined.value, "group", group, given) : joined;
   },
 });
 
-export const groupRemove: Command = defineEditCommand({
+export const groupRemoveCommand: Command = defineEditCommand({
   name: "group remove",
   operands: "GROUP [RESOURCE…]",
   summary: "Ungroup all or some members of a group",
@@ -131,11 +131,13 @@ export const groupRemove: Command = defineEditCommand({
   options: [],
   prepare: ({ operands: [group = "", ...members] }) =>
     ok(
-      members.length === 0 ? dissolveContainer(group, ["group"]) : removeFromGroup(group, members),
+      members.length === 0
+        ? dissolveGroupOrClone(group, ["group"])
+        : removeFromGroup(group, members),
     ),
 });
 
-export const cloneAdd: Command = defineEditCommand({
+export const cloneAddCommand: Command = defineEditCommand({
   name: "clone add",
   operands: "RESOURCE [NAME]",
   summary: "Run a resource or a group on several nodes",
@@ -144,14 +146,14 @@ export const cloneAdd: Command = defineEditCommand({
     { args: "nginx", purpose: "Run nginx on all nodes" },
     { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
   ],
-  options: [PROMOTABLE, setOption("clone")],
+  options: [PROMOTABLE, keyValueSetOption("clone")],
   prepare: (given) => {
     const [of = "", name = `${of}-clone`] = given.operands;
-    return withSetOptions(cloneOf(of, name, given), "clone", name, given);
+    return appendSetOptionEdits(cloneOf(of, name, given), "clone", name, given);
   },
 });
 
-export const cloneRemove: Command = defineEditCommand({
+export const cloneRemoveCommand: Command = defineEditCommand({
   name: "clone remove",
   operands: "RESOURCE",
   summary: "Remove a clone and run its resource on one node",
@@ -159,6 +161,6 @@ export const cloneRemove: Command = defineEditCommand({
     "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
     "resource or group. hb removes those that depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
-  options: [FORCE_CHECKS],
+  options: [FORCE_HEALTH_CHECKS_OPTION],
   prepare: ({ operands: [name = ""] }) => ok(removeClone(name)),
 });

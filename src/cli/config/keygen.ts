@@ -1,9 +1,9 @@
 /** `hb keygen`: generates the keys file that authenticates the cluster's messages. */
-import { generateKeys } from "../../config/mod.ts";
+import { generateKeysFileText } from "../../config/mod.ts";
 import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 
-export const keygen: Command = {
+export const keygenCommand: Command = {
   name: "keygen",
   operands: "",
   summary: "Generate a keys file and print it to standard output",
@@ -15,7 +15,7 @@ export const keygen: Command = {
   examples: [{ args: "", purpose: "Print a new key" }],
   options: [],
   run: (_given, world) => {
-    world.print(generateKeys(world.randomBytes).trimEnd().split("\n"));
+    world.print(generateKeysFileText(world.randomBytes).trimEnd().split("\n"));
     return ExitCode.done;
   },
 };

@@ -11,7 +11,7 @@ import { ExitCode } from "../exit_code.ts";
 import type { NamedText } from "./unified_diff.ts";
 import type { World } from "../world.ts";
 
-export const TRY_ANOTHER_NODE =
+export const MISSING_REVISION_HINT =
   "A node stores only the recent revisions that it loaded; try another node";
 
 export interface LabelledRevision extends RevisionListEntry {
@@ -41,7 +41,7 @@ export async function fetchConfigHistory(
   );
   if (!listing.ok) return listing;
   for (const problem of listing.value.problems) {
-    world.complain(`Configuration history is incomplete: ${problem}`);
+    world.printError(`Configuration history is incomplete: ${problem}`);
   }
   return ok({ ...listing.value, entries: labelled(listing.value.entries) });
 }
@@ -86,7 +86,7 @@ export async function fetchRevision(
     const latest = entries.at(-1)?.revision.number ?? Infinity;
     const why = parseInt(label) > latest
       ? `the latest revision on this node is ${latest}`
-      : `it is not stored on this node. ${TRY_ANOTHER_NODE}`;
+      : `it is not stored on this node. ${MISSING_REVISION_HINT}`;
     return refuse({ code: ExitCode.couldNot, text: `Cannot read ${name}: ${why}` });
   }
   const stored = await fetchDaemonJson<{ readonly text: string }>(

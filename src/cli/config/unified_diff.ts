@@ -34,7 +34,7 @@ export async function printDiff(
       ? ok(text)
       : await redacted({ name, text }, world);
     if (!shown.ok) {
-      world.complain(
+      world.printError(
         `Cannot redact secrets: ${shown.problem}. hb check explains errors in a file. ` +
           "Use --secrets to print the differences unredacted",
       );

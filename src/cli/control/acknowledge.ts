@@ -1,9 +1,9 @@
 /** `hb acknowledge`: clears the warning about a past split brain. */
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { NOT_PROPAGATED, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
+import { defineStatusBasedRun, PROGRESS_NOT_PROPAGATED, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 
-export const acknowledge: Command = {
+export const acknowledgeCommand: Command = {
   name: "acknowledge",
   operands: "[RESOURCE]",
   summary: "Clear the warning about a past split brain",
@@ -13,7 +13,7 @@ export const acknowledge: Command = {
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
   options: WAIT_OPTIONS,
-  run: runWithStatus(({ operands: [resource = null] }, before) => {
+  run: defineStatusBasedRun(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))
         .map(({ unit }) => unit ?? "further resources");
@@ -26,7 +26,8 @@ export const acknowledge: Command = {
       path: "/control/acknowledge",
       body: { resource },
       asked: "acknowledgement requested",
-      judge: (document) => pending(document).length === 0 ? { kind: "done", text } : NOT_PROPAGATED,
+      judge: (document) =>
+        pending(document).length === 0 ? { kind: "done", text } : PROGRESS_NOT_PROPAGATED,
     };
   }),
 };

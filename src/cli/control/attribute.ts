@@ -17,7 +17,7 @@ import type { World } from "../world.ts";
 
 type Kind = "permanent" | "transient" | "utilization";
 
-export const attribute: Command = {
+export const attributeCommand: Command = {
   name: "attribute",
   operands: "NODE [NAME [VALUE]]",
   summary: "Show or set node attributes",
@@ -94,7 +94,7 @@ async function show(given: ParsedArgs, world: World): Promise<number> {
   if (!document.ok) return reportFailure(document.problem, world);
   const view = nodeOf(node, document.value);
   if (view === undefined) {
-    world.complain(`Cannot show the attributes of ${node}: there is no such node`);
+    world.printError(`Cannot show the attributes of ${node}: there is no such node`);
     return ExitCode.couldNot;
   }
   return name === undefined ? showAll(view, world) : showOne(view, name, kindOf(given), world);
@@ -115,7 +115,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
 function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: World) {
   const value = getOwn(attributes[kind], name);
   if (value === undefined) {
-    world.complain(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
+    world.printError(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
     return ExitCode.couldNot;
   }
   world.print(value);

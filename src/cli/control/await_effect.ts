@@ -4,13 +4,13 @@
  */
 import { parseTime } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
-import { type Millis, type NodeName, nodesLacking } from "../../model/mod.ts";
+import { type Millis, type NodeName, nodesLackingFeature } from "../../model/mod.ts";
 import type { ResourceView } from "../../engine/node/mod.ts";
 import {
   describeMissingQuorum,
-  possibleSplitBrain,
+  describePossibleSplitBrain,
+  nodesWithUnknownResourceState,
   type StatusDocument,
-  unconfirmedNodes,
 } from "../../views/status/mod.ts";
 import {
   type CommandFailure,
@@ -24,7 +24,7 @@ import { describeHealthCheck } from "./check_outcome.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
-import type { IdleWatch } from "./pending_work.ts";
+import type { ClusterIdleDetector } from "./pending_work.ts";
 import { describeFailedStop } from "../target.ts";
 import type { World } from "../world.ts";
 
@@ -60,11 +60,11 @@ export type RequestProgress =
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
-export const NOT_PROPAGATED: RequestProgress = {
+export const PROGRESS_NOT_PROPAGATED: RequestProgress = {
   kind: "waiting",
   what: "the request has not propagated yet",
 };
-export const NO_LONGER_CONFIGURED: RequestProgress = {
+export const PROGRESS_TARGET_REMOVED: RequestProgress = {
   kind: "failed",
   text: "it is no longer in the configuration",
 };
@@ -73,12 +73,14 @@ export const NO_LONGER_CONFIGURED: RequestProgress = {
  * Returns a "waiting" result if the state of the resources is unknown on `node` (default: on any
  * node), so that they may be running there. Otherwise returns null.
  */
-export function awaitingReports(
+export function progressIfResourceStateUnknown(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
   node?: NodeName,
 ): RequestProgress | null {
-  const unknown = unconfirmedNodes(resources, snapshot).filter((one) => one === (node ?? one));
+  const unknown = nodesWithUnknownResourceState(resources, snapshot).filter((one) =>
+    one === (node ?? one)
+  );
   return unknown.length === 0
     ? null
     : { kind: "waiting", what: `the resource state on ${unknown.join(", ")} is unknown` };
@@ -105,7 +107,7 @@ export async function confirmQuorum(
   world: World,
 ): Promise<Result<null, CommandFailure>> {
   const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
-    !nodesLacking("confirmedCommands", snapshot.nodes).includes(snapshot.node);
+    !nodesLackingFeature("confirmedCommands", snapshot.nodes).includes(snapshot.node);
   return canConfirm ? await postToDaemon(what, path, body, given, world) : ok(null);
 }
 
@@ -113,7 +115,7 @@ export async function confirmQuorum(
  * Prints a result that was derived from this node's status. It first confirms that the node has
  * quorum, because an isolated node's status is stale.
  */
-export async function printConclusion(
+export async function printResultIfQuorate(
   conclusion: Conclusion,
   document: StatusDocument,
   given: ParsedArgs,
@@ -171,7 +173,7 @@ export const resourceRequest = (name: string, verb: string) => ({
  * nothing to wait for, `requestOf` returns a `Conclusion`, or prints its own message and returns
  * the exit status.
  */
-export const runWithStatus = (
+export const defineStatusBasedRun = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
@@ -184,7 +186,7 @@ async (given, world) => {
   const order = requestOf(given, before.value, world);
   if (typeof order === "number") return order;
   return "code" in order
-    ? await printConclusion(order, before.value, given, world)
+    ? await printResultIfQuorate(order, before.value, given, world)
     : await requestAndWait(order, given, world);
 };
 
@@ -193,7 +195,7 @@ export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | nu
   const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
   const bound = parseTime(typed);
   if (bound === null) {
-    world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
+    world.printError(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
   }
   return bound;
 }
@@ -223,7 +225,7 @@ async function awaitEffect(
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
-  let watch: IdleWatch | undefined;
+  let watch: ClusterIdleDetector | undefined;
   for (;;) {
     const document = await fetchDaemonStatus(given, world);
     if (!document.ok) return reportFailure(document.problem, world);
@@ -240,24 +242,24 @@ async function awaitEffect(
       const text = `${progress.text} after ${formatElapsed(passed)}`;
       world.print([text, ...progress.more ?? []].join("; "));
       const failing = describeHealthCheck("failing", affects, document.value);
-      if (failing !== null) world.complain(`Warning: ${failing}`);
+      if (failing !== null) world.printError(`Warning: ${failing}`);
       return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
     }
     if (progress.kind === "failed") {
-      world.complain(`Cannot ${order.what}: ${progress.text}`);
+      world.printError(`Cannot ${order.what}: ${progress.text}`);
       return ExitCode.couldNot;
     }
     if (passed >= bound) {
-      world.complain([
+      world.printError([
         `Cannot ${order.what} within ${formatElapsed(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
     }
     if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
-      watch ??= new (await import("./pending_work.ts")).IdleWatch(affects, world.now());
+      watch ??= new (await import("./pending_work.ts")).ClusterIdleDetector(affects, world.now());
       if (await isIdle(watch, document.value, given, world)) {
-        world.complain(explainIdle(order, progress.what, document.value));
+        world.printError(explainIdle(order, progress.what, document.value));
         return ExitCode.couldNot;
       }
     }
@@ -266,7 +268,7 @@ async function awaitEffect(
 }
 
 async function isIdle(
-  watch: IdleWatch,
+  watch: ClusterIdleDetector,
   document: StatusDocument,
   given: ParsedArgs,
   world: World,
@@ -278,7 +280,7 @@ async function isIdle(
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
-  return watch.isIdle({ document, picture }, world.now());
+  return watch.isIdle({ document, state: picture }, world.now());
 }
 
 /**
@@ -312,7 +314,7 @@ function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument
   const isolated = describeMissingQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
   const progress = judge(document);
-  const unknown = isolated ?? possibleSplitBrain(document.snapshot);
+  const unknown = isolated ?? describePossibleSplitBrain(document.snapshot);
   return progress.kind === "done" && unknown !== null
     ? { ...progress, more: [...progress.more ?? [], unknown] }
     : progress;

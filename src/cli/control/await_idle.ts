@@ -2,7 +2,7 @@
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
-import { pendingWork } from "./pending_work.ts";
+import { describePendingWork } from "./pending_work.ts";
 import { nodesRunningTarget, resolveTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
@@ -24,7 +24,7 @@ export async function awaitIdle(
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
-    const pending = pendingWork({ document, picture: picture.value });
+    const pending = describePendingWork({ document, state: picture.value });
     if (pending === null) {
       const target = started === undefined ? null : resolveTarget(started, document);
       const isDown = target !== null && nodesRunningTarget(target, document).length === 0 &&

@@ -13,24 +13,24 @@ import {
   describeAllNodesBanned,
   firstActiveNodeOf,
   nodeToBan,
-  possiblyActiveOn,
-  promotedOn,
+  possiblyActiveNodesOf,
+  promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import {
-  awaitingReports,
-  NO_LONGER_CONFIGURED,
+  defineStatusBasedRun,
+  PROGRESS_TARGET_REMOVED,
+  progressIfResourceStateUnknown,
   requestAndWait,
   type RequestProgress,
-  runWithStatus,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { reportFailure } from "../daemon_client.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
-import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewLocation } from "../format.ts";
-import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import {
   describeFailedStop,
   operationsInProgress,
@@ -38,7 +38,7 @@ import {
   unmanagedReason,
 } from "../target.ts";
 
-export const ban: Command = {
+export const banCommand: Command = {
   name: "ban",
   operands: "RESOURCE [NODE]",
   summary: "Keep a resource, group or clone off a node",
@@ -53,10 +53,10 @@ export const ban: Command = {
   options: [
     FOR_OPTION,
     { name: "promoted", help: "Ban only the promoted role" },
-    FORCE_MOVE,
+    FORCE_MOVE_OPTION,
     ...WAIT_OPTIONS,
   ],
-  run: runWithStatus((given, before, world) => {
+  run: defineStatusBasedRun((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseForOption(given);
@@ -87,8 +87,8 @@ export const ban: Command = {
         resource: name,
         nodes: [node],
         promoted,
-        ...expiryField(lasts.value),
-        ...forceMoveField(given, before),
+        ...expiryRequestField(lasts.value),
+        ...forceMoveRequestField(given, before),
       },
       asked: `ban from ${node} requested for ${name}`,
       affects: [name],
@@ -97,7 +97,7 @@ export const ban: Command = {
   }),
 };
 
-export const clear: Command = {
+export const clearBansCommand: Command = {
   name: "clear",
   operands: "RESOURCE [NODE]",
   summary: "Lift the bans of a resource and cancel its pending move",
@@ -147,7 +147,7 @@ function judgeBan(
 ): RequestProgress {
   const { snapshot } = document;
   const target = resolveTarget(name, document);
-  if (target === null) return NO_LONGER_CONFIGURED;
+  if (target === null) return PROGRESS_TARGET_REMOVED;
   const { unit, resources } = target;
   if (!bansOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
     return { kind: "failed", text: "the ban has already expired or been lifted" };
@@ -160,7 +160,7 @@ function judgeBan(
       describeAllNodesBanned(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`,
     ],
   });
-  if ((promoted ? promotedOn : possiblyActiveOn)(target, snapshot).includes(node)) {
+  if ((promoted ? promotedNodesOf : possiblyActiveNodesOf)(target, snapshot).includes(node)) {
     const unmanaged = unmanagedReason(target, document);
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
     const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target);
@@ -168,7 +168,7 @@ function judgeBan(
       ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };
   }
-  const unknown = awaitingReports(resources, document, node);
+  const unknown = progressIfResourceStateUnknown(resources, document, node);
   if (unknown !== null) return unknown;
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
   const holder = firstActiveNodeOf(unit, snapshot);

@@ -2,9 +2,9 @@
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { type RequestProgress, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
+import { defineStatusBasedRun, type RequestProgress, WAIT_OPTIONS } from "./await_effect.ts";
 
-export const cleanup: Command = {
+export const cleanupCommand: Command = {
   name: "cleanup",
   operands: "[RESOURCE]",
   summary: "Clear failures so that a resource can run where it failed",
@@ -16,7 +16,7 @@ export const cleanup: Command = {
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
     ...WAIT_OPTIONS,
   ],
-  run: runWithStatus(({ operands: [resource = null], values }, before) => {
+  run: defineStatusBasedRun(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
     const forgotten = failed.length === 0

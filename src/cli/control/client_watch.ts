@@ -53,7 +53,7 @@ function portOf({ agent, params }: ResourceConfig): number | undefined {
   return PORTS[name.replace(/\.service$/, "")];
 }
 
-export const unitNamed = (units: readonly Unit[], name: string): Unit | undefined =>
+export const findUnitByName = (units: readonly Unit[], name: string): Unit | undefined =>
   units.find((unit) => unit.name as string === name);
 
 /** Polls a service until `end` is called, and records the longest gap between responses. */

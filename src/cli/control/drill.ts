@@ -7,16 +7,16 @@ import {
   firstActiveNodeOf,
   nagiosResultOf,
   type StatusDocument,
-  verifiesReadiness,
+  supportsReadinessVerification,
 } from "../../views/status/mod.ts";
 import { WAIT_OPTIONS } from "./await_effect.ts";
 import {
   DowntimeMeter,
+  findUnitByName,
   type ServiceEndpoint,
   serviceEndpointOf,
-  unitNamed,
 } from "./client_watch.ts";
-import { type Command, type Commands, forwardOptions, type ParsedArgs } from "../command.ts";
+import { type Command, type CommandRegistry, forwardOptions, type ParsedArgs } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import {
   type CommandFailure,
@@ -35,7 +35,7 @@ const STATUS_POLL_INTERVAL: Millis = 50;
 /** After a move, the drill waits this long for the service to respond again. */
 const RESPONSE_TIMEOUT: Millis = 30_000;
 
-export const drill: Command = {
+export const drillCommand: Command = {
   name: "drill",
   operands: "[GROUP]",
   summary: "Test a failover and measure the downtime",
@@ -89,7 +89,7 @@ async function verifiedStatus(
   world: World,
 ): Promise<Result<StatusDocument, CommandFailure>> {
   const status = await fetchDaemonStatus(given, world);
-  if (!status.ok || !verifiesReadiness(status.value.snapshot)) return status;
+  if (!status.ok || !supportsReadinessVerification(status.value.snapshot)) return status;
   const verified = await postToDaemon(
     "verify readiness",
     "/control/verify-readiness",
@@ -101,7 +101,7 @@ async function verifiedStatus(
 }
 
 function refused(why: string, world: World): ExitCode {
-  world.complain(`Cannot complete the failover drill: ${why}`);
+  world.printError(`Cannot complete the failover drill: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -157,7 +157,7 @@ async function findService(
 ): Promise<ServiceEndpoint | null> {
   const active = await fetchActiveConfig(given, world);
   const config = active.ok ? active.value : null;
-  const service = config && serviceEndpointOf(unitNamed(unitsOf(config), unit.name), port);
+  const service = config && serviceEndpointOf(findUnitByName(unitsOf(config), unit.name), port);
   return service !== null && await world.answersOn(service.address, service.port) ? service : null;
 }
 
@@ -171,7 +171,7 @@ async function rehearse(
   { unit: { name }, home, service }: Rehearsal,
   given: ParsedArgs,
   world: World,
-  { run }: Commands,
+  { run }: CommandRegistry,
 ): Promise<ExitCode> {
   const where = service === null
     ? "polling the cluster status (no service port is reachable from this host; see --port)"
@@ -189,7 +189,7 @@ async function rehearse(
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
   const forget = world.onInterrupt(() => {
-    if (!isInterrupted) world.complain(`Moving ${name} back to ${home} before exiting`);
+    if (!isInterrupted) world.printError(`Moving ${name} back to ${home} before exiting`);
     isInterrupted = true;
     interrupted.resolve(null);
   });

@@ -3,11 +3,16 @@
  * devices.
  */
 import * as v from "valibot";
-import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
+import { FENCE_ACTION_SCHEMA, type NodeName } from "../../model/mod.ts";
 import { filterFencingByNode, renderFencing } from "../../views/status/mod.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, postToDaemon, reportFailure } from "../daemon_client.ts";
-import { parseTimeoutOption, requestAndWait, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
+import {
+  defineStatusBasedRun,
+  parseTimeoutOption,
+  requestAndWait,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 import {
   fenceConfirmWarning,
@@ -20,7 +25,7 @@ import { testFenceDevice } from "./fence_trial.ts";
 import { overrideQuorum } from "./override_quorum.ts";
 import type { World } from "../world.ts";
 
-export const fence: Command = {
+export const fenceCommand: Command = {
   name: "fence",
   operands: "[confirm|test|list] NAME…",
   summary: "Fence a node, confirm that it is off, or inspect fence devices",
@@ -93,7 +98,7 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
   if (!document.ok) return reportFailure(document.problem, world);
   const { nodes } = document.value.snapshot;
   if (node !== null && !nodes.some(({ name }) => name as string === node)) {
-    world.complain(
+    world.printError(
       `Cannot show fencing for ${node}: there is no such node; the nodes are ${
         nodes.map(({ name }) => name).join(", ")
       }`,
@@ -112,14 +117,14 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
 
 async function order(node: NodeName, given: ParsedArgs, world: World): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
-  if (!v.is(FENCE_ACTION, action)) {
+  if (!v.is(FENCE_ACTION_SCHEMA, action)) {
     return reportUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
-  return await runWithStatus((_, before) => {
+  return await defineStatusBasedRun((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
-      world.complain([
+      world.printError([
         `Cannot fence ${node}: none of its fence devices can be triggered on demand (${kinds})`,
         `Power off the node manually, then run: hb fence confirm ${node}`,
       ]);
@@ -145,7 +150,7 @@ async function confirm(
   const before = await fetchDaemonStatus(given, world);
   if (!before.ok) return reportFailure(before.problem, world);
   if (!given.flags.has("yes")) {
-    world.complain(nodes.flatMap((node) => fenceConfirmWarning(node, before.value)));
+    world.printError(nodes.flatMap((node) => fenceConfirmWarning(node, before.value)));
     return ExitCode.usage;
   }
   if (parseTimeoutOption(given, world) === null) return ExitCode.usage;

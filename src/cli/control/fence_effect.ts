@@ -11,8 +11,12 @@ import {
   type OrderId,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import { partlyActiveOn, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
-import { NO_LONGER_CONFIGURED, NOT_PROPAGATED, type RequestProgress } from "./await_effect.ts";
+import { partlyActiveNodesOf, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
+import {
+  PROGRESS_NOT_PROPAGATED,
+  PROGRESS_TARGET_REMOVED,
+  type RequestProgress,
+} from "./await_effect.ts";
 import { formatElapsed } from "../format.ts";
 
 /**
@@ -46,7 +50,7 @@ export function trackFencing(
     }
     if (news === null) {
       return document.madeAt - before.madeAt < DISPATCH_TIMEOUT
-        ? NOT_PROPAGATED
+        ? PROGRESS_NOT_PROPAGATED
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: describeAttempt(news) };
@@ -96,7 +100,7 @@ export function fenceConfirmWarning(node: NodeName, document: StatusDocument): T
   const last = heardAgo === null ? "never" : `${formatElapsed(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     upNodeNames(snapshot).has(node)
-      ? partlyActiveOn(unit, snapshot).includes(node)
+      ? partlyActiveNodesOf(unit, snapshot).includes(node)
       : unit.resources.some(({ id, on }) =>
         view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")
       )
@@ -125,7 +129,7 @@ export const trackFenceConfirmation =
 
 function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgress | null {
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view === undefined) return NO_LONGER_CONFIGURED;
+  if (view === undefined) return PROGRESS_TARGET_REMOVED;
   if (view.because === "heard") {
     return { kind: "failed", text: `${node} is sending heartbeats again` };
   }

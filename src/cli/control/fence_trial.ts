@@ -6,9 +6,9 @@ import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import {
   type ClusterConfig,
   type FenceDeviceConfig,
-  fenceRefusal,
   type Millis,
   type NodeName,
+  reasonToRefuseFencing,
 } from "../../model/mod.ts";
 import { readConfig } from "../config_file.ts";
 import { reportFailure } from "../daemon_client.ts";
@@ -20,7 +20,7 @@ import type { World } from "../world.ts";
 interface Row {
   readonly step: string;
   readonly took: Millis;
-  readonly said: string;
+  readonly output: string;
   readonly wrong: boolean;
 }
 
@@ -31,24 +31,26 @@ export async function testFenceDevice(name: string, file: string, world: World):
   const device = devices.find((each) => each.name as string === name);
   if (device === undefined) {
     const names = devices.map((each) => each.name).join(", ") || "none";
-    world.complain(
+    world.printError(
       `Cannot test ${name}: ${file} has no such [[fence]] device; configured devices: ${names}`,
     );
     return ExitCode.couldNot;
   }
   if (!hasCallableFenceAgent(device)) {
-    world.complain(`Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`);
+    world.printError(
+      `Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`,
+    );
     return ExitCode.couldNot;
   }
   const rows: Row[] = [...await checkMetadata(device, world)];
   for (const operation of operationsOf(device)) {
     rows.push(await runStep(operation, config.value, world));
   }
-  const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
+  const table = rows.map(({ step, took, output }) => [step, `${Math.round(took)} ms`, output]);
   world.print(formatColumns([["STEP", "TIME", "RESULT"], ...table]));
   const wrong = rows.filter((row) => row.wrong).length;
   if (wrong === 0) return ExitCode.done;
-  world.complain(`${wrong} of ${rows.length} steps failed`);
+  world.printError(`${wrong} of ${rows.length} steps failed`);
   return ExitCode.couldNot;
 }
 
@@ -65,7 +67,7 @@ async function checkMetadata(
   const metadata = await world.queryFenceMetadata(agent.name, timeout);
   if (metadata.ok) return [];
   const said = `${metadata.problem}; assuming the standard fence agent interface`;
-  return [{ step: "metadata", took: world.now() - start, said, wrong: false }];
+  return [{ step: "metadata", took: world.now() - start, output: said, wrong: false }];
 }
 
 /**
@@ -95,14 +97,16 @@ async function runStep(
 ): Promise<Row> {
   const start = world.now();
   const { action, device, target } = operation;
-  const refusal = target === null ? null : fenceRefusal(config.fencing, device.name, target);
+  const refusal = target === null
+    ? null
+    : reasonToRefuseFencing(config.fencing, device.name, target);
   const outcome: FenceOutcome = refusal === null
     ? await world.runFence(operation, config.name)
     : { kind: "failed", why: refusal };
   return {
     step: target === null ? action : `${action} of ${target}`,
     took: world.now() - start,
-    said: describeOutcome(operation, outcome),
+    output: describeOutcome(operation, outcome),
     wrong: outcome.kind === "failed",
   };
 }

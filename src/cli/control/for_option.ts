@@ -30,7 +30,7 @@ export function parseForOption({ values }: ParsedArgs): Result<Millis | null, st
  * Returns the request field `lasts` for the --for duration. Without --for the field is omitted,
  * because an older daemon does not know it.
  */
-export const expiryField = (lasts: Millis | null): { readonly lasts?: Millis } =>
+export const expiryRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };
 
 /** Adds the expiry time to the message of a completed request. */

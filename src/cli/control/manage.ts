@@ -3,24 +3,24 @@
  * resources.
  */
 import {
+  describeUnacknowledgedMaintenance,
   type StatusDocument,
-  unacknowledgedMaintenance,
-  warnOfUnknownState,
+  warnOfUnknownResourceState,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
-  NO_LONGER_CONFIGURED,
-  NOT_PROPAGATED,
+  PROGRESS_NOT_PROPAGATED,
+  PROGRESS_TARGET_REMOVED,
   requestAndWait,
   type RequestProgress,
   resourceRequest,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { reportUsageError } from "../exit_code.ts";
-import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { operationsInProgress, resolveTarget } from "../target.ts";
 
-export const unmanage: Command = {
+export const unmanageCommand: Command = {
   name: "unmanage",
   operands: "RESOURCE",
   summary: "Stop managing a resource, group or clone",
@@ -38,7 +38,7 @@ export const unmanage: Command = {
   },
 };
 
-export const manage: Command = {
+export const manageCommand: Command = {
   name: "manage",
   operands: "RESOURCE",
   summary: "Resume managing a resource after hb unmanage",
@@ -54,7 +54,7 @@ export const manage: Command = {
   },
 };
 
-export const maintenance: Command = {
+export const maintenanceCommand: Command = {
   name: "maintenance",
   operands: "on|off [NODE]",
   summary: "Turn maintenance mode on or off for the cluster or a node",
@@ -85,7 +85,7 @@ export const maintenance: Command = {
       {
         what: `${on ? "put" : "take"} ${what} ${on ? "into" : "out of"} maintenance`,
         path: "/control/maintenance",
-        body: { on, node, ...expiryField(lasts.value) },
+        body: { on, node, ...expiryRequestField(lasts.value) },
         asked: `${on ? "maintenance" : "end of maintenance"} requested for ${what}`,
         judge: (document) => withExpiryNote(judgeMaintenance(node, on, document), lasts.value),
       },
@@ -96,20 +96,20 @@ export const maintenance: Command = {
 };
 
 function awaitingPeers({ snapshot }: StatusDocument): RequestProgress | null {
-  const what = unacknowledgedMaintenance(snapshot);
+  const what = describeUnacknowledgedMaintenance(snapshot);
   return what === null ? null : { kind: "waiting", what };
 }
 
 const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
-  warnOfUnknownState(snapshot).map(({ text }) => text);
+  warnOfUnknownResourceState(snapshot).map(({ text }) => text);
 
 function judgeManaged(name: string, managed: boolean, document: StatusDocument): RequestProgress {
   const target = resolveTarget(name, document);
-  if (target === null) return NO_LONGER_CONFIGURED;
+  if (target === null) return PROGRESS_TARGET_REMOVED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
   // In maintenance mode a resource is unmanaged regardless of its own setting.
-  if (so.managed !== managed && !so.maintenance) return NOT_PROPAGATED;
+  if (so.managed !== managed && !so.maintenance) return PROGRESS_NOT_PROPAGATED;
   if (managed) {
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
@@ -128,7 +128,7 @@ function judgeMaintenance(
   const { nodes, units, maintenance } = document.snapshot;
   const view = nodes.find(({ name }) => name as string === node);
   const set = node === null ? maintenance : view?.maintenance;
-  if (set !== on) return NOT_PROPAGATED;
+  if (set !== on) return PROGRESS_NOT_PROPAGATED;
   const here = units.flatMap((unit) => unit.resources).map((resource) => ({
     ...resource,
     on: resource.on.filter((one) => node === null || one.node as string === node),

@@ -3,23 +3,23 @@ import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   firstActiveNodeOf,
-  partlyActiveOn,
-  promotedOn,
+  partlyActiveNodesOf,
+  promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
-  NO_LONGER_CONFIGURED,
+  defineStatusBasedRun,
+  PROGRESS_TARGET_REMOVED,
   type RequestProgress,
-  runWithStatus,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
-import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewLocation, groupMembersSuffix } from "../format.ts";
 import { describeFailedStop } from "../target.ts";
 
-export const move: Command = {
+export const moveCommand: Command = {
   name: "move",
   operands: "RESOURCE [NODE]",
   summary: "Move a group or resource to another node",
@@ -28,8 +28,8 @@ export const move: Command = {
     "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
-  options: [FORCE_MOVE, ...WAIT_OPTIONS],
-  run: runWithStatus((given, before) => {
+  options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
+  run: defineStatusBasedRun((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);
@@ -41,7 +41,7 @@ export const move: Command = {
     return {
       what: `move ${name}${node === undefined ? "" : ` to ${node}`}`,
       path: "/control/move",
-      body: { resource: name, node: node ?? null, ...forceMoveField(given, before) },
+      body: { resource: name, node: node ?? null, ...forceMoveRequestField(given, before) },
       asked: `move requested for ${name}`,
       affects: [name],
       needsChecks: true,
@@ -60,7 +60,7 @@ const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView
  * clone.
  */
 const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
-  unit.clone?.promotable ? promotedOn(unit, snapshot) : partlyActiveOn(unit, snapshot);
+  unit.clone?.promotable ? promotedNodesOf(unit, snapshot) : partlyActiveNodesOf(unit, snapshot);
 
 /**
  * Returns a function that tracks the move. It remembers whether the move has begun, to distinguish
@@ -84,7 +84,7 @@ function judgeMove(
   return (document) => {
     const { snapshot } = document;
     const unit = snapshot.units.find((one) => one.name === name);
-    if (unit === undefined) return NO_LONGER_CONFIGURED;
+    if (unit === undefined) return PROGRESS_TARGET_REMOVED;
     const holder = firstActiveNodeOf(unit, snapshot);
     const arrived = to === undefined ? holder !== from : holder === to;
     if (holder !== null && arrived) {

@@ -12,7 +12,7 @@ import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { trackFenceConfirmation } from "./fence_effect.ts";
 import { formatElapsed } from "../format.ts";
-import { hasTargetRoleStopped, startProgressOf } from "./start_stop.ts";
+import { hasTargetRoleStopped, resourceStartProgress } from "./start_stop.ts";
 import type { World } from "../world.ts";
 
 export async function overrideQuorum(
@@ -25,7 +25,7 @@ export async function overrideQuorum(
   if (!before.ok) return reportFailure(before.problem, world);
   const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
   if (!given.flags.has("yes")) {
-    world.complain([
+    world.printError([
       "Cannot override quorum: --yes is required",
       "The resources start in this partition. If one of the named nodes still runs them, two nodes",
       "will write to the same disks and use the same virtual IPs (split brain).",
@@ -54,7 +54,7 @@ export async function overrideQuorum(
   const after = await fetchDaemonStatus(given, world);
   const override = after.ok ? after.value.snapshot.quorum.override : undefined;
   if (override !== undefined) {
-    world.complain([
+    world.printError([
       `Warning: quorum is overridden until a majority is online, or until ${override.proxy} reboots.`,
       ...risks(override.proxy),
     ]);
@@ -83,7 +83,7 @@ function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Re
   for (const unit of snapshot.units) {
     const { name, resources, lacks } = unit;
     if (lacks !== null || hasTargetRoleStopped({ name, unit, resources })) continue;
-    const started = startProgressOf(name, document);
+    const started = resourceStartProgress(name, document);
     if (started.kind === "done") more.push(started.text, ...started.more ?? []);
     else {
       const why = started.kind === "waiting" ? started.what : started.text;

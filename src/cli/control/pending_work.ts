@@ -4,7 +4,11 @@
  */
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import { constraintClosureOf, initialScheduleInput, schedule } from "../../engine/scheduler/mod.ts";
-import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
+import {
+  partlyActiveNodesOf,
+  promotedNodesOf,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
 import { operationsInProgress } from "../target.ts";
 
 /**
@@ -13,7 +17,7 @@ import { operationsInProgress } from "../target.ts";
  */
 export interface ClusterObservation {
   readonly document: StatusDocument;
-  readonly picture: ClusterState | null;
+  readonly state: ClusterState | null;
 }
 
 /**
@@ -23,8 +27,8 @@ export interface ClusterObservation {
  *
  * @param related the resources and units to consider (default: all).
  */
-export function pendingWork(
-  { document, picture }: ClusterObservation,
+export function describePendingWork(
+  { document, state: picture }: ClusterObservation,
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
@@ -56,7 +60,7 @@ const SETTLE_TIME: Millis = 500;
  * Detects that the cluster has no more running or planned actions for the named resources, whether
  * or not the actions succeeded.
  */
-export class IdleWatch {
+export class ClusterIdleDetector {
   #busyAt: Millis;
   #checkedAt: Millis;
 
@@ -74,12 +78,12 @@ export class IdleWatch {
   }
 
   isIdle(state: ClusterObservation, now: Millis): boolean {
-    const { document: { snapshot }, picture } = state;
+    const { document: { snapshot }, state: picture } = state;
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
     if (picture !== null && snapshot.coordinator !== null) {
       const related = constraintClosureOf(picture.config, this.names);
-      if (!isMembershipChanging(state) && pendingWork(state, related) === null) {
+      if (!isMembershipChanging(state) && describePendingWork(state, related) === null) {
         return wasIdle && now - this.#busyAt >= SETTLE_TIME + promotionDelay(state, related);
       }
     }
@@ -99,12 +103,12 @@ const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): b
  * monitor intervals, in which its agent may still set a promotion score.
  */
 function promotionDelay(
-  { document: { snapshot }, picture }: ClusterObservation,
+  { document: { snapshot }, state: picture }: ClusterObservation,
   related: ReadonlySet<string>,
 ): Millis {
   const unpromoted = snapshot.units.filter((unit) =>
     related.has(unit.name) && unit.clone?.promotable === true &&
-    promotedOn(unit, snapshot).length === 0 && partlyActiveOn(unit, snapshot).length > 0
+    promotedNodesOf(unit, snapshot).length === 0 && partlyActiveNodesOf(unit, snapshot).length > 0
   );
   const ids = new Set(
     unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripInstanceSuffix(id))),

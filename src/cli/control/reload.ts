@@ -15,7 +15,7 @@ import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
 import { nodesRunningTarget, resolveTarget } from "../target.ts";
 
-export const reload: Command = {
+export const reloadCommand: Command = {
   name: "reload",
   operands: "RESOURCE",
   summary: "Reload a service on this node without restarting it",
@@ -28,7 +28,7 @@ export const reload: Command = {
   run: async (given, world) => {
     const [name = ""] = given.operands;
     const cannot = (why: string) => {
-      world.complain(`Cannot reload ${name}: ${why}`);
+      world.printError(`Cannot reload ${name}: ${why}`);
       return ExitCode.couldNot;
     };
     const active = await fetchActiveConfig(given, world);

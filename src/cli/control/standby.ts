@@ -7,24 +7,24 @@ import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   describeMissingQuorum,
   firstActiveNodeOf,
-  partlyActiveOn,
-  promotedOn,
+  partlyActiveNodesOf,
+  promotedNodesOf,
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { reportUsageError } from "../exit_code.ts";
-import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
-  awaitingReports,
-  NOT_PROPAGATED,
+  defineStatusBasedRun,
+  PROGRESS_NOT_PROPAGATED,
+  progressIfResourceStateUnknown,
   type RequestProgress,
-  runWithStatus,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
-import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { describeNewLocation, groupMembersSuffix } from "../format.ts";
 
-export const standby: Command = {
+export const standbyCommand: Command = {
   name: "standby",
   operands: "[NODE]",
   summary: "Put a node in standby and move its resources to other nodes",
@@ -36,8 +36,8 @@ export const standby: Command = {
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
-  options: [FOR_OPTION, FORCE_MOVE, ...WAIT_OPTIONS],
-  run: runWithStatus((given, before, world) => {
+  options: [FOR_OPTION, FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
+  run: defineStatusBasedRun((given, before, world) => {
     const node = nodeOf(given, before);
     const lasts = parseForOption(given);
     if (!lasts.ok) return reportUsageError("standby", lasts.problem, world);
@@ -46,7 +46,7 @@ export const standby: Command = {
     return {
       what: `set ${node} to standby`,
       path: "/control/standby",
-      body: { node, ...expiryField(lasts.value), ...forceMoveField(given, before) },
+      body: { node, ...expiryRequestField(lasts.value), ...forceMoveRequestField(given, before) },
       isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
       affects: unitsOn(node, before).map(({ name }) => name),
@@ -55,7 +55,7 @@ export const standby: Command = {
   }),
 };
 
-export const online: Command = {
+export const onlineCommand: Command = {
   name: "online",
   operands: "[NODE]",
   summary: "Take a node out of standby so that it can run resources",
@@ -64,7 +64,7 @@ export const online: Command = {
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: WAIT_OPTIONS,
-  run: runWithStatus((given, before) => {
+  run: defineStatusBasedRun((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,
@@ -81,7 +81,7 @@ const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
   given.operands[0] as NodeName | undefined ?? document.madeBy;
 
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
-  snapshot.units.filter((unit) => partlyActiveOn(unit, snapshot).includes(node));
+  snapshot.units.filter((unit) => partlyActiveNodesOf(unit, snapshot).includes(node));
 
 /**
  * True if standby makes the unit start or be promoted on another node. For a clone, only the
@@ -89,8 +89,8 @@ const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
  */
 const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   unit.clone === null
-    ? partlyActiveOn(unit, snapshot).includes(node)
-    : unit.clone.promotable && promotedOn(unit, snapshot).includes(node);
+    ? partlyActiveNodesOf(unit, snapshot).includes(node)
+    : unit.clone.promotable && promotedNodesOf(unit, snapshot).includes(node);
 
 function judgeStandby(
   node: NodeName,
@@ -99,7 +99,7 @@ function judgeStandby(
 ): RequestProgress {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view?.standby !== true) return NOT_PROPAGATED;
+  if (view?.standby !== true) return PROGRESS_NOT_PROPAGATED;
   const here = unitsOn(node, document);
   const alone = here.filter((unit) => isLeftAlone(unit, node, document));
   const left = here.filter((unit) => !alone.includes(unit));
@@ -115,7 +115,11 @@ function judgeStandby(
   if (late !== undefined) {
     return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
   }
-  const unknown = awaitingReports(snapshot.units.flatMap((unit) => unit.resources), document, node);
+  const unknown = progressIfResourceStateUnknown(
+    snapshot.units.flatMap((unit) => unit.resources),
+    document,
+    node,
+  );
   const more = moved.map(({ unit, holder }) =>
     holder === null
       ? `${unit.name} is not running: ${unit.blocked}`
@@ -134,7 +138,9 @@ const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocumen
 
 function judgeOnline(node: NodeName, { snapshot }: StatusDocument): RequestProgress {
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view === undefined || view.standby || view.standing === "standby") return NOT_PROPAGATED;
+  if (view === undefined || view.standby || view.standing === "standby") {
+    return PROGRESS_NOT_PROPAGATED;
+  }
   if (describeMissingQuorum(snapshot) !== null || view.standing === "unclean") {
     return { kind: "done", text: `${node} is no longer in standby` };
   }

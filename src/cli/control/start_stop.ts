@@ -1,14 +1,18 @@
 /** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
-import { possiblyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
+import {
+  possiblyActiveNodesOf,
+  promotedNodesOf,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
 import { describeHealthCheck } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
-  awaitingReports,
-  NO_LONGER_CONFIGURED,
-  NOT_PROPAGATED,
+  defineStatusBasedRun,
+  PROGRESS_NOT_PROPAGATED,
+  PROGRESS_TARGET_REMOVED,
+  progressIfResourceStateUnknown,
   type RequestProgress,
   resourceRequest,
-  runWithStatus,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -17,13 +21,13 @@ import {
   describeFailedStop,
   nodesRunningTarget,
   operationsInProgress,
-  otherStoppedUnits,
+  otherNewlyStoppedUnits,
   resolveTarget,
   targetMembersSuffix,
   unmanagedReason,
 } from "../target.ts";
 
-export const stop: Command = {
+export const stopCommand: Command = {
   name: "stop",
   operands: "RESOURCE",
   summary: "Stop a resource, group or clone, and keep it stopped",
@@ -31,7 +35,7 @@ export const stop: Command = {
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: runWithStatus(({ operands: [name = ""] }, before) => ({
+  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => ({
     ...resourceRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
@@ -39,7 +43,7 @@ export const stop: Command = {
   })),
 };
 
-export const start: Command = {
+export const startCommand: Command = {
   name: "start",
   operands: "RESOURCE",
   summary: "Start a resource, group or clone after hb stop",
@@ -47,7 +51,7 @@ export const start: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: runWithStatus(({ operands: [name = ""] }, before) => {
+  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => {
     const target = resolveTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -66,19 +70,19 @@ export const start: Command = {
       asked: `start requested for ${name}`,
       affects: [name],
       needsChecks: true,
-      judge: (document) => startProgressOf(name, document),
+      judge: (document) => resourceStartProgress(name, document),
     };
   }),
 };
 
-export const restart: Command = {
+export const restartCommand: Command = {
   name: "restart",
   operands: "RESOURCE",
   summary: "Restart a resource, group or clone in place",
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAIT_OPTIONS,
-  run: runWithStatus(({ operands: [name = ""] }, before) => {
+  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => {
     const target = resolveTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -108,12 +112,12 @@ function judgeStop(
   document: StatusDocument,
 ): RequestProgress {
   const target = resolveTarget(name, document);
-  if (target === null) return NO_LONGER_CONFIGURED;
-  if (!hasTargetRoleStopped(target)) return NOT_PROPAGATED;
-  const places = possiblyActiveOn(target, document.snapshot);
+  if (target === null) return PROGRESS_TARGET_REMOVED;
+  if (!hasTargetRoleStopped(target)) return PROGRESS_NOT_PROPAGATED;
+  const places = possiblyActiveNodesOf(target, document.snapshot);
   if (places.length === 0) {
-    const besides = otherStoppedUnits(target, before, document);
-    return awaitingReports(target.resources, document) ?? {
+    const besides = otherNewlyStoppedUnits(target, before, document);
+    return progressIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",
       text: `${name} is stopped${targetMembersSuffix(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
@@ -126,10 +130,12 @@ function judgeStop(
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
 }
 
-export function startProgressOf(name: string, document: StatusDocument): RequestProgress {
+export function resourceStartProgress(name: string, document: StatusDocument): RequestProgress {
   const target = resolveTarget(name, document);
-  if (target === null) return NO_LONGER_CONFIGURED;
-  if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return NOT_PROPAGATED;
+  if (target === null) return PROGRESS_TARGET_REMOVED;
+  if (target.resources.every(({ targetRole }) => targetRole === "stopped")) {
+    return PROGRESS_NOT_PROPAGATED;
+  }
   if (isSettled(target, document)) return { kind: "done", text: describeRunning(target, document) };
   const alone = unmanagedReason(target, document);
   if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
@@ -148,13 +154,13 @@ function judgeRestart(
   document: StatusDocument,
 ): RequestProgress {
   const target = resolveTarget(name, document);
-  if (target === null) return NO_LONGER_CONFIGURED;
+  if (target === null) return PROGRESS_TARGET_REMOVED;
   const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
   const old = resolveTarget(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
     const what = target.unit.blocked ??
-      `it runs on ${possiblyActiveOn(target, document.snapshot).join(", ")}`;
+      `it runs on ${possiblyActiveNodesOf(target, document.snapshot).join(", ")}`;
     return { kind: "waiting", what };
   }
   const again = old === null || startsOf(target) !== startsOf(old);
@@ -193,7 +199,7 @@ const busyText = ({ resources }: CommandTarget, document: StatusDocument): strin
  * promoted on n1`.
  */
 function describeRunning(target: CommandTarget, document: StatusDocument): string {
-  const promoted = promotedOn(target, document.snapshot);
+  const promoted = promotedNodesOf(target, document.snapshot);
   const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
   return `${target.name} runs on ${nodesRunningTarget(target, document).join(", ")}${role}${
     targetMembersSuffix(target)

@@ -1,18 +1,18 @@
 /** `hb takeover`: moves groups to this node with `hb move`, like Heartbeat's hb_takeover. */
 import { firstActiveNodeOf } from "../../views/status/mod.ts";
-import { printConclusion, WAIT_OPTIONS } from "./await_effect.ts";
+import { printResultIfQuorate, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { FORCE_MOVE } from "./force_move.ts";
+import { FORCE_MOVE_OPTION } from "./force_move.ts";
 
-export const takeover: Command = {
+export const takeoverCommand: Command = {
   name: "takeover",
   operands: "[GROUP…]",
   summary: "Move the named groups, or all groups, to this node",
   details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
-  options: [FORCE_MOVE, ...WAIT_OPTIONS],
+  options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
   run: async (given, world, { run }) => {
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return reportFailure(status.problem, world);
@@ -25,7 +25,7 @@ export const takeover: Command = {
     if (names.length === 0) {
       const text = `No resources on other nodes can move to ${madeBy}`;
       const result = { what: "take over resources", code: ExitCode.done, text };
-      return await printConclusion(result, status.value, given, world);
+      return await printResultIfQuorate(result, status.value, given, world);
     }
     const options = [
       ...[...given.flags].map((flag) => `--${flag}`),

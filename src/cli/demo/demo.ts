@@ -4,7 +4,7 @@
  */
 import {
   checkLabSupport,
-  type HbCommand,
+  type HbCommandLine,
   type HttpProbe,
   Lab,
   labClusterToml,
@@ -30,7 +30,7 @@ const STEP_TIMEOUT = 30_000;
  */
 const OBSERVATION_TIME = 1200;
 
-export const demo: Command = {
+export const demoCommand: Command = {
   name: "demo",
   operands: "",
   summary: "Demonstrate a two-node failover on this machine",
@@ -84,7 +84,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
 }
 
 /** Returns the command that runs this hb again: the executable, or Deno with the sources. */
-function hbCommand(): HbCommand {
+function hbCommand(): HbCommandLine {
   if (BUILD.commit !== "source") return [Deno.execPath()];
   const root = new URL("../../../", import.meta.url).pathname;
   return [
@@ -125,7 +125,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   );
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
   }));
   screen.result(

@@ -18,7 +18,7 @@ export async function keepDemoRunning(
   const site = new PortForwarder(
     lab.client,
     lab.hb,
-    `${lab.room}/site.sock`,
+    `${lab.directory}/site.sock`,
     { hostname: address, port: 80 },
     FIRST_PORT,
   );
@@ -34,7 +34,7 @@ export async function keepDemoRunning(
     for (const command of ["status", "standby n1", "online n1", "move web n2", "why web"]) {
       screen.result(`hb ${command}`);
     }
-    screen.result(dim(`logs and cluster.toml: ${lab.room}/n1, ${lab.room}/n2`));
+    screen.result(dim(`logs and cluster.toml: ${lab.directory}/n1, ${lab.directory}/n2`));
     await interrupted;
   } finally {
     await Promise.all([site, ...pages.map(({ relay }) => relay)].map((relay) => relay.end()));
@@ -48,7 +48,7 @@ function statusOf(lab: Lab, node: LabNode, index: number): PortForwarder {
   return new PortForwarder(
     node.space,
     lab.hb,
-    `${node.room}/page.sock`,
+    `${node.directory}/page.sock`,
     { hostname: "127.0.0.1", port: 7694 },
     FIRST_PORT + 1 + index,
   );

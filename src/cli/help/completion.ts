@@ -9,7 +9,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 
-export const completion: Command = {
+export const completionCommand: Command = {
   name: "completion",
   operands: "WHAT",
   summary: "Print the bash completion script, or the names that it completes",
@@ -47,7 +47,7 @@ export const completion: Command = {
     }
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) {
-      world.complain(status.problem.text);
+      world.printError(status.problem.text);
       return status.problem.code;
     }
     const { nodes, units } = status.value.snapshot;

@@ -1,7 +1,7 @@
 /**
  * `hb help`: generated from the command definitions, so it always matches the commands that exist.
  */
-import type { Command, CommandOption, ListedCommand } from "../command.ts";
+import type { Command, CommandOption, CommandWithHeading } from "../command.ts";
 
 export const EXIT_STATUS_HELP: readonly string[] = [
   "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
@@ -9,14 +9,14 @@ export const EXIT_STATUS_HELP: readonly string[] = [
 ];
 
 export const groupByHeading = (
-  commands: readonly ListedCommand[],
+  commands: readonly CommandWithHeading[],
 ): readonly (readonly [heading: string, group: readonly Command[]])[] => [
   ...Map.groupBy(commands, ({ heading }) => heading),
 ];
 
 /** Returns the output of `hb help`: a one-line summary of every command. */
 export function overviewHelp(
-  commands: readonly ListedCommand[],
+  commands: readonly CommandWithHeading[],
   oldNames: readonly string[],
 ): readonly string[] {
   const width = Math.max(...commands.map((command) => usageOf(command).length));

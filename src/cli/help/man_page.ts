@@ -3,7 +3,7 @@
  * cluster.toml(5) from the configuration schema.
  */
 import { configReference, type TableReference } from "../../config/mod.ts";
-import type { Command, ListedCommand } from "../command.ts";
+import type { Command, CommandWithHeading } from "../command.ts";
 import { describeConfigKey, keysDocumentedElsewhere } from "./config_help.ts";
 import {
   exampleLines,
@@ -13,7 +13,7 @@ import {
   usageOf,
 } from "./help.ts";
 
-export function manPage(commands: readonly ListedCommand[], version: string): string {
+export function manPage(commands: readonly CommandWithHeading[], version: string): string {
   return [
     `.TH HB 8 "" "hb ${version}"`,
     ".SH NAME",

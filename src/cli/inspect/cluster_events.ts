@@ -6,17 +6,17 @@ import {
   EVENTS_PATH,
   formatAge,
   type LocalEventHistory,
+  mergeRecentHistoryLines,
   type PeerHistory,
   type Timeline,
   type TimelineSource,
-  withRecentLines,
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { fetchDaemonJson, SOCKET_OPTION } from "../daemon_client.ts";
 import {
   formatEventTime,
+  nodeThatRecordedEvents,
   readStoredEvents,
-  recordingNodeOf,
   STATE_DIR_OPTION,
 } from "./event_file.ts";
 import type { World } from "../world.ts";
@@ -56,10 +56,10 @@ export async function readTimeline(
     own?.ok ? own.value.stateDirectory : undefined,
   );
   if (!own?.ok) {
-    if (own !== null) world.complain(own.problem.text);
+    if (own !== null) world.printError(own.problem.text);
     if (!stored.ok) return stored;
-    const self = recordingNodeOf(stored.value, world);
-    if (own !== null) world.complain(`Using only the events in the history file of ${self}`);
+    const self = nodeThatRecordedEvents(stored.value, world);
+    if (own !== null) world.printError(`Using only the events in the history file of ${self}`);
     const sources = [{ node: self, completeSince: -Infinity, clockOffset: 0 }];
     return ok({ self, events: stored.value, sources, missing: [] });
   }
@@ -67,7 +67,10 @@ export async function readTimeline(
   // Prefer the history files, which go further back than the daemon's response but which only root
   // can read.
   const history = stored.ok
-    ? { lines: withRecentLines(stored.value.map(({ line }) => line), lines), truncated: false }
+    ? {
+      lines: mergeRecentHistoryLines(stored.value.map(({ line }) => line), lines),
+      truncated: false,
+    }
     : own.value;
   return ok(
     await buildTimeline(self, history, given.flags.has("local") ? [] : peers, async (node) => {
@@ -87,10 +90,10 @@ export function warnOfTimelineGaps(
   since: WallTime,
   world: World,
 ): void {
-  for (const { problem } of missing) world.complain(problem);
+  for (const { problem } of missing) world.printError(problem);
   for (const source of sources) {
-    if (since <= source.completeSince) world.complain(describeTruncation(source));
-    if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) world.complain(describeOffset(source));
+    if (since <= source.completeSince) world.printError(describeTruncation(source));
+    if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) world.printError(describeOffset(source));
   }
 }
 

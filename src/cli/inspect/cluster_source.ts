@@ -19,7 +19,7 @@ import {
   type SimulatedEvent,
   withSimulatedEvents,
 } from "../../engine/scheduler/mod.ts";
-import { simulateLive, type Simulation } from "../../views/simulation/mod.ts";
+import { simulateHbCluster, type Simulation } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { readConfig } from "../config_file.ts";
 import type { CommandFailure } from "../daemon_client.ts";
@@ -34,11 +34,11 @@ export interface SimulatedCluster {
   readonly simulate: (changes: readonly SimulatedEvent[], explain: boolean) => Simulation;
 }
 
-export function simulatedClusterOf(picture: ClusterState): SimulatedCluster {
+export function simulatedClusterFromState(picture: ClusterState): SimulatedCluster {
   const known = initialScheduleInput(picture);
   return {
     input: currentSchedulerInput(known),
-    simulate: (changes) => simulateLive(withSimulatedEvents(known, changes)),
+    simulate: (changes) => simulateHbCluster(withSimulatedEvents(known, changes)),
   };
 }
 
@@ -53,7 +53,9 @@ export async function readSimulatedCluster(
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const config = await readConfig(file, world);
   return config.ok
-    ? ok(simulatedClusterOf(clusterStateFromStatus(config.value, document, world.wallClock())))
+    ? ok(
+      simulatedClusterFromState(clusterStateFromStatus(config.value, document, world.wallClock())),
+    )
     : config;
 }
 

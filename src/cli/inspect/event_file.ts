@@ -46,7 +46,7 @@ export async function readStoredEvents(
 }
 
 /** Returns the node that recorded the events. Its name can differ from the host name. */
-export const recordingNodeOf = (events: readonly StoredEvent[], world: World): NodeName =>
+export const nodeThatRecordedEvents = (events: readonly StoredEvent[], world: World): NodeName =>
   events.at(-1)?.node ?? nodeName(world.hostname());
 
 /**

@@ -20,7 +20,7 @@ import {
   WHAT_IF_OPTIONS,
 } from "./simulation_source.ts";
 
-export const explain: Command = {
+export const explainCommand: Command = {
   name: "explain",
   operands: "RESOURCE [NODE]",
   summary: "Explain why a resource is placed on a node",
@@ -52,7 +52,7 @@ export const explain: Command = {
     const found = explainResource(plan, resource);
     const problem = found.length === 0 ? unknownResourceError(plan, resource) : stranger;
     if (problem !== null) {
-      world.complain(`Cannot explain ${resource}: ${problem}`);
+      world.printError(`Cannot explain ${resource}: ${problem}`);
       return ExitCode.usage;
     }
     const asked = found.map((one) => ({

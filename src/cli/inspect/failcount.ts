@@ -15,7 +15,7 @@ import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
-export const failcount: Command = {
+export const failcountCommand: Command = {
   name: "failcount",
   operands: "[RESOURCE]",
   summary: "Show fail counts by resource, node and operation",
@@ -46,7 +46,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
   const problem = unknown(name, resourceNames(snapshot), "resource, group or clone") ??
     unknown(node, snapshot.nodes.map((one) => one.name), "node");
   if (problem !== null) {
-    world.complain(`Cannot show fail counts: ${problem}`);
+    world.printError(`Cannot show fail counts: ${problem}`);
     return ExitCode.couldNot;
   }
   const found = allReportedResources(snapshot).flatMap(({ unit, resource, here }) => {

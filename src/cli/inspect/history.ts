@@ -6,7 +6,7 @@ import type { Command } from "../command.ts";
 import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 
-export const history: Command = {
+export const historyCommand: Command = {
   name: "history",
   operands: "",
   summary: "Show the event history of the cluster",
@@ -31,7 +31,7 @@ export const history: Command = {
     if (since === null) return reportUsageError("history", `${typed} is not a valid time`, world);
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {
-      world.complain(timeline.problem);
+      world.printError(timeline.problem);
       return ExitCode.couldNot;
     }
     const lines = linesOf(timeline.value, since, given.flags.has("json"));

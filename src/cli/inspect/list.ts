@@ -5,7 +5,7 @@
 import type { TextLines } from "../../base/mod.ts";
 import { formatAgentRef } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { partlyActiveOn } from "../../views/status/mod.ts";
+import { partlyActiveNodesOf } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -45,7 +45,7 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
 const cellText = (cell: Cell | undefined): string =>
   typeof cell === "boolean" ? (cell ? "yes" : "no") : [cell].flat().join(",") || "-";
 
-export const resourceList: Command = listCommand({
+export const resourceListCommand: Command = listCommand({
   noun: "resource",
   summary: "List the resources with their agents and nodes",
   details:
@@ -58,13 +58,13 @@ export const resourceList: Command = listCommand({
         name: resource.id,
         agent: formatAgentRef(resource.agent),
         parent: isGroup || clone !== null ? name : null,
-        activeOn: partlyActiveOn({ resources: [resource] }, snapshot),
+        activeOn: partlyActiveNodesOf({ resources: [resource] }, snapshot),
       }))
     ),
   jsonOf: (resources) => jsonLines({ resources }),
 });
 
-export const nodeList: Command = listCommand({
+export const nodeListCommand: Command = listCommand({
   noun: "node",
   summary: "List the nodes with their states and votes",
   details: "The states are those that the local node observes.",

@@ -9,7 +9,7 @@ import {
   simulationDocument,
   simulationLines,
 } from "../../views/simulation/mod.ts";
-import { AGAINST_RUNNING } from "../check/against.ts";
+import { RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -21,12 +21,12 @@ import {
 } from "./simulation_source.ts";
 import type { World } from "../world.ts";
 
-export const simulate: Command = {
+export const simulateCommand: Command = {
   name: "simulate",
-  operands: `[FILE|${AGAINST_RUNNING}]`,
+  operands: `[FILE|${RUNNING_CONFIG_ARGUMENT}]`,
   summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml. Specify "${AGAINST_RUNNING}" to read the live cluster state from the\n` +
+    `FILE is a cluster.toml. Specify "${RUNNING_CONFIG_ARGUMENT}" to read the live cluster state from the\n` +
     "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
     "cluster. The output has the format of crm_simulate -S.",
   examples: [
@@ -43,7 +43,7 @@ export const simulate: Command = {
   ],
   run: async (given, world) => {
     const [file] = given.operands;
-    const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING };
+    const cluster = file === undefined ? null : { file, running: file === RUNNING_CONFIG_ARGUMENT };
     const source = await readSimulationSource(given, withRunning(given, world), cluster);
     if (!source.ok) return reportFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
@@ -57,7 +57,7 @@ export const simulate: Command = {
     }
     const stuck = describeOrderingCycle(simulation);
     if (stuck === null) return ExitCode.done;
-    world.complain(stuck);
+    world.printError(stuck);
     return ExitCode.couldNot;
   },
 };
@@ -68,7 +68,7 @@ export const simulate: Command = {
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,
   readFile: async (path, largest) => {
-    if (path !== AGAINST_RUNNING) return await world.readFile(path, largest);
+    if (path !== RUNNING_CONFIG_ARGUMENT) return await world.readFile(path, largest);
     const text = await fetchConfigText(given, world);
     return text.ok ? ok(text.value) : refuse(text.problem.text);
   },

@@ -3,16 +3,16 @@ import { type CibProblem, readCib, readIsoTime } from "../../interop/cib/mod.ts"
 import { closestMatch, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
-  ResourceFact,
+  ResourceStateOnNode,
   SchedulerInput,
   SimulatedEvent,
   WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { simulate, type Simulation } from "../../views/simulation/mod.ts";
+import { simulatePacemakerCluster, type Simulation } from "../../views/simulation/mod.ts";
 import {
   readSimulatedCluster,
   type SimulatedCluster,
-  simulatedClusterOf,
+  simulatedClusterFromState,
 } from "./cluster_source.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { badConfigFailure } from "../config_file.ts";
@@ -76,7 +76,7 @@ export interface SimulationSource {
 export async function readSimulationSource(
   given: ParsedArgs,
   world: World,
-  cluster: ClusterSource | null,
+  cluster: SimulationConfigSource | null,
 ): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
   const moment = at === undefined ? null : readIsoTime(at);
@@ -94,24 +94,24 @@ export async function readSimulationSource(
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
   if (!read.ok) return badConfigFailure(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
-  if (warnings.length > 0) world.complain(problemLines(file, warnings));
+  if (warnings.length > 0) world.printError(problemLines(file, warnings));
   const supposed = suppose({
     input,
     simulate: (changes, explain) =>
-      simulate(changes.length === 0 ? input : supposing(changes), explain),
+      simulatePacemakerCluster(changes.length === 0 ? input : supposing(changes), explain),
   }, given);
   if (!supposed.ok) return supposed;
   return ok({ simulate: supposed.value, date: dateText(at, text.value) });
 }
 
-export interface ClusterSource {
+export interface SimulationConfigSource {
   readonly file: string;
   /** If true and --state is not set, the cluster state comes from the local daemon. */
   readonly running: boolean;
 }
 
 async function readOwn(
-  { file, running }: ClusterSource,
+  { file, running }: SimulationConfigSource,
   given: ParsedArgs,
   world: World,
 ): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
@@ -134,7 +134,7 @@ async function fetchCluster(
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const picture = await fetchClusterState(given, world);
   if (!picture.ok) return picture;
-  if (picture.value !== null) return ok(simulatedClusterOf(picture.value));
+  if (picture.value !== null) return ok(simulatedClusterFromState(picture.value));
   const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
   return await readSimulatedCluster(file, document.value, world);
@@ -243,7 +243,11 @@ const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) 
     RUNNING.has(fact.role)
   );
 
-const RUNNING: ReadonlySet<ResourceFact["role"]> = new Set(["started", "unpromoted", "promoted"]);
+const RUNNING: ReadonlySet<ResourceStateOnNode["role"]> = new Set([
+  "started",
+  "unpromoted",
+  "promoted",
+]);
 
 /** Returns an error message with a suggestion if the node does not exist, and null otherwise. */
 export function unknownNodeError({ nodes }: SchedulerInput, name: string): string | null {

@@ -1,11 +1,11 @@
 /** Validates saved output of `hb status --json` before a simulation uses it. */
 import * as v from "valibot";
 import {
-  HISTORY_ENTRY,
-  OVERRIDES,
-  RESOURCE_BAN,
-  RESOURCE_REPORT,
-  WHOLE_NUMBER,
+  HISTORY_ENTRY_SCHEMA,
+  OVERRIDES_SCHEMA,
+  RESOURCE_BAN_SCHEMA,
+  RESOURCE_REPORT_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
@@ -16,8 +16,8 @@ export function parseSavedStatus(json: string): StatusDocument | null {
   return v.is(STATE, document) ? document : null;
 }
 
-const { state, promoted, busy, failcount } = RESOURCE_REPORT.entries;
-const { action, interval, wall, status, took } = HISTORY_ENTRY.entries;
+const { state, promoted, busy, failcount } = RESOURCE_REPORT_SCHEMA.entries;
+const { action, interval, wall, status, took } = HISTORY_ENTRY_SCHEMA.entries;
 const operation = { action, interval, wall };
 
 const onNode = v.object({
@@ -26,7 +26,7 @@ const onNode = v.object({
   promoted,
   busy,
   failcount,
-  failures: v.array(v.object({ ...operation, count: WHOLE_NUMBER })),
+  failures: v.array(v.object({ ...operation, count: WHOLE_NUMBER_SCHEMA })),
   lastFailure: v.nullable(v.object({ ...operation, status, took })),
   history: v.array(v.object(operation)),
 });
@@ -62,7 +62,7 @@ const STATE = v.object({
     units: v.array(
       v.object({ resources: v.array(v.object({ id: v.string(), on: v.array(onNode) })) }),
     ),
-    wishes: OVERRIDES,
-    bans: v.optional(v.array(RESOURCE_BAN)),
+    wishes: OVERRIDES_SCHEMA,
+    bans: v.optional(v.array(RESOURCE_BAN_SCHEMA)),
   }),
 });

@@ -3,7 +3,7 @@ import {
   CURRENT_STATUS_PATH,
   formatAge,
   nagiosResultOf,
-  nagiosUnavailable,
+  nagiosUnavailableResult,
   renderStatusText,
   type ScreenFlags,
 } from "../../views/status/mod.ts";
@@ -23,7 +23,7 @@ import type { World } from "../world.ts";
 /** The refresh interval of `--watch`, in milliseconds. */
 const REFRESH = 1000;
 
-export const status: Command = {
+export const statusCommand: Command = {
   name: "status",
   operands: "",
   summary: "Show the state of nodes and resources, and any warnings",
@@ -105,7 +105,7 @@ async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok
     ? nagiosResultOf(document.value)
-    : nagiosUnavailable(document.problem.text);
+    : nagiosUnavailableResult(document.problem.text);
   world.print(line);
   return code;
 }

@@ -18,7 +18,7 @@ import { jsonLines } from "../format.ts";
  */
 const MAX_STEPS = 60;
 
-export const why: Command = {
+export const whyCommand: Command = {
   name: "why",
   operands: "[TIME|GROUP]",
   summary: "Show the timeline of the last failure or move",
@@ -36,7 +36,7 @@ export const why: Command = {
   run: async (given, world) => {
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {
-      world.complain(timeline.problem);
+      world.printError(timeline.problem);
       return ExitCode.couldNot;
     }
     const { self, sources, events } = timeline.value;
@@ -48,7 +48,7 @@ export const why: Command = {
     if (outage !== null) world.print(outage);
     if (story === undefined) {
       const isGroup = typed !== undefined && stories.length > 0;
-      world.complain(
+      world.printError(
         `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );
     } else {world.print(

@@ -4,19 +4,19 @@
  * administrator's runtime rules.
  */
 import {
-  closedScopes,
   type Firewall,
   FIREWALL_SCOPES,
+  firewallPortOptions,
   type FirewallScope,
-  linkPorts,
+  type FirewallZonePort,
+  heartbeatFirewallPorts,
   parseConfig,
-  portOptions,
-  type ZonePort,
+  scopesWithPortClosed,
 } from "../../config/mod.ts";
 import { firewallCmd, readFirewall } from "../../host/mod.ts";
 import { nodeName } from "../../model/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
-import { type InstallJob, reportChange, type StepError } from "./job.ts";
+import { type InstallJob, type InstallStepError, reportInstallChange } from "./job.ts";
 import type { World } from "../world.ts";
 
 const DEFAULT_PORT = 694;
@@ -27,20 +27,20 @@ const DEFAULT_PORT = 694;
  */
 const RECORD = "/etc/hb/firewall-ports";
 
-const describe = ({ zone, port }: ZonePort): string => `${port}/udp in zone ${zone}`;
+const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in zone ${zone}`;
 
-export async function openFirewall(job: InstallJob): Promise<StepError> {
+export async function openFirewall(job: InstallJob): Promise<InstallStepError> {
   const firewall = await readFirewall(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
   for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
-    const closed = closedScopes(firewall.value, needed);
-    const problem = await change(job, closed, portOptions("add", needed)) ??
+    const closed = scopesWithPortClosed(firewall.value, needed);
+    const problem = await change(job, closed, firewallPortOptions("add", needed)) ??
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
     if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
-    else reportChange(job, "opened", `firewalld: ${name}`);
+    else reportInstallChange(job, "opened", `firewalld: ${name}`);
   }
   return null;
 }
@@ -52,16 +52,16 @@ export async function openFirewall(job: InstallJob): Promise<StepError> {
 async function neededPorts(
   firewall: Firewall,
   { world, changed }: InstallJob,
-): Promise<readonly ZonePort[]> {
+): Promise<readonly FirewallZonePort[]> {
   const text = changed.includes(CONFIG_FILE) ? null : await world.readFile(CONFIG_FILE);
   const config = text?.ok ? parseConfig(text.value, CONFIG_FILE).config : null;
   const node = nodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === node)
-    ? linkPorts(firewall, config, node, world.hostFacts(config.keysFile))
+    ? heartbeatFirewallPorts(firewall, config, node, world.hostFacts(config.keysFile))
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
 }
 
-export async function closeFirewall(job: InstallJob): Promise<StepError> {
+export async function closeFirewall(job: InstallJob): Promise<InstallStepError> {
   const { world, isTrial } = job;
   const [firewall, opened] = [await readFirewall(world, "udp"), await recordedPorts(world)];
   if (firewall === null) {
@@ -72,7 +72,7 @@ export async function closeFirewall(job: InstallJob): Promise<StepError> {
   for (const scope of FIREWALL_SCOPES) {
     for (const { name, services } of firewall.value[scope]) {
       const rules = opened.filter(({ zone }) => zone === name)
-        .map((port) => ({ what: describe(port), options: portOptions("remove", port) }));
+        .map((port) => ({ what: describe(port), options: firewallPortOptions("remove", port) }));
       if (services.includes("hb")) {
         const options = [`--zone=${name}`, "--remove-service=hb"];
         rules.push({ what: `service hb in zone ${name}`, options });
@@ -80,7 +80,7 @@ export async function closeFirewall(job: InstallJob): Promise<StepError> {
       for (const { what, options } of rules) {
         const problem = await change(job, [scope], options);
         if (problem !== null) return problem;
-        reportChange(job, "closed", `firewalld: ${what} (${scope})`);
+        reportInstallChange(job, "closed", `firewalld: ${what} (${scope})`);
       }
     }
   }
@@ -92,7 +92,7 @@ async function change(
   { world, isTrial }: InstallJob,
   scopes: readonly FirewallScope[],
   options: readonly string[],
-): Promise<StepError> {
+): Promise<InstallStepError> {
   for (const scope of isTrial ? [] : scopes) {
     const changed = await firewallCmd(world, scope, ...options);
     if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
@@ -100,13 +100,13 @@ async function change(
   return null;
 }
 
-async function recordedPorts(world: World): Promise<readonly ZonePort[]> {
+async function recordedPorts(world: World): Promise<readonly FirewallZonePort[]> {
   const text = await world.readFile(RECORD);
   const lines = text.ok ? [...text.value.matchAll(/^([^#\s]+) (\d+)$/gm)] : [];
   return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
 }
 
-async function record(added: ZonePort, world: World): Promise<StepError> {
+async function record(added: FirewallZonePort, world: World): Promise<InstallStepError> {
   const lines = [...await recordedPorts(world), added].map(({ zone, port }) => `${zone} ${port}\n`);
   const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
   const problem = await world.putInPlace({ path: RECORD, mode: 0o644, text });

@@ -2,23 +2,28 @@
 import { TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
 import type { InstalledFile } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
-import { type Command, type Commands, CONFIG_FILE } from "../command.ts";
-import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
+import { type Command, type CommandRegistry, CONFIG_FILE } from "../command.ts";
+import { CHECK_MODE_OPTION, ExitCode } from "../exit_code.ts";
 import { closeFirewall, openFirewall } from "./firewall.ts";
 import {
   backUpFile,
   type InstallJob,
   installPathExists,
+  type InstallStepError,
   removeInstalledFile,
-  reportChange,
-  type StepError,
+  reportInstallChange,
 } from "./job.ts";
 import { createLinks, removeLinks } from "./links.ts";
-import { conflictWithPackage, hasPackage, removeRedirect, replaceStandalone } from "./package.ts";
-import { printManagedUnits } from "./units.ts";
+import {
+  describePackageConflict,
+  isHbPackageInstalled,
+  removeExecutableSymlink,
+  replaceStandaloneInstall,
+} from "./package.ts";
+import { printDisabledSystemdUnits } from "./units.ts";
 import {
   exampleConfigFile,
-  EXECUTABLE,
+  INSTALLED_EXECUTABLE,
   PACKAGED_LAYOUT,
   STANDALONE_LAYOUT,
   supportFiles,
@@ -31,7 +36,7 @@ const GROUP = "haclient";
 const GROUP_ID = "189";
 const SBD_REQUIREMENT = "/etc/systemd/system/hb.service.requires/hb-sbd.service";
 
-export const install: Command = {
+export const installCommand: Command = {
   name: "install",
   operands: "",
   summary: "Install hb, its systemd units and its support files",
@@ -52,34 +57,34 @@ export const install: Command = {
   ],
   options: [
     { name: "dry-run", help: "Show the changes without making them" },
-    CHECK_OPTION,
+    CHECK_MODE_OPTION,
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
     { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
   run: async (given, world, commands) => {
     if (BUILD.commit === "source") {
-      world.complain("Cannot install hb from source: run deno task build, then dist/hb install");
+      world.printError("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const layout = await hasPackage(world) ? PACKAGED_LAYOUT : STANDALONE_LAYOUT;
+    const layout = await isHbPackageInstalled(world) ? PACKAGED_LAYOUT : STANDALONE_LAYOUT;
     const isCheck = given.flags.has("check");
     const isTrial = isCheck || given.flags.has("dry-run");
     const job: InstallJob = { world, layout, isTrial, changed: [], hasChanges: false };
     const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
     const problem = await run(job, commands, given.flags.has("uninstall"));
     if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
-    world.complain(problem);
+    world.printError(problem);
     return ExitCode.couldNot;
   },
 };
 
 async function runForAdministrator(
   job: InstallJob,
-  commands: Commands,
+  commands: CommandRegistry,
   isRemoval: boolean,
-): Promise<StepError> {
+): Promise<InstallStepError> {
   const conflict = job.layout === PACKAGED_LAYOUT
-    ? await conflictWithPackage(job.world, isRemoval)
+    ? await describePackageConflict(job.world, isRemoval)
     : null;
   return conflict ?? await (isRemoval ? uninstallAll : installAll)(job, commands);
 }
@@ -90,9 +95,9 @@ async function runForAdministrator(
  */
 async function runForPackage(
   job: InstallJob,
-  commands: Commands,
+  commands: CommandRegistry,
   isRemoval: boolean,
-): Promise<StepError> {
+): Promise<InstallStepError> {
   if (job.layout !== PACKAGED_LAYOUT) {
     return "Cannot use --from-package: the hb package is not installed";
   }
@@ -100,8 +105,9 @@ async function runForPackage(
     // Close the firewall ports last. That step can fail, and the package manager would remove hb
     // anyway, leaving any later step undone.
     const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
-      await removeToolClients(job) ?? await removeRedirect(job) ?? await closeFirewall(job);
-    if (problem === null) await printManagedUnits(job.world);
+      await removeToolClients(job) ?? await removeExecutableSymlink(job) ??
+      await closeFirewall(job);
+    if (problem === null) await printDisabledSystemdUnits(job.world);
     return problem;
   }
   const problem = await prepareHost(job, commands);
@@ -111,21 +117,21 @@ async function runForPackage(
   return problem;
 }
 
-async function prepareHost(job: InstallJob, commands: Commands): Promise<StepError> {
+async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
   const files = await filesOf(job, commands);
   const example = await installPathExists(CONFIG_FILE, job.world)
     ? []
     : [exampleConfigFile(CONFIG_FILE)];
   const placed = job.layout === PACKAGED_LAYOUT
-    ? await replaceStandalone(job, files)
-    : await putFiles(job, [EXECUTABLE, ...files]);
+    ? await replaceStandaloneInstall(job, files)
+    : await putFiles(job, [INSTALLED_EXECUTABLE, ...files]);
   const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
     await detachSbd(job);
   if (problem === null) await createLinks(job);
   return problem;
 }
 
-async function refuseIfRunning(job: InstallJob): Promise<StepError> {
+async function refuseIfRunning(job: InstallJob): Promise<InstallStepError> {
   const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   // Check the output too, because in a chroot systemctl ignores the command and exits with status
   // 0.
@@ -135,7 +141,7 @@ async function refuseIfRunning(job: InstallJob): Promise<StepError> {
   return null;
 }
 
-async function installAll(job: InstallJob, commands: Commands): Promise<StepError> {
+async function installAll(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
   const { world, isTrial } = job;
   const problem = await prepareHost(job, commands) ?? await reloadSystemd(job);
   if (problem !== null) return problem;
@@ -150,18 +156,18 @@ async function installAll(job: InstallJob, commands: Commands): Promise<StepErro
   return null;
 }
 
-async function uninstallAll(job: InstallJob, commands: Commands): Promise<StepError> {
+async function uninstallAll(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
   const { world } = job;
   // Remove the firewall rules before the files, because firewalld rejects a zone that refers to a
   // service whose definition file is missing.
   const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
-  for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
+  for (const file of [...await filesOf(job, commands), INSTALLED_EXECUTABLE]) {
     const found = await world.whatIsInPlace(file);
     if (!found.ok) return `Cannot read ${file.path}: ${found.problem}`;
     if (found.value === "absent") continue;
-    if (found.value === "other" && file !== EXECUTABLE) {
+    if (found.value === "other" && file !== INSTALLED_EXECUTABLE) {
       world.print(`kept (locally modified): ${file.path}`);
       continue;
     }
@@ -171,13 +177,13 @@ async function uninstallAll(job: InstallJob, commands: Commands): Promise<StepEr
   const problem = await reloadSystemd(job);
   if (problem !== null) return problem;
   world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
-  await printManagedUnits(world);
+  await printDisabledSystemdUnits(world);
   return null;
 }
 
 const filesOf = async (
   { world }: InstallJob,
-  { all }: Commands,
+  { all }: CommandRegistry,
 ): Promise<readonly InstalledFile[]> =>
   supportFiles(
     STANDALONE_LAYOUT,
@@ -186,7 +192,10 @@ const filesOf = async (
     async (directory) => (await world.namesIn(directory)).ok,
   );
 
-async function putFiles(job: InstallJob, files: readonly InstalledFile[]): Promise<StepError> {
+async function putFiles(
+  job: InstallJob,
+  files: readonly InstalledFile[],
+): Promise<InstallStepError> {
   const { world, isTrial, changed } = job;
   for (const file of files) {
     const { path, text } = file;
@@ -201,13 +210,13 @@ async function putFiles(job: InstallJob, files: readonly InstalledFile[]): Promi
       await world.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
     changed.push(path);
-    reportChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
+    reportInstallChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
   }
   return null;
 }
 
 /** Creates the group haclient, whose members can control hb without being root. */
-async function makeGroup(job: InstallJob): Promise<StepError> {
+async function makeGroup(job: InstallJob): Promise<InstallStepError> {
   const { world, isTrial } = job;
   const groupExists = (await world.runTool(["getent", "group", GROUP])).status === 0;
   if (!groupExists && !isTrial) {
@@ -217,7 +226,7 @@ async function makeGroup(job: InstallJob): Promise<StepError> {
     if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
   if (groupExists) world.print(`unchanged: group ${GROUP}`);
-  else reportChange(job, "created", `group ${GROUP}`);
+  else reportInstallChange(job, "created", `group ${GROUP}`);
   return null;
 }
 
@@ -225,7 +234,7 @@ async function makeGroup(job: InstallJob): Promise<StepError> {
  * Replaces the symlink by which release 0.2.0 made hb.service require hb-sbd.service, and enables
  * hb-sbd.service instead. Installing the new unit file does not remove that symlink from /etc.
  */
-async function detachSbd(job: InstallJob): Promise<StepError> {
+async function detachSbd(job: InstallJob): Promise<InstallStepError> {
   if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool([
@@ -239,7 +248,7 @@ async function detachSbd(job: InstallJob): Promise<StepError> {
   return await removeInstalledFile(job, SBD_REQUIREMENT);
 }
 
-async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<StepError> {
+async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<InstallStepError> {
   if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
   const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
@@ -249,7 +258,7 @@ async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<S
  * Removes the scripts through which resource agents call emulated Pacemaker commands. The daemon
  * writes them to this directory if /run is mounted `noexec`.
  */
-async function removeToolClients(job: InstallJob): Promise<StepError> {
+async function removeToolClients(job: InstallJob): Promise<InstallStepError> {
   const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
     const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
@@ -265,7 +274,7 @@ async function removeToolClients(job: InstallJob): Promise<StepError> {
  */
 async function fapolicydAdvice(world: World): Promise<readonly string[]> {
   if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
-  const { path } = EXECUTABLE;
+  const { path } = INSTALLED_EXECUTABLE;
   return [
     "fapolicyd is running. Mark this executable as trusted before you start or reload hb:",
     `  fapolicyd-cli --file add ${path}; fapolicyd-cli --file update ${path}`,
@@ -280,7 +289,7 @@ async function nextSteps(
 ): Promise<readonly string[]> {
   const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
   if (isRunning) {
-    return changed.includes(EXECUTABLE.path)
+    return changed.includes(INSTALLED_EXECUTABLE.path)
       ? ["The daemon is still running the previous executable. To switch, run: systemctl reload hb"]
       : ["hb is running."];
   }

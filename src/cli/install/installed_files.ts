@@ -4,7 +4,7 @@ import cleanupUnit from "../../../config/hb-cleanup.service" with { type: "text"
 import sbdUnit from "../../../config/hb-sbd.service" with { type: "text" };
 import unit from "../../../config/hb.service" with { type: "text" };
 import type { InstalledFile } from "../../host/mod.ts";
-import type { ListedCommand } from "../command.ts";
+import type { CommandWithHeading } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
 import { configManPage, manPage } from "../help/man_page.ts";
 
@@ -37,9 +37,10 @@ export const PACKAGED_LAYOUT: InstallLayout = {
  * Returns the path of hb-resources.target. Every release installs this file, so its presence shows
  * that hb is installed at these paths.
  */
-export const resourcesTarget = ({ units }: InstallLayout): string => `${units}/hb-resources.target`;
+export const resourcesTargetUnitPath = ({ units }: InstallLayout): string =>
+  `${units}/hb-resources.target`;
 
-export const EXECUTABLE: InstalledFile = {
+export const INSTALLED_EXECUTABLE: InstalledFile = {
   path: STANDALONE_LAYOUT.executable,
   mode: 0o755,
   text: null,
@@ -65,7 +66,7 @@ const LOGROTATE = "/etc/logrotate.d";
  */
 export async function supportFiles(
   layout: InstallLayout,
-  commands: readonly ListedCommand[],
+  commands: readonly CommandWithHeading[],
   version: string,
   isThere: (directory: string) => Promise<boolean>,
 ): Promise<readonly InstalledFile[]> {
@@ -78,7 +79,7 @@ export async function supportFiles(
     [`${units}/hb-cleanup.service`]: relocate(cleanupUnit),
     [`${units}/hb-cleanup@.service`]: relocate(asTemplateUnit(cleanupUnit)),
     [`${units}/hb-sbd.service`]: sbdUnit,
-    [resourcesTarget(layout)]: TARGET,
+    [resourcesTargetUnitPath(layout)]: TARGET,
     [`${share}/bash-completion/completions/hb`]: bashCompletion(commands),
     [`${share}/man/man8/hb.8`]: manPage(commands, version),
     [`${share}/man/man5/cluster.toml.5`]: configManPage(version),
@@ -99,7 +100,7 @@ const asTemplateUnit = (text: string): string =>
     .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
     .replace(/request=\/run\/hb(\S+)/, "request=/run/hb-%i$1 [ -d /run/hb-%i/reload ] || $&")
     .replaceAll(/^(ExecStop\w*)=(.*)$/gm, "$1=/usr/bin/env sh -c 'exec $2'")
-    .replaceAll(`exec ${EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
+    .replaceAll(`exec ${INSTALLED_EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 

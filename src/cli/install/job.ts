@@ -17,13 +17,13 @@ export interface InstallJob {
 }
 
 /** The error message of a failed step, or null. */
-export type StepError = string | null;
+export type InstallStepError = string | null;
 
 /**
  * Prints and records a change. Every step calls this for each change that it makes, or would make
  * in a dry run.
  */
-export function reportChange(job: InstallJob, done: string, what: string): void {
+export function reportInstallChange(job: InstallJob, done: string, what: string): void {
   job.hasChanges = true;
   job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
@@ -34,16 +34,19 @@ export async function installPathExists(path: string, world: World): Promise<boo
   return !found.ok || found.value !== "absent";
 }
 
-export async function removeInstalledFile(job: InstallJob, path: string): Promise<StepError> {
+export async function removeInstalledFile(
+  job: InstallJob,
+  path: string,
+): Promise<InstallStepError> {
   const problem = job.isTrial ? null : await job.world.removeFile(path);
   if (problem !== null) return `Cannot remove ${path}: ${problem}`;
   job.changed.push(path);
-  reportChange(job, "removed", path);
+  reportInstallChange(job, "removed", path);
   return null;
 }
 
 /** Backs up a file that an administrator may have changed. */
-export async function backUpFile(path: string, world: World): Promise<StepError> {
+export async function backUpFile(path: string, world: World): Promise<InstallStepError> {
   const old = await world.readFile(path);
   return old.ok
     ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })

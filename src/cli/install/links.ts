@@ -7,9 +7,9 @@ import { TOOL_NAMES } from "../../interop/tools/mod.ts";
 import {
   type InstallJob,
   installPathExists,
+  type InstallStepError,
   removeInstalledFile,
-  reportChange,
-  type StepError,
+  reportInstallChange,
 } from "./job.ts";
 import { PACKAGED_LAYOUT } from "./installed_files.ts";
 
@@ -41,13 +41,13 @@ export async function createLinks(job: InstallJob): Promise<void> {
     }
     const problem = isTrial ? null : await world.createLink(executable, path);
     if (problem === null) linked.push(name);
-    else world.complain(`warning: Cannot link ${path} to ${executable}: ${problem}`);
+    else world.printError(`warning: Cannot link ${path} to ${executable}: ${problem}`);
   }
-  if (linked.length > 0) reportChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
+  if (linked.length > 0) reportInstallChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
-export async function removeLinks(job: InstallJob): Promise<StepError> {
+export async function removeLinks(job: InstallJob): Promise<InstallStepError> {
   for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
     if (!await isHb(path, job)) continue;
     const problem = await removeInstalledFile(job, path);

@@ -4,32 +4,35 @@ import {
   backUpFile,
   type InstallJob,
   installPathExists,
+  type InstallStepError,
   removeInstalledFile,
-  reportChange,
-  type StepError,
+  reportInstallChange,
 } from "./job.ts";
 import {
-  EXECUTABLE,
+  INSTALLED_EXECUTABLE,
   PACKAGED_LAYOUT,
-  resourcesTarget,
+  resourcesTargetUnitPath,
   STANDALONE_LAYOUT,
 } from "./installed_files.ts";
 import type { World } from "../world.ts";
 
-export const hasPackage = async (world: World): Promise<boolean> =>
+export const isHbPackageInstalled = async (world: World): Promise<boolean> =>
   await installPathExists(PACKAGED_LAYOUT.executable, world) &&
-  await installPathExists(resourcesTarget(PACKAGED_LAYOUT), world);
+  await installPathExists(resourcesTargetUnitPath(PACKAGED_LAYOUT), world);
 
 /**
  * Returns an error if `hb install` would uninstall the RPM or deb, or install a different
  * executable beside it. Only the package manager may change a packaged hb.
  */
-export async function conflictWithPackage(world: World, isRemoval: boolean): Promise<StepError> {
+export async function describePackageConflict(
+  world: World,
+  isRemoval: boolean,
+): Promise<InstallStepError> {
   const path = PACKAGED_LAYOUT.executable;
   if (isRemoval) {
     return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
   }
-  const found = await world.whatIsInPlace({ ...EXECUTABLE, path });
+  const found = await world.whatIsInPlace({ ...INSTALLED_EXECUTABLE, path });
   if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
   if (found.value === "same") return null;
   return `Cannot install this executable: it would hide ${path}, which belongs to a package; ` +
@@ -41,15 +44,15 @@ export async function conflictWithPackage(world: World, isRemoval: boolean): Pro
  * executable becomes a symlink, because a running daemon executes that path when it reloads, and
  * drop-ins and scripts may name it. The steps are ordered so that a failed run can be repeated.
  */
-export async function replaceStandalone(
+export async function replaceStandaloneInstall(
   job: InstallJob,
   files: readonly InstalledFile[],
-): Promise<StepError> {
+): Promise<InstallStepError> {
   const { world } = job;
-  const [old, target] = [STANDALONE_LAYOUT.executable, resourcesTarget(STANDALONE_LAYOUT)];
+  const [old, target] = [STANDALONE_LAYOUT.executable, resourcesTargetUnitPath(STANDALONE_LAYOUT)];
   if (!await installPathExists(old, world) || await isRedirected(world)) return null;
   if (!await installPathExists(target, world)) {
-    world.complain(`warning: ${old} hides ${PACKAGED_LAYOUT.executable}; remove or rename it`);
+    world.printError(`warning: ${old} hides ${PACKAGED_LAYOUT.executable}; remove or rename it`);
     return null;
   }
   // Keep the firewalld service file, because firewalld may drop the service from its zones if the
@@ -64,7 +67,7 @@ export async function replaceStandalone(
 }
 
 /** Removes the symlink from /usr/local/bin/hb to the packaged /usr/bin/hb, if it exists. */
-export const removeRedirect = async (job: InstallJob): Promise<StepError> =>
+export const removeExecutableSymlink = async (job: InstallJob): Promise<InstallStepError> =>
   await isRedirected(job.world)
     ? await removeInstalledFile(job, STANDALONE_LAYOUT.executable)
     : null;
@@ -74,7 +77,10 @@ const isRedirected = async (world: World): Promise<boolean> =>
 
 const isUnit = (path: string): boolean => path.startsWith(STANDALONE_LAYOUT.units);
 
-async function removeFiles(job: InstallJob, files: readonly InstalledFile[]): Promise<StepError> {
+async function removeFiles(
+  job: InstallJob,
+  files: readonly InstalledFile[],
+): Promise<InstallStepError> {
   for (const file of files) {
     const { path } = file;
     // Skip missing files and symlinks. A masked systemd unit is a symlink, and must stay masked.
@@ -92,13 +98,13 @@ async function removeFiles(job: InstallJob, files: readonly InstalledFile[]): Pr
  * Prepares to remove a systemd unit file that the package replaces. It backs up a modified file,
  * and points the symlinks that enable the unit at the packaged file.
  */
-async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<StepError> {
+async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<InstallStepError> {
   const { path } = file;
   const found = await job.world.whatIsInPlace(file);
   if (!found.ok || found.value !== "same") {
     const problem = job.isTrial ? null : await backUpFile(path, job.world);
     if (problem !== null) return `Cannot back up ${path}: ${problem}`;
-    reportChange(job, "saved", `${path}.old`);
+    reportInstallChange(job, "saved", `${path}.old`);
   }
   const packaged = path.replace(STANDALONE_LAYOUT.units, PACKAGED_LAYOUT.units);
   return await redirectLinks(job, STANDALONE_LAYOUT.units, path, packaged);
@@ -110,7 +116,7 @@ async function redirectLinks(
   directory: string,
   from: string,
   to: string,
-): Promise<StepError> {
+): Promise<InstallStepError> {
   if (job.isTrial) return null;
   const { status, output } = await job.world.runTool(
     ["find", `${directory}/`, "-lname", from, "-exec", "sh", "-ec", RELINK, to, "{}", "+"],
@@ -118,13 +124,13 @@ async function redirectLinks(
   return status === 0 ? null : `Cannot update the links to ${from}: ${output}`;
 }
 
-async function redirect(job: InstallJob, path: string, to: string): Promise<StepError> {
+async function redirect(job: InstallJob, path: string, to: string): Promise<InstallStepError> {
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool(["sh", "-ec", RELINK, to, path]);
     if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;
   }
   job.changed.push(path);
-  reportChange(job, "replaced", `${path} (by a link to ${to})`);
+  reportInstallChange(job, "replaced", `${path} (by a link to ${to})`);
   return null;
 }
 

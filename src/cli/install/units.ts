@@ -3,7 +3,7 @@
  * stopped.
  */
 import { parseConfig } from "../../config/mod.ts";
-import { shellWord } from "../../base/mod.ts";
+import { quoteShellArgument } from "../../base/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
 
@@ -11,7 +11,7 @@ import type { World } from "../world.ts";
  * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not
  * enable them, because another node may still run them.
  */
-export async function printManagedUnits(world: World): Promise<void> {
+export async function printDisabledSystemdUnits(world: World): Promise<void> {
   const text = await world.readFile(CONFIG_FILE);
   const resources = text.ok ? parseConfig(text.value, CONFIG_FILE).config?.resources ?? [] : [];
   const disabled: string[] = [];
@@ -26,6 +26,6 @@ export async function printManagedUnits(world: World): Promise<void> {
   world.print([
     `Managed units stay disabled: nothing starts ${disabled.join(", ")} on this host now.`,
     "To run them without hb, make sure that no other node runs them, then run:",
-    `  systemctl enable --now ${disabled.map(shellWord).join(" ")}`,
+    `  systemctl enable --now ${disabled.map(quoteShellArgument).join(" ")}`,
   ]);
 }

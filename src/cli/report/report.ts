@@ -1,12 +1,12 @@
 /** `hb report`: collects the diagnostic data of all nodes into one archive. */
-import { parseConfig, redactForReport, redactText } from "../../config/mod.ts";
+import { parseConfig, redactForDiagnosticReport, redactText } from "../../config/mod.ts";
 import { refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
 import { countWithNoun, renderStatusText } from "../../views/status/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import {
   type Command,
-  type Commands,
+  type CommandRegistry,
   CONFIG_FILE,
   forwardOptions,
   type ParsedArgs,
@@ -38,7 +38,7 @@ const README = [
   "",
 ];
 
-export const report: Command = {
+export const reportCommand: Command = {
   name: "report",
   operands: "",
   summary: "Collect diagnostic data from all nodes into one archive",
@@ -84,7 +84,10 @@ export const report: Command = {
       if (each === null) continue;
       const agents = await queryAgentMetadata(each, self, world.hostFacts(each.keysFile), world);
       secrets.push(...await knownSecrets(each, agents, world));
-      files.set(`config/${name}.toml`, configLines(redactForReport(each, agents)).join("\n"));
+      files.set(
+        `config/${name}.toml`,
+        configLines(redactForDiagnosticReport(each, agents)).join("\n"),
+      );
     }
     for (const [name, facts] of await collectHostFiles(world)) files.set(`host/${name}`, facts);
     const isAll = !given.flags.has("here");
@@ -107,11 +110,11 @@ export const report: Command = {
 async function captureOutput(
   args: readonly string[],
   world: World,
-  { run }: Commands,
+  { run }: CommandRegistry,
 ): Promise<string> {
   const output: string[] = [];
   const capture = (lines: TextLines) => void output.push(...[lines].flat());
-  await run(args, { ...world, print: capture, complain: capture });
+  await run(args, { ...world, print: capture, printError: capture });
   return `${output.join("\n")}\n`;
 }
 
@@ -233,10 +236,10 @@ async function write(
   );
   const problem = await world.writeBytes(path, createTarGz(clean, now));
   if (problem !== null) {
-    world.complain(`Cannot write ${path}: ${problem}`);
+    world.printError(`Cannot write ${path}: ${problem}`);
     return ExitCode.couldNot;
   }
-  missing.forEach((one) => world.complain(`Not collected: ${one}`));
+  missing.forEach((one) => world.printError(`Not collected: ${one}`));
   const whose = found.length === 0
     ? "without the status of any node"
     : `with the status of ${found.toSorted().join(", ")}`;

@@ -1,10 +1,13 @@
 /** Finds the secrets that must not appear in a report. */
-import { secretsForReport } from "../../config/mod.ts";
+import { secretsForDiagnosticReport } from "../../config/mod.ts";
 import { type ClusterConfig, secretsAmong } from "../../model/mod.ts";
 import type { MetadataByAgent } from "../check/agent_metadata.ts";
 import type { World } from "../world.ts";
 
-/** The values of keys, passwords and other secrets in the configuration and in the files that it names. */
+/**
+ * The values of keys, passwords and other secrets in the configuration and in the files that it
+ * names.
+ */
 export async function knownSecrets(
   config: ClusterConfig,
   agents: MetadataByAgent,
@@ -19,7 +22,7 @@ export async function knownSecrets(
     .flatMap((line) => [line, line.split(/\s+/).at(-1) ?? ""]);
   const secrets = [
     ...words.flatMap((secret) => secretsAmong({ secret })),
-    ...secretsForReport(config, agents),
+    ...secretsForDiagnosticReport(config, agents),
   ];
   return [...new Set(secrets)];
 }

@@ -10,7 +10,7 @@ import type { ClusterConfig } from "../../model/mod.ts";
 export class SetupFailure extends Error {}
 
 /** A usage error that can be detected only after connecting to the hosts. */
-export class SetupMisuse extends Error {}
+export class SetupUsageError extends Error {}
 
 export function abortSetup(message: string): never {
   throw new SetupFailure(message);

@@ -1,8 +1,8 @@
 /** The cluster.toml that `hb setup` writes. */
-import { type LinkEnd, tomlValue } from "../../config/mod.ts";
+import { type NodeLinkAddress, tomlValue } from "../../config/mod.ts";
 import type { SetupRequest } from "./request.ts";
 
-export interface SetupNode extends LinkEnd {
+export interface SetupNode extends NodeLinkAddress {
   readonly name: string;
   readonly prefix: number;
   readonly witness: boolean;
@@ -21,7 +21,7 @@ export function generateInitialConfig(
 ): string {
   const { name, vip, prefix, service } = request;
   const [first] = members as readonly [SetupNode];
-  const byNode = (some: readonly SetupNode[], key: keyof LinkEnd): string =>
+  const byNode = (some: readonly SetupNode[], key: keyof NodeLinkAddress): string =>
     tomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
   const id = service?.replaceAll(/[@:]/g, "-") ?? "";

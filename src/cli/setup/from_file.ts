@@ -1,31 +1,42 @@
 /** `hb setup --config`: deploys an existing configuration file. */
-import { formatProblem, guaranteesOf, parseConfig, parseKeys } from "../../config/mod.ts";
+import { formatProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagiosResultOf } from "../../views/status/mod.ts";
-import { protectionLines } from "../check/check.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
 import {
+  abortForExistingCluster,
+  abortIfHbHasRun,
   collectInventory,
   type HostInventory,
   inspectSetupHost,
-  refuseExistingCluster,
-  refuseUsedHost,
 } from "./inventory.ts";
 import { addressInSubnetOf, requireUnusedAddresses } from "./network.ts";
-import { type SetupPlan, type SetupStep, waitUntilClear } from "./procedure.ts";
-import { isWitness, phasesOf, prepareHost, provision, sharedKeys } from "./provision.ts";
-import { clientEndpoint, virtualIps } from "./services.ts";
-import { awaitNodes, awaitService, fetchHostSnapshot, fetchHostStatus } from "./verify.ts";
+import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.ts";
+import {
+  chooseClusterKeys,
+  groupStepsIntoPhases,
+  isWitness,
+  planHbInstallation,
+  planHostProvisioning,
+} from "./provision.ts";
+import { configuredVirtualIps, virtualIpCheckEndpoint } from "./services.ts";
+import {
+  awaitNodesJoined,
+  awaitServiceResponding,
+  fetchHostSnapshot,
+  fetchHostStatus,
+} from "./verify.ts";
 
 /**
  * Plans the steps that deploy the configuration `file` to the hosts.
  * @param starts if false (--no-start), the hosts are only prepared: hb is not started, and services
  * and other cluster software keep running.
  */
-export async function planFromFile(
+export async function planSetupFromFile(
   file: string,
   starts: boolean,
   connect: () => Promise<readonly SetupHost[]>,
@@ -38,22 +49,25 @@ export async function planFromFile(
   const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectInventory);
   const copies = (await runConcurrently(all, (one) => planReplacement(one, all, text, config)))
     .flat();
-  const keys = await sharedKeys(hosts, config.keysFile, world, supplied);
+  const keys = await chooseClusterKeys(hosts, config.keysFile, world, supplied);
   const files = { text, config, keys };
   if (!starts) {
     const stopped = all.filter(({ isRunning }) => !isRunning);
     return {
-      phases: [copies, (await runConcurrently(stopped, (one) => prepareHost(one, files))).flat()],
+      phases: [
+        copies,
+        (await runConcurrently(stopped, (one) => planHbInstallation(one, files))).flat(),
+      ],
       finish: () =>
         world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
     };
   }
   const nodes = all.filter(({ host }) => !isWitness(host, config));
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
-  const provisions = await runConcurrently(all, (one) => provision(one, files));
+  const provisions = await runConcurrently(all, (one) => planHostProvisioning(one, files));
   await warnOfClosedPorts(nodes, config, world);
   return {
-    phases: [copies, ...phasesOf(provisions)],
+    phases: [copies, ...groupStepsIntoPhases(provisions)],
     finish: (timeout) => verify(nodes, config, timeout, world),
   };
 }
@@ -67,7 +81,7 @@ async function readConfigFile(
   const { config, problems } = parseConfig(text.value, file);
   const lines = problems.map((problem) => formatProblem(problem));
   if (config === null) abortSetup(lines.join("\n"));
-  lines.forEach((line) => world.complain(line));
+  lines.forEach((line) => world.printError(line));
   return { text: text.value, config };
 }
 
@@ -91,7 +105,7 @@ async function readKeysBeside(
   }
   const text = await world.readFile(path);
   if (!text.ok) abortSetup(`Cannot read ${path}: ${text.problem}`);
-  const { keys, problems } = parseKeys(text.value, path);
+  const { keys, problems } = parseKeysFile(text.value, path);
   if (keys === null) abortSetup(problems.map((problem) => formatProblem(problem)).join("\n"));
   world.print(`Using the keys in ${path}`);
   return text.value;
@@ -128,11 +142,11 @@ function planReplacement(
   { name }: ClusterConfig,
 ): readonly SetupStep[] {
   const { host, configText } = inventory;
-  if (configText === null) refuseUsedHost(inventory);
+  if (configText === null) abortIfHbHasRun(inventory);
   if (configText === null || configText === text) return [];
   const hasStarted = all.some(({ isRunning, hasState }) => isRunning || hasState);
   if (hasStarted || parseConfig(configText, CONFIG_FILE).config?.name !== name) {
-    refuseExistingCluster(inventory, `${CONFIG_FILE} differs from the file to deploy`);
+    abortForExistingCluster(inventory, `${CONFIG_FILE} differs from the file to deploy`);
   }
   return [{
     where: host.name,
@@ -149,7 +163,7 @@ async function requireFreeAddresses(
   nodes: readonly HostInventory[],
   config: ClusterConfig,
 ): Promise<void> {
-  const vips = virtualIps(config);
+  const vips = configuredVirtualIps(config);
   await runConcurrently(nodes, ({ host, addresses }) => {
     const own = addresses.find(({ address }) => vips.includes(address));
     if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
@@ -169,14 +183,14 @@ async function warnOfClosedPorts(
   config: ClusterConfig,
   world: World,
 ): Promise<void> {
-  const vips = virtualIps(config);
+  const vips = configuredVirtualIps(config);
   const unknown = config.resources.filter((resource) =>
-    resource.agent.class === "systemd" && clientEndpoint(resource, vips) === null
+    resource.agent.class === "systemd" && virtualIpCheckEndpoint(resource, vips) === null
   );
   if (unknown.length === 0) return;
   const firewalls = await runConcurrently(nodes, ({ host }) => host.unit("firewalld"));
   if (!firewalls.some(({ isActive }) => isActive)) return;
-  world.complain(
+  world.printError(
     `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
       "because no health check names a port on a virtual IP",
   );
@@ -190,14 +204,14 @@ async function verify(
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
   const [observer] = hosts as [SetupHost];
-  await awaitNodes(
+  await awaitNodesJoined(
     config.nodes.map(({ name }) => name),
     () => fetchHostSnapshot(observer),
     timeout,
     world,
   );
   world.print("Waiting for the cluster to become healthy");
-  await waitUntilClear(
+  await pollUntilNoProblem(
     async () => {
       const { code, line } = nagiosResultOf(await fetchHostStatus(observer));
       return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
@@ -207,14 +221,16 @@ async function verify(
   );
   const started = (await fetchHostSnapshot(observer)).units.flatMap(({ resources }) => resources)
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
-  const vips = virtualIps(config);
+  const vips = configuredVirtualIps(config);
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
-    const endpoint = clientEndpoint(resource, vips);
-    if (endpoint !== null) await awaitService(endpoint.host, [resource], hosts, timeout, world);
+    const endpoint = virtualIpCheckEndpoint(resource, vips);
+    if (endpoint !== null) {
+      await awaitServiceResponding(endpoint.host, [resource], hosts, timeout, world);
+    }
   }
   world.print([
     `The cluster ${config.name} is running.`,
     "",
-    ...protectionLines(guaranteesOf(config)),
+    ...splitBrainProtectionLines(guaranteesOf(config)),
   ]);
 }

@@ -1,12 +1,12 @@
 /** A host that hb administers through a root shell. */
 import type { RootShell, ScriptInput } from "../../host/mod.ts";
-import { shellWord } from "../../base/mod.ts";
+import { quoteShellArgument } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { abortSetup } from "./failure.ts";
 
 /** A template tag that quotes each value as one shell word. */
 export const sh = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
-  String.raw(parts, ...values.map((value) => shellWord(String(value))));
+  String.raw(parts, ...values.map((value) => quoteShellArgument(String(value))));
 
 const SSH_FAILED = 255;
 

@@ -5,7 +5,7 @@ import { type SetupHost, sh } from "./host.ts";
 
 const STATE_DIRECTORY = "/var/lib/hb";
 
-export const DELETE_STATE: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
+export const DELETE_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 
 export interface HostAddress {
   readonly interface: string;
@@ -76,14 +76,14 @@ const parseAddresses = (listing: string): readonly HostAddress[] =>
  * Aborts if hb is running on the host or has saved state there. It is called for hosts without a
  * cluster.toml.
  */
-export function refuseUsedHost(inventory: HostInventory): void {
-  if (inventory.isRunning) refuseExistingCluster(inventory, "hb is running");
+export function abortIfHbHasRun(inventory: HostInventory): void {
+  if (inventory.isRunning) abortForExistingCluster(inventory, "hb is running");
   if (inventory.hasState) {
-    refuseExistingCluster(inventory, `${STATE_DIRECTORY} contains saved state`);
+    abortForExistingCluster(inventory, `${STATE_DIRECTORY} contains saved state`);
   }
 }
 
-export const refuseExistingCluster = ({ host }: HostInventory, reason: string): never =>
+export const abortForExistingCluster = ({ host }: HostInventory, reason: string): never =>
   host.fail(
     `existing cluster found: ${reason}. Change it with hb config edit or hb node add. To ` +
       `discard it, stop hb on all its nodes and remove /etc/hb, ${STATE_DIRECTORY} and /run/hb`,

@@ -1,5 +1,5 @@
 /** `hb key rotate`: replaces the shared key on all nodes. */
-import { generateKey, parseKeys } from "../../config/mod.ts";
+import { generateKey, parseKeysFile } from "../../config/mod.ts";
 import { type ClusterKey, type ClusterKeys, formatMillis, type Millis } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseTimeoutOption } from "../control/await_effect.ts";
@@ -10,22 +10,22 @@ import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently } from "./failure.ts";
 import type { SetupHost } from "./host.ts";
 import {
-  PROCEDURE_OPTIONS,
+  pollUntilNoProblem,
   runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
   type SetupPlan,
   type SetupStep,
-  waitUntilClear,
 } from "./procedure.ts";
 import {
   keysFileAfterRound,
-  LAST_ROUND,
-  markedKey,
+  LAST_ROTATION_ROUND,
+  pendingRotationKey,
   rotationRoundOf,
-  roundToResume,
+  rotationRoundToResume,
 } from "./rotation_rounds.ts";
-import { fetchHostStatus, isMember } from "./verify.ts";
+import { fetchHostStatus, isClusterMember } from "./verify.ts";
 
-export const keyRotate: Command = {
+export const keyRotateCommand: Command = {
   name: "key rotate",
   operands: "[HOST…]",
   summary: "Replace the shared key on all nodes without downtime",
@@ -38,7 +38,7 @@ export const keyRotate: Command = {
     { args: "", purpose: "Rotate the key from a cluster node" },
     { args: "admin@node1 admin@node2", purpose: "Rotate the key from a workstation, using sudo" },
   ],
-  options: PROCEDURE_OPTIONS,
+  options: SETUP_PROCEDURE_OPTIONS,
   run: async (given, world) => {
     const timeout = parseTimeoutOption(given, world);
     if (timeout === null) return ExitCode.usage;
@@ -74,10 +74,10 @@ async function planRotation(
   world: World,
 ): Promise<SetupPlan> {
   const files = await runConcurrently(hosts, (host) => readKeysFile(host, hosts));
-  const [marked] = files.flatMap(({ text }) => markedKey(text) ?? []);
+  const [marked] = files.flatMap(({ text }) => pendingRotationKey(text) ?? []);
   const newKey = marked ?? generateKey(world.randomBytes);
   world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
-  const first = roundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
+  const first = rotationRoundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
   const phases = ROUNDS.flatMap((what, index) => {
     const round = index + 1;
     if (round < first) return [];
@@ -90,7 +90,11 @@ async function planRotation(
       },
     }));
     const run = () => verifyRound(round, files, newKey, timeout, world);
-    return [steps, [{ where: "cluster", what: `verify round ${round} of ${LAST_ROUND}`, run }]];
+    return [steps, [{
+      where: "cluster",
+      what: `verify round ${round} of ${LAST_ROTATION_ROUND}`,
+      run,
+    }]];
   });
   const deadtime = Math.max(...files.map((file) => file.deadtime));
   return {
@@ -122,13 +126,13 @@ async function readKeysFile(host: SetupHost, hosts: readonly SetupHost[]): Promi
   if (config.heartbeat !== null) host.fail("Heartbeat 3 mode signs with Heartbeat's authkeys file");
   const path = config.keysFile;
   const text = await host.read(path) ?? "";
-  const keys = parseKeys(text, path).keys ??
+  const keys = parseKeysFile(text, path).keys ??
     host.fail(`${path} is missing or invalid; copy it from another node`);
   return { host, path, text, keys, deadtime: config.deadtime };
 }
 
 function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | null {
-  const absent = snapshot.nodes.find((node) => !isMember(node));
+  const absent = snapshot.nodes.find((node) => !isClusterMember(node));
   if (absent !== undefined) {
     return `${snapshot.node}: ${absent.name} is ${absent.standing}, but all nodes must be online`;
   }
@@ -154,7 +158,7 @@ async function verifyRound(
 ): Promise<void> {
   await runConcurrently(files, async (file) => {
     const { host, path } = file;
-    await waitUntilClear(
+    await pollUntilNoProblem(
       async () => {
         const status = await fetchHostStatus(host);
         const [keyless] = status.snapshot.config.keyless;

@@ -20,22 +20,22 @@ export interface LocalCluster extends ClusterFiles {
   readonly snapshot: Snapshot;
 }
 
-export async function localStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
+export async function fetchLocalStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
   const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   return status.ok
     ? status.value
     : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
-export const localSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
-  (await localStatus(given, world)).snapshot;
+export const fetchLocalSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
+  (await fetchLocalStatus(given, world)).snapshot;
 
 /**
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
  * commit a change now.
  */
 export async function readLocalCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
-  const snapshot = await localSnapshot(given, world);
+  const snapshot = await fetchLocalSnapshot(given, world);
   if (!snapshot.quorum.held) {
     abortSetup(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
@@ -61,7 +61,7 @@ export async function readLocalCluster(given: ParsedArgs, world: World): Promise
  * Prints the changes that `text` makes to cluster.toml, and returns the step that applies them on
  * all nodes.
  */
-export function planCommit(
+export function planConfigCommit(
   what: string,
   cluster: LocalCluster,
   text: string,
@@ -80,7 +80,7 @@ export function planCommit(
     ...[what, ...together, ...atOnce].map((line) => `  ${line}`),
   ]);
   warningsOf(text).difference(warningsOf(cluster.text)).forEach((one) =>
-    world.complain(`Warning: ${one}`)
+    world.printError(`Warning: ${one}`)
   );
   return {
     where: "cluster",

@@ -15,7 +15,7 @@ export const addressInSubnetOf = (
     return address !== other && network !== null && isInNetwork(other, network);
   });
 
-export function requireSubnet(inventory: HostInventory, other: string): HostAddress {
+export function requireAddressInSubnet(inventory: HostInventory, other: string): HostAddress {
   const found = inventory.addresses.map((one) =>
     `${one.address}/${one.prefix} on ${one.interface}`
   );
@@ -26,7 +26,10 @@ export function requireSubnet(inventory: HostInventory, other: string): HostAddr
 }
 
 /** The address from which the host reaches `peer`, possibly through a router. */
-export async function addressTowards(inventory: HostInventory, peer: string): Promise<HostAddress> {
+export async function sourceAddressForPeer(
+  inventory: HostInventory,
+  peer: string,
+): Promise<HostAddress> {
   const { host, addresses } = inventory;
   const near = addressInSubnetOf(inventory, peer);
   if (near !== undefined) return near;
@@ -71,7 +74,7 @@ export async function findPingNode(
   all: readonly HostInventory[],
   vip: string,
 ): Promise<Result<string, string>> {
-  const device = requireSubnet(first, vip).interface;
+  const device = requireAddressInSubnet(first, vip).interface;
   const routes = await first.host.run(
     sh`ip ${vip.includes(":") ? "-6" : "-4"} route show default dev ${device}`,
   );
@@ -94,7 +97,7 @@ export async function findPingNode(
 }
 
 /** The local addresses of the sockets that listen on a port. */
-export async function listenersOn(
+export async function listeningAddressesOnPort(
   host: SetupHost,
   protocol: "tcp" | "udp",
   port: number,

@@ -3,7 +3,7 @@ import {
   addManualFencing,
   addNode,
   guaranteesOf,
-  missingFenceDevice,
+  nameOfNeededManualFenceDevice,
   parseConfig,
 } from "../../config/mod.ts";
 import {
@@ -14,35 +14,40 @@ import {
   linkInterface,
 } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { protectionLines } from "../check/check.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
 import {
-  DELETE_STATE,
+  abortForExistingCluster,
+  DELETE_STATE_SCRIPT,
   type HostAddress,
   type HostInventory,
   inspectSetupHost,
-  refuseExistingCluster,
 } from "./inventory.ts";
-import { type LocalCluster, localSnapshot, planCommit, readLocalCluster } from "./local_cluster.ts";
+import {
+  fetchLocalSnapshot,
+  type LocalCluster,
+  planConfigCommit,
+  readLocalCluster,
+} from "./local_cluster.ts";
 import {
   addressInSubnetOf,
-  addressTowards,
   dynamicAddressWarnings,
-  requireSubnet,
+  requireAddressInSubnet,
+  sourceAddressForPeer,
 } from "./network.ts";
 import {
-  PROCEDURE_OPTIONS,
   runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
   type SetupPlan,
   type SetupStep,
 } from "./procedure.ts";
-import { provision } from "./provision.ts";
-import { awaitNodes, isMember } from "./verify.ts";
+import { planHostProvisioning } from "./provision.ts";
+import { awaitNodesJoined, isClusterMember } from "./verify.ts";
 
-export const nodeAdd: Command = {
+export const nodeAddCommand: Command = {
   name: "node add",
   operands: "HOST",
   summary: "Install hb on a host over SSH and add it to the cluster",
@@ -55,7 +60,7 @@ export const nodeAdd: Command = {
     { args: "node3", purpose: "Add a node that can run resources" },
     { args: "admin@node3 --witness", purpose: "Add a third vote, using sudo" },
   ],
-  options: [{ name: "witness", help: "Add a node that only votes" }, ...PROCEDURE_OPTIONS],
+  options: [{ name: "witness", help: "Add a node that only votes" }, ...SETUP_PROCEDURE_OPTIONS],
   run: (given, world) =>
     runSetupProcedure(
       "node add",
@@ -86,7 +91,7 @@ async function planAddition(
       } --witness, or change its role with hb config edit`,
     );
   }
-  if (listed && isMember(listed) && !inventory.isRunning) {
+  if (listed && isClusterMember(listed) && !inventory.isRunning) {
     host.fail("another host with this name is online in the cluster");
   }
   if (listed?.standing === "unclean" && !inventory.isRunning) {
@@ -99,10 +104,10 @@ async function planAddition(
     listed ? [] : cluster.config.links,
     (link) => findEnd(link, inventory, cluster, world),
   );
-  dynamicAddressWarnings(host.name, ends).forEach((line) => world.complain(line));
+  dynamicAddressWarnings(host.name, ends).forEach((line) => world.printError(line));
   const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
-    : missingFenceDevice(host.name, cluster.text);
+    : nameOfNeededManualFenceDevice(host.name, cluster.text);
   const added = listed
     ? cluster.text
     : valueOrAbort(addNode(host.name, witness, ends)(cluster.text));
@@ -111,17 +116,17 @@ async function planAddition(
     : valueOrAbort(addManualFencing(fenceDevice, host.name)(added));
   const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
-  const { prepare, release, start } = await provision(inventory, {
+  const { prepare, release, start } = await planHostProvisioning(inventory, {
     text,
     config,
     keys: cluster.keys,
   });
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
-  const commit = listed ? [] : [planCommit(what, cluster, text, given, world)];
+  const commit = listed ? [] : [planConfigCommit(what, cluster, text, given, world)];
   const warnOfManualFencing = (): void => {
     if (fenceDevice === null) return;
-    world.complain(
+    world.printError(
       `Warning: manual fencing for ${host.name}: no other device targets it, so a failover from ` +
         "it waits for hb fence confirm. After it has joined, add its device with hb fence add, " +
         `then run: hb fence remove ${fenceDevice}`,
@@ -132,14 +137,14 @@ async function planAddition(
   return {
     phases: [reset, prepare, release, ...joining],
     finish: async (timeout) => {
-      await awaitNodes([host.name], () => localSnapshot(given, world), timeout, world);
+      await awaitNodesJoined([host.name], () => fetchLocalSnapshot(given, world), timeout, world);
       world.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
-        ...protectionLines(guaranteesOf(config)),
+        ...splitBrainProtectionLines(guaranteesOf(config)),
       ]);
       warnOfManualFencing();
-      warnOfRestrictions(host.name, await localSnapshot(given, world), world);
+      warnOfRestrictions(host.name, await fetchLocalSnapshot(given, world), world);
     },
   };
 }
@@ -154,7 +159,7 @@ function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
   if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
-  const needsNewVote = total(nodes.filter(isMember)) * 2 <= total(config.nodes);
+  const needsNewVote = total(nodes.filter(isClusterMember)) * 2 <= total(config.nodes);
   // With fencing, start the new node first, because a DC that restarts would fence a configured
   // node that has not started yet.
   return needsNewVote || isFencingEnabled(config.fencing);
@@ -166,9 +171,9 @@ function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
  */
 function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): void {
   const node = nodes.find((one) => one.name === name);
-  if (node?.standby) world.complain(`Warning: ${name} is in standby. Run: hb online ${name}`);
+  if (node?.standby) world.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
   if (node?.maintenance) {
-    world.complain(`Warning: ${name} is in maintenance mode. Run: hb maintenance off ${name}`);
+    world.printError(`Warning: ${name} is in maintenance mode. Run: hb maintenance off ${name}`);
   }
 }
 
@@ -182,19 +187,19 @@ async function findEnd(
   if (link.kind === "ucast") {
     const peer = link.addresses[node] ?? "";
     if (addressInSubnetOf(inventory, peer) === undefined) {
-      world.complain(
+      world.printError(
         `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
           "so that link needs a route in both directions",
       );
     }
-    return await addressTowards(inventory, peer);
+    return await sourceAddressForPeer(inventory, peer);
   }
   const local = world.hostFacts(config.keysFile).interfaces.find(({ name }) =>
     name === linkInterface(link, node)
   );
   const address = local?.addresses[0] ??
     abortSetup(`${node} has no address on the link ${link.name}`);
-  return requireSubnet(inventory, address.replace(/\/.*/, ""));
+  return requireAddressInSubnet(inventory, address.replace(/\/.*/, ""));
 }
 
 /**
@@ -209,20 +214,20 @@ async function planReset(
   const { host, configText, hasState, isRunning } = inventory;
   const ownKeys = await host.read(config.keysFile);
   if (ownKeys !== null && ownKeys !== keys) {
-    refuseExistingCluster(inventory, `${config.keysFile} has different keys`);
+    abortForExistingCluster(inventory, `${config.keysFile} has different keys`);
   }
   const isListed = (name: string): boolean => config.nodes.some((node) => node.name === name);
   if (configText === text && (isRunning || !hasState || isListed(host.name))) return [];
   if (configText === null) {
     if (isRunning || hasState) {
-      refuseExistingCluster(inventory, "hb has run with a different configuration");
+      abortForExistingCluster(inventory, "hb has run with a different configuration");
     }
     return [];
   }
   const own = parseConfig(configText, CONFIG_FILE).config;
   const isOurs = ownKeys !== null && own?.name === config.name &&
     own.nodes.some(({ name }) => name !== host.name && isListed(name));
-  if (!isOurs) refuseExistingCluster(inventory, `${CONFIG_FILE} belongs to a different cluster`);
+  if (!isOurs) abortForExistingCluster(inventory, `${CONFIG_FILE} belongs to a different cluster`);
   if (!isRunning && !hasState) return [];
   if (isListed(host.name)) {
     host.fail(
@@ -241,7 +246,7 @@ async function planReset(
       "delete the saved state of its former membership; copy cluster.toml to cluster.toml.removed",
     run: () =>
       host.run(
-        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_STATE,
+        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_STATE_SCRIPT,
       ),
   }];
 }

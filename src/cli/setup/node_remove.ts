@@ -2,33 +2,37 @@
 import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
 import { didYouMean } from "../../base/mod.ts";
 import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
-import { partlyActiveOn, type StatusDocument, unmanagedLabelOf } from "../../views/status/mod.ts";
+import {
+  partlyActiveNodesOf,
+  type StatusDocument,
+  unmanagedLabelOf,
+} from "../../views/status/mod.ts";
 import { awaitIdle } from "../control/await_idle.ts";
-import { protectionLines } from "../check/check.ts";
-import { hasStopped } from "../check/against.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
+import { isNodeKnownStopped } from "../check/against.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import { DELETE_STATE } from "./inventory.ts";
+import { DELETE_STATE_SCRIPT } from "./inventory.ts";
 import {
+  fetchLocalSnapshot,
+  fetchLocalStatus,
   type LocalCluster,
-  localSnapshot,
-  localStatus,
-  planCommit,
+  planConfigCommit,
   readLocalCluster,
 } from "./local_cluster.ts";
 import {
-  PROCEDURE_OPTIONS,
+  pollUntilNoProblem,
   runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
   type SetupPlan,
   type SetupStep,
-  waitUntilClear,
 } from "./procedure.ts";
-import { haveQuorum } from "./votes.ts";
-import { isMember } from "./verify.ts";
+import { wouldKeepQuorum } from "./votes.ts";
+import { isClusterMember } from "./verify.ts";
 
-export const nodeRemove: Command = {
+export const nodeRemoveCommand: Command = {
   name: "node remove",
   operands: "NODE",
   summary: "Stop hb on a node over SSH and remove it from the cluster",
@@ -47,7 +51,7 @@ export const nodeRemove: Command = {
       name: "no-ssh",
       help: "Only change the configuration; the node must be stopped or confirmed off",
     },
-    ...PROCEDURE_OPTIONS,
+    ...SETUP_PROCEDURE_OPTIONS,
   ],
   run: (given, world) => {
     const [name = ""] = given.operands;
@@ -69,22 +73,22 @@ async function planRemoval(
   world: World,
 ): Promise<SetupPlan> {
   const cluster = await readLocalCluster(given, world);
-  const node = requireRemovable(name, await localStatus(given, world));
+  const node = requireRemovable(name, await fetchLocalStatus(given, world));
   const text = valueOrAbort(removeNode(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
-    if (!(error instanceof SetupFailure && hasStopped(node))) throw error;
+    if (!(error instanceof SetupFailure && isNodeKnownStopped(node))) throw error;
     return abortSetup(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
   });
   if (host !== undefined) await requireIdentity(host, node, cluster);
-  else if (!hasStopped(node)) abortSetup(`${name} is still running hb; omit --no-ssh`);
+  else if (!isNodeKnownStopped(node)) abortSetup(`${name} is still running hb; omit --no-ssh`);
   else {
-    world.complain(
+    world.printError(
       `Warning: Split brain possible: ${name} keeps its configuration and key, and may start the ` +
         "resources when it boots. Reinstall it, or keep it off the network until you have run " +
         "there: systemctl disable --now hb",
     );
   }
-  const commit = planCommit(`remove node ${name}`, cluster, text, given, world);
+  const commit = planConfigCommit(`remove node ${name}`, cluster, text, given, world);
   const moving = cluster.snapshot.units.filter(({ clone, holders }) =>
     clone === null && holders.includes(node.name)
   );
@@ -100,7 +104,7 @@ async function planRemoval(
         `${name} was removed from the cluster.`,
         "",
         ...config.nodes.filter(({ witness }) => !witness).length > 1
-          ? protectionLines(guaranteesOf(config))
+          ? splitBrainProtectionLines(guaranteesOf(config))
           : ["No failover is possible until you add a node with: hb node add HOST"],
       ]);
     },
@@ -108,7 +112,7 @@ async function planRemoval(
 }
 
 const isSafelyStopped = (node: NodeView): boolean =>
-  hasStopped(node) && !node.mayRun?.length && node.unclean === null;
+  isNodeKnownStopped(node) && !node.mayRun?.length && node.unclean === null;
 
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, units } = snapshot;
@@ -118,7 +122,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
     abortSetup(`${name} is this node; run the command on a node that stays`);
   }
   if (isSafelyStopped(node)) return node;
-  if (!isMember(node)) {
+  if (!isClusterMember(node)) {
     if (node.because === "heard") abortSetup(`${name} is ${node.standing}; see hb status`);
     abortSetup(
       `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
@@ -135,13 +139,15 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
         `${name}. End the maintenance first; see hb status`,
     );
   }
-  const others = nodes.filter((one) => one !== node && isMember(one));
+  const others = nodes.filter((one) => one !== node && isClusterMember(one));
   const differing = others.find(({ sameConfig }) => sameConfig === false);
   if (differing) abortSetup(`${differing.name} has a different configuration; see hb status`);
-  if (!haveQuorum(others, snapshot)) {
+  if (!wouldKeepQuorum(others, snapshot)) {
     abortSetup(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
   }
-  for (const unit of units.filter((one) => partlyActiveOn(one, snapshot).includes(node.name))) {
+  for (
+    const unit of units.filter((one) => partlyActiveNodesOf(one, snapshot).includes(node.name))
+  ) {
     if (
       [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node.name], snapshot) !== null)
     ) {
@@ -174,7 +180,7 @@ async function requireIdentity(
   if (host.name !== node.name) host.fail(`this host is not ${node.name}; correct --host`);
   const [text, ownKeys] = [await host.read(CONFIG_FILE), await host.read(config.keysFile)];
   const isOurs = text === null
-    ? hasStopped(node) && (ownKeys ?? keys) === keys
+    ? isNodeKnownStopped(node) && (ownKeys ?? keys) === keys
     : ownKeys === keys && parseConfig(text, CONFIG_FILE).config?.name === config.name;
   if (!isOurs) {
     host.fail(
@@ -195,7 +201,9 @@ function retire(
   world: World,
 ): readonly SetupStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
-    const node = (await localSnapshot(given, world)).nodes.find(({ name }) => name === host.name);
+    const node = (await fetchLocalSnapshot(given, world)).nodes.find(({ name }) =>
+      name === host.name
+    );
     return node !== undefined && isSafelyStopped(node)
       ? null
       : `${host.name} has not shut down cleanly; see hb status`;
@@ -206,9 +214,9 @@ function retire(
     run: async () => {
       // Check again that the node can be removed, because the cluster may have changed while the
       // confirmation prompt was open.
-      requireRemovable(host.name, await localStatus(given, world));
+      requireRemovable(host.name, await fetchLocalStatus(given, world));
       await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
-      await waitUntilClear(hasNotLeft, 2 * config.deadtime, world);
+      await pollUntilNoProblem(hasNotLeft, 2 * config.deadtime, world);
     },
   }, {
     where: host.name,
@@ -217,7 +225,7 @@ function retire(
     run: () =>
       host.run(
         sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
-rm -f ${config.keysFile}; ` + DELETE_STATE,
+rm -f ${config.keysFile}; ` + DELETE_STATE_SCRIPT,
       ),
   }];
 }

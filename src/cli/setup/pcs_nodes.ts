@@ -1,7 +1,7 @@
 /** `pcs host auth`, and the `pcs cluster` commands that control hb's service on nodes. */
 import { parseConfig } from "../../config/mod.ts";
 import type { RootShell } from "../../host/mod.ts";
-import type { NodesRequest } from "../../interop/tools/mod.ts";
+import type { NodeAdminRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
@@ -12,11 +12,11 @@ import { exampleConfigFile } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently, SetupFailure } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import { DELETE_STATE } from "./inventory.ts";
-import { requireName } from "./pcs_setup.ts";
-import { connectToHosts, waitUntilClear } from "./procedure.ts";
-import { awaitNodes, fetchHostSnapshot, isMember } from "./verify.ts";
-import { haveQuorum } from "./votes.ts";
+import { DELETE_STATE_SCRIPT } from "./inventory.ts";
+import { requireMatchingHostName } from "./pcs_setup.ts";
+import { connectToHosts, pollUntilNoProblem } from "./procedure.ts";
+import { awaitNodesJoined, fetchHostSnapshot, isClusterMember } from "./verify.ts";
+import { wouldKeepQuorum } from "./votes.ts";
 
 const JOIN_TIMEOUT = 60_000;
 
@@ -28,8 +28,8 @@ const SERVICE = {
   disable: "Cluster Disabled",
 } as const;
 
-export async function controlNodes(
-  request: NodesRequest,
+export async function runPcsNodesRequest(
+  request: NodeAdminRequest,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
@@ -65,7 +65,7 @@ export async function controlNodes(
     await Promise.all(shells.map((shell) => shell.close()));
   }
   if (problems.length === 0) return ExitCode.done;
-  world.complain(problems.map((problem) => `pcs: ${problem}`));
+  world.printError(problems.map((problem) => `pcs: ${problem}`));
   return ExitCode.couldNot;
 }
 
@@ -80,7 +80,7 @@ async function localConfig(world: World): Promise<ClusterConfig | null> {
 }
 
 function selectNodes(
-  { action, nodes }: NodesRequest,
+  { action, nodes }: NodeAdminRequest,
   members: readonly string[],
   self: string,
 ): readonly string[] {
@@ -95,31 +95,33 @@ function selectNodes(
 }
 
 const isOnline = (name: string, snapshot: Snapshot | null): boolean =>
-  snapshot?.nodes.some((node) => node.name === name && isMember(node)) ?? false;
+  snapshot?.nodes.some((node) => node.name === name && isClusterMember(node)) ?? false;
 
 function requireQuorumWithout(names: readonly string[], snapshot: Snapshot | null): void {
   if (!snapshot?.quorum.held) return;
-  const remaining = snapshot.nodes.filter((node) => isMember(node) && !names.includes(node.name));
-  if (remaining.length === 0 || haveQuorum(remaining, snapshot)) return;
+  const remaining = snapshot.nodes.filter((node) =>
+    isClusterMember(node) && !names.includes(node.name)
+  );
+  if (remaining.length === 0 || wouldKeepQuorum(remaining, snapshot)) return;
   abortSetup("Stopping the node(s) will cause a loss of the quorum, use --force to override");
 }
 
 async function reach(
   name: string,
-  { action }: NodesRequest,
+  { action }: NodeAdminRequest,
   shells: RootShell[],
   world: World,
 ): Promise<readonly SetupHost[]> {
   const hosts = await connectToHosts([name], shells, { ...world, print: () => {} });
   // Verify the host name, so that a wrong DNS or SSH entry cannot make the command stop the wrong
   // host.
-  if (action !== "auth") hosts.forEach((host) => requireName(host, name));
+  if (action !== "auth") hosts.forEach((host) => requireMatchingHostName(host, name));
   else world.print(`${name}: Authorized`);
   return hosts;
 }
 
 async function perform(
-  { action }: NodesRequest,
+  { action }: NodeAdminRequest,
   hosts: readonly SetupHost[],
   world: World,
 ): Promise<void> {
@@ -147,7 +149,7 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
     if (text !== null && text !== exampleConfigFile(CONFIG_FILE).text) {
       await host.run(sh`mv ${CONFIG_FILE} ${CONFIG_FILE}.removed`);
     }
-    await host.run(sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_STATE);
+    await host.run(sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_STATE_SCRIPT);
     world.print(`${host.name}: Successfully destroyed cluster`);
   });
 }
@@ -158,13 +160,13 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
  * have joined, because they may be too few for quorum.
  */
 async function awaitStart(
-  { nodes, timeout }: NodesRequest,
+  { nodes, timeout }: NodeAdminRequest,
   names: readonly string[],
   observer: SetupHost,
   world: World,
 ): Promise<void> {
   if (nodes === "all") {
-    return await awaitNodes(
+    return await awaitNodesJoined(
       names,
       () => fetchHostSnapshot(observer),
       timeout ?? JOIN_TIMEOUT,
@@ -172,7 +174,7 @@ async function awaitStart(
     );
   }
   if (timeout === null) return;
-  await waitUntilClear(
+  await pollUntilNoProblem(
     async () => {
       const snapshot = await fetchHostSnapshot(observer);
       const missing = names.filter((name) =>

@@ -1,8 +1,8 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
 import { guaranteesOf, tomlValue } from "../../config/mod.ts";
-import type { SetupRequest } from "../../interop/tools/mod.ts";
+import type { ClusterSetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
-import { protectionLines } from "../check/check.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently } from "./failure.ts";
@@ -10,10 +10,10 @@ import { type SetupHost, sh } from "./host.ts";
 import { type HostAddress, type HostInventory, inspectSetupHost } from "./inventory.ts";
 import { dynamicAddressWarnings } from "./network.ts";
 import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
-import { provision, sharedKeys } from "./provision.ts";
-import { awaitNodes, fetchHostSnapshot } from "./verify.ts";
+import { chooseClusterKeys, planHostProvisioning } from "./provision.ts";
+import { awaitNodesJoined, fetchHostSnapshot } from "./verify.ts";
 
-export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitCode> =>
+export const setUpCluster = (request: ClusterSetupRequest, world: World): Promise<ExitCode> =>
   runSetupProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
@@ -26,7 +26,7 @@ export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitC
  * Aborts unless `name` is the host name. hb names a node after its host, so later commands would
  * fail otherwise.
  */
-export function requireName(host: SetupHost, name: string): void {
+export function requireMatchingHostName(host: SetupHost, name: string): void {
   if (host.name === name) return;
   host.fail(
     `the node name ${name} is not the host name. Use ${host.name}, or run there: ` +
@@ -35,7 +35,7 @@ export function requireName(host: SetupHost, name: string): void {
 }
 
 async function planCluster(
-  request: SetupRequest,
+  request: ClusterSetupRequest,
   hosts: readonly SetupHost[],
   world: World,
 ): Promise<SetupPlan> {
@@ -43,13 +43,13 @@ async function planCluster(
     [...request.nodes.entries()],
     async ([at, { name, addresses }]) => {
       const host = hosts[at] as SetupHost;
-      requireName(host, name);
+      requireMatchingHostName(host, name);
       const inventory = await inspectSetupHost(host);
       const ends = await runConcurrently(
         addresses.length > 0 ? addresses : [name],
         (address) => resolve(address, inventory, hosts),
       );
-      dynamicAddressWarnings(name, ends).forEach((line) => world.complain(line));
+      dynamicAddressWarnings(name, ends).forEach((line) => world.printError(line));
       return { ...inventory, ends };
     },
   );
@@ -62,8 +62,11 @@ async function planCluster(
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
-  const keys = await sharedKeys(hosts, config.keysFile, world);
-  const provisions = await runConcurrently(all, (one) => provision(one, { text, config, keys }));
+  const keys = await chooseClusterKeys(hosts, config.keysFile, world);
+  const provisions = await runConcurrently(
+    all,
+    (one) => planHostProvisioning(one, { text, config, keys }),
+  );
   const systemctl = (verb: "enable" | "start") =>
     hosts.filter(() => request[verb]).map((host) => ({
       where: host.name,
@@ -75,10 +78,15 @@ async function planCluster(
     finish: async (timeout) => {
       if (request.start) {
         const observe = () => fetchHostSnapshot(hosts[0] as SetupHost);
-        await awaitNodes(hosts.map(({ name }) => name), observe, request.timeout ?? timeout, world);
+        await awaitNodesJoined(
+          hosts.map(({ name }) => name),
+          observe,
+          request.timeout ?? timeout,
+          world,
+        );
       }
       world.print([
-        ...protectionLines(guaranteesOf(config)),
+        ...splitBrainProtectionLines(guaranteesOf(config)),
         "",
         "Cluster has been successfully set up.",
       ]);
@@ -114,7 +122,7 @@ interface Member {
 }
 
 function emptyCluster(
-  { name, deadtime, waitForAll }: SetupRequest,
+  { name, deadtime, waitForAll }: ClusterSetupRequest,
   members: readonly Member[],
 ): string {
   const links = (members[0]?.ends ?? []).flatMap((first, link) => {

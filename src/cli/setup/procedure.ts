@@ -5,10 +5,10 @@ import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { abortSetup, runConcurrently, SetupFailure, SetupMisuse } from "./failure.ts";
+import { abortSetup, runConcurrently, SetupFailure, SetupUsageError } from "./failure.ts";
 import { SetupHost } from "./host.ts";
 
-export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
+export const SETUP_PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
   { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
   ...WAIT_OPTIONS.filter(({ name }) => name === "timeout"),
@@ -89,13 +89,13 @@ export async function runSetupProcedure(
     if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof SetupMisuse) return reportUsageError(command, error.message, world);
+    if (error instanceof SetupUsageError) return reportUsageError(command, error.message, world);
     if (!(error instanceof SetupFailure)) throw error;
     // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
     // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
     const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
-    world.complain([`Cannot complete hb ${command}:`, ...lines, outcome]);
+    world.printError([`Cannot complete hb ${command}:`, ...lines, outcome]);
     return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.couldNot;
   } finally {
     restoreSignal();
@@ -150,7 +150,7 @@ async function execute(
  * Polls until `obstacle` returns null instead of a reason to keep waiting. After `timeout`, it
  * aborts the command with the last reason.
  */
-export async function waitUntilClear(
+export async function pollUntilNoProblem(
   obstacle: () => Promise<string | null>,
   timeout: Millis,
   world: World,

@@ -2,7 +2,7 @@
  * The steps that turn a host into a cluster node. Each step is idempotent and hb starts last, so a
  * host on which hb runs is fully set up, and any other host can repeat all steps.
  */
-import { generateKeys, parseKeys } from "../../config/mod.ts";
+import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
@@ -11,9 +11,13 @@ import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
 import type { HostInventory } from "./inventory.ts";
-import { listenersOn } from "./network.ts";
+import { listeningAddressesOnPort } from "./network.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
-import { openServicePorts, planFastStops, planUnitHandover } from "./services.ts";
+import {
+  planDisablingSystemdUnits,
+  planKillSignalOverrides,
+  planOpeningServicePorts,
+} from "./services.ts";
 
 export interface ClusterFiles {
   readonly text: string;
@@ -21,7 +25,7 @@ export interface ClusterFiles {
   readonly keys: string;
 }
 
-export interface Provision {
+export interface HostProvisioningSteps {
   /** The steps that install hb and its files, without interrupting any running service. */
   readonly prepare: readonly SetupStep[];
   readonly release: readonly SetupStep[];
@@ -34,14 +38,19 @@ export interface Provision {
  */
 const UPLOAD = "/usr/local/bin/hb-setup";
 
-export async function provision(inventory: HostInventory, files: ClusterFiles): Promise<Provision> {
+export async function planHostProvisioning(
+  inventory: HostInventory,
+  files: ClusterFiles,
+): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
   if (isRunning) return { prepare: [], release: [], start: [] };
-  const release = isWitness(host, files.config) ? [] : await planUnitHandover(host, files.config);
+  const release = isWitness(host, files.config)
+    ? []
+    : await planDisablingSystemdUnits(host, files.config);
   await requireFreePorts(host, files.config);
   const run = () => host.run("systemctl enable --now hb");
   return {
-    prepare: await prepareHost(inventory, files),
+    prepare: await planHbInstallation(inventory, files),
     release,
     start: [{ where: host.name, what: "enable and start hb", run }],
   };
@@ -51,7 +60,9 @@ export async function provision(inventory: HostInventory, files: ClusterFiles): 
  * Groups the steps of all hosts into three phases (install hb, stop the services, start hb), so
  * that no service stops before hb is installed on every host.
  */
-export const phasesOf = (provisions: readonly Provision[]): SetupPlan["phases"] =>
+export const groupStepsIntoPhases = (
+  provisions: readonly HostProvisioningSteps[],
+): SetupPlan["phases"] =>
   (["prepare", "release", "start"] as const).map((phase) =>
     provisions.flatMap((one) => one[phase])
   );
@@ -63,7 +74,7 @@ export const isWitness = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
  * Returns the steps that install hb and its files on a host. They do not interrupt running services
  * or other cluster software.
  */
-export async function prepareHost(
+export async function planHbInstallation(
   inventory: HostInventory,
   { text, config, keys }: ClusterFiles,
 ): Promise<readonly SetupStep[]> {
@@ -92,15 +103,15 @@ export async function prepareHost(
         await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
-    ...isWitness(host, config) ? [] : await openServicePorts(inventory, config),
-    ...await planFastStops(host, config),
+    ...isWitness(host, config) ? [] : await planOpeningServicePorts(inventory, config),
+    ...await planKillSignalOverrides(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
 }
 
 const requireFreePorts = (host: SetupHost, { links }: ClusterConfig): Promise<unknown> =>
   runConcurrently(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
-    if ((await listenersOn(host, "udp", port)).length > 0) {
+    if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
       host.fail(`another program uses the heartbeat port ${port}/udp`);
     }
   });
@@ -152,7 +163,7 @@ async function needsExecutable(host: SetupHost): Promise<boolean> {
  * Returns the text of the keys file for all hosts: `supplied`, or else a file that an interrupted
  * setup left on the hosts, or else a new key.
  */
-export async function sharedKeys(
+export async function chooseClusterKeys(
   hosts: readonly SetupHost[],
   path: string,
   world: World,
@@ -161,7 +172,9 @@ export async function sharedKeys(
   const found = await runConcurrently(hosts, async (host) => {
     const text = await host.read(path);
     if (text === null) return [];
-    if (parseKeys(text, path).keys === null) host.fail(`${path} is invalid; correct or remove it`);
+    if (parseKeysFile(text, path).keys === null) {
+      host.fail(`${path} is invalid; correct or remove it`);
+    }
     if (supplied !== null && text !== supplied) {
       host.fail(`${path} differs from the keys file to deploy; remove the obsolete one`);
     }
@@ -171,5 +184,5 @@ export async function sharedKeys(
   if (different !== undefined) {
     abortSetup(`${path} differs between the hosts; remove the obsolete file`);
   }
-  return supplied ?? keys ?? generateKeys(world.randomBytes);
+  return supplied ?? keys ?? generateKeysFileText(world.randomBytes);
 }

@@ -1,5 +1,5 @@
 /** The options of `hb setup`. */
-import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
+import { canonicalIpv6, parseNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 
@@ -17,7 +17,7 @@ export interface SetupRequest {
  * The error for a --service that also needs --port. It is not a plain message because `hb setup`
  * first checks that the systemd unit exists, and reports a missing unit instead.
  */
-export interface MissingPort {
+export interface MissingPortError {
   readonly service: string;
 }
 
@@ -26,7 +26,7 @@ export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lig
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
   { values, lists }: ParsedArgs,
-): Result<SetupRequest, string | MissingPort> {
+): Result<SetupRequest, string | MissingPortError> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
@@ -42,7 +42,7 @@ export function parseSetupRequest(
   if (!check.ok) return check;
   return ok({
     name: values.get("name") ?? (check.value?.kind === "http" ? "web" : "main"),
-    vip: address.includes(":") ? shortIpv6(address) : address,
+    vip: address.includes(":") ? canonicalIpv6(address) : address,
     prefix: prefix === undefined ? null : Number(prefix),
     service,
     check: check.value,
@@ -53,7 +53,7 @@ function readCheck(
   service: string | null,
   typedKind: string | undefined,
   typedPort: string | undefined,
-): Result<SetupRequest["check"], string | MissingPort> {
+): Result<SetupRequest["check"], string | MissingPortError> {
   if (service === null) {
     return (typedKind ?? typedPort) === undefined
       ? ok(null)

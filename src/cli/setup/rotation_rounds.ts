@@ -9,16 +9,16 @@
  *
  * Nodes that are at most one round apart accept each other's signatures, even after a restart.
  */
-import { parseKeys, printKey, printKeys } from "../../config/mod.ts";
+import { parseKeysFile, printKey, printKeysFile } from "../../config/mod.ts";
 import { type ClusterKey, type ClusterKeys, keyFileLines } from "../../model/mod.ts";
 
 const MARK = "# new key; run hb key rotate to finish the rotation";
 
-export const LAST_ROUND = 3;
+export const LAST_ROTATION_ROUND = 3;
 
 /** Returns the key that a keys file marks as the new key of an unfinished rotation, if any. */
-export const markedKey = (text: string): ClusterKey | undefined =>
-  parseKeys(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
+export const pendingRotationKey = (text: string): ClusterKey | undefined =>
+  parseKeysFile(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
 
 /**
  * Returns the round of the key rotation (0 to 3) that a keys file has reached, from the position of
@@ -28,16 +28,16 @@ export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(printKey).indexOf(printKey(newKey));
   if (index < 0) return 0;
   if (index > 0) return 1;
-  return keys.length > 1 ? 2 : LAST_ROUND;
+  return keys.length > 1 ? 2 : LAST_ROTATION_ROUND;
 }
 
 /** Returns the text of the keys file after `round`, for a node that is not past that round. */
 export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
-  if (round === LAST_ROUND) return printKeys([newKey]);
+  if (round === LAST_ROTATION_ROUND) return printKeysFile([newKey]);
   const line = printKey(newKey);
   const old = keys.filter((key) => printKey(key) !== line);
   const [first = newKey, ...others] = round === 1 ? [...old, newKey] : [newKey, ...old];
-  return printKeys([first, ...others]).replace(line, `${line} ${MARK}`);
+  return printKeysFile([first, ...others]).replace(line, `${line} ${MARK}`);
 }
 
 /**
@@ -45,5 +45,5 @@ export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: Clu
  * The latest round is repeated, because a node may have written the file but not reloaded it. If a
  * node is more than one round behind, the rotation resumes at that node's next round.
  */
-export const roundToResume = (rounds: readonly number[]): number =>
+export const rotationRoundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

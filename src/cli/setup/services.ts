@@ -1,44 +1,44 @@
 /** Checks the services that a configuration needs on a host, and opens their ports. */
 import {
-  clientZones,
-  closedScopes,
+  clientFirewallZones,
   firewallCmdLine,
-  portOptions,
+  firewallPortOptions,
   resourceAddressesOf,
+  scopesWithPortClosed,
 } from "../../config/mod.ts";
 import { readFirewall, type ScriptResult } from "../../host/mod.ts";
-import { didYouMean, ok, refuse, shellWord } from "../../base/mod.ts";
+import { didYouMean, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
 import {
   type CheckEndpoint,
-  checkEndpoint,
   type ClusterConfig,
+  healthCheckEndpoint,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { findSlowStops } from "../check/slow_stop.ts";
+import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runConcurrently } from "./failure.ts";
 import { type SetupHost, sh, type SystemdUnitState } from "./host.ts";
 import type { HostInventory } from "./inventory.ts";
-import { addressInSubnetOf, listenersOn } from "./network.ts";
+import { addressInSubnetOf, listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
 import { WEB_SERVERS } from "./request.ts";
 
-export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
+export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(resourceAddressesOf).map(({ address }) => address);
 
 /**
  * Returns the address and port of the resource's health check if the address is a virtual IP, and
  * null otherwise.
  */
-export function clientEndpoint(
+export function virtualIpCheckEndpoint(
   { check }: ResourceConfig,
   vips: readonly string[],
 ): CheckEndpoint | null {
-  const endpoint = check && checkEndpoint(check);
+  const endpoint = check && healthCheckEndpoint(check);
   return endpoint && vips.includes(endpoint.host) ? endpoint : null;
 }
 
-export async function requireUnit(host: SetupHost, name: string): Promise<SystemdUnitState> {
+export async function requireSystemdUnit(host: SetupHost, name: string): Promise<SystemdUnitState> {
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
@@ -50,11 +50,11 @@ export async function requireUnit(host: SetupHost, name: string): Promise<System
  * Returns the steps that stop and disable the resources' systemd units, so that only hb starts
  * them.
  */
-export async function planUnitHandover(
+export async function planDisablingSystemdUnits(
   host: SetupHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
-  const vips = virtualIps(config);
+  const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
   const units = await runConcurrently(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
@@ -63,8 +63,8 @@ export async function planUnitHandover(
           "an SSH or SFTP service, give it a separate unit",
       );
     }
-    const unit = await requireUnit(host, resource.agent.type);
-    const endpoint = clientEndpoint(resource, vips);
+    const unit = await requireSystemdUnit(host, resource.agent.type);
+    const endpoint = virtualIpCheckEndpoint(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
     if (unit.isActive) await checkRestart(host, resource, endpoint);
     return unit;
@@ -90,12 +90,12 @@ KillSignal=SIGTERM
  * Returns the steps that set KillSignal=SIGTERM for systemd units that wait for their clients when
  * they stop, because that wait causes an outage during a move.
  */
-export async function planFastStops(
+export async function planKillSignalOverrides(
   host: SetupHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
-  const run = (argv: readonly string[]) => host.run(argv.map(shellWord).join(" "));
-  return (await findSlowStops(config, host.name, run)).map(({ unit, wait }) => {
+  const run = (argv: readonly string[]) => host.run(argv.map(quoteShellArgument).join(" "));
+  return (await findSlowStoppingServices(config, host.name, run)).map(({ unit, wait }) => {
     const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;
     return {
       where: host.name,
@@ -119,7 +119,7 @@ async function checkRestart(
 ): Promise<void> {
   if (preflight !== undefined) {
     const { status, stderr } = await host.shell.run(
-      `timeout 20 ${preflight.map(shellWord).join(" ")}`,
+      `timeout 20 ${preflight.map(quoteShellArgument).join(" ")}`,
     );
     if (status !== 0) {
       host.fail(`${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}`);
@@ -128,7 +128,7 @@ async function checkRestart(
   if (check === undefined || endpoint === null) return;
   // Skip the HTTP test if the service listens on the virtual IP, because that address is not
   // assigned yet.
-  if ((await listenersOn(host, "tcp", endpoint.port)).includes(endpoint.host)) return;
+  if ((await listeningAddressesOnPort(host, "tcp", endpoint.port)).includes(endpoint.host)) return;
   const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
   const http = await probeHttp(host, { ...endpoint, host: loopback }, check);
   if (http?.passed === false) {
@@ -145,7 +145,9 @@ async function checkPort(
   { host: vip, port }: CheckEndpoint,
 ): Promise<void> {
   const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
-  const listens = (await listenersOn(host, "tcp", port)).some((one) => covering.includes(one));
+  const listens = (await listeningAddressesOnPort(host, "tcp", port)).some((one) =>
+    covering.includes(one)
+  );
   if (listens === unit.isActive) return;
   host.fail(
     listens
@@ -158,24 +160,30 @@ async function checkPort(
  * Returns the steps that open the services' TCP ports in firewalld. The heartbeat ports are opened
  * by `hb install`.
  */
-export async function openServicePorts(
+export async function planOpeningServicePorts(
   inventory: HostInventory,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
   const { host } = inventory;
-  const vips = virtualIps(config);
-  const endpoints = config.resources.flatMap((resource) => clientEndpoint(resource, vips) ?? []);
+  const vips = configuredVirtualIps(config);
+  const endpoints = config.resources.flatMap((resource) =>
+    virtualIpCheckEndpoint(resource, vips) ?? []
+  );
   const firewall = endpoints.length === 0 ? null : await firewallOf(host);
   if (firewall === null) return [];
   if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
   const ports = endpoints.flatMap(({ host: vip, port }) => {
     const own = addressInSubnetOf(inventory, vip);
-    const zones = own ? clientZones(firewall.value, own.interface, `${vip}/${own.prefix}`) : [];
+    const zones = own
+      ? clientFirewallZones(firewall.value, own.interface, `${vip}/${own.prefix}`)
+      : [];
     return zones.map((zone) => ({ zone, port }));
   });
   const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
-    const commands = closedScopes(firewall.value, { zone, port }).map((scope) =>
-      firewallCmdLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
+    const commands = scopesWithPortClosed(firewall.value, { zone, port }).map((scope) =>
+      firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).map(
+        quoteShellArgument,
+      ).join(" ")
     );
     const what = `open ${port}/tcp in firewalld zone ${zone}`;
     return commands.length === 0
@@ -193,7 +201,7 @@ function firewallOf({ shell }: SetupHost): ReturnType<typeof readFirewall> {
   const files = new Map<string, Promise<ScriptResult>>();
   return readFirewall({
     runTool: async (argv) => {
-      const { status, stdout, stderr } = await shell.run(argv.map(shellWord).join(" "));
+      const { status, stdout, stderr } = await shell.run(argv.map(quoteShellArgument).join(" "));
       return { status, output: (status === 0 ? stdout : stderr).trim() };
     },
     readFile: async (path) => {

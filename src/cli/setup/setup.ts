@@ -1,34 +1,34 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
 import { guaranteesOf, parseConfig, resourceAddressesOf } from "../../config/mod.ts";
-import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
-import { protectionLines } from "../check/check.ts";
+import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { type ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { parseConfigOrAbort, runConcurrently, SetupMisuse } from "./failure.ts";
+import { parseConfigOrAbort, runConcurrently, SetupUsageError } from "./failure.ts";
 import { generateInitialConfig, type SetupNode } from "./first_config.ts";
-import { planFromFile } from "./from_file.ts";
+import { planSetupFromFile } from "./from_file.ts";
 import type { SetupHost } from "./host.ts";
 import {
+  abortForExistingCluster,
+  abortIfHbHasRun,
   type HostInventory,
   inspectSetupHost,
-  refuseExistingCluster,
-  refuseUsedHost,
 } from "./inventory.ts";
 import {
-  addressTowards,
   dynamicAddressWarnings,
   findPingNode,
-  requireSubnet,
+  requireAddressInSubnet,
   requireUnusedAddresses,
+  sourceAddressForPeer,
 } from "./network.ts";
-import { PROCEDURE_OPTIONS, runSetupProcedure, type SetupPlan } from "./procedure.ts";
-import { phasesOf, provision, sharedKeys } from "./provision.ts";
-import { type MissingPort, parseSetupRequest, type SetupRequest } from "./request.ts";
-import { requireUnit } from "./services.ts";
-import { awaitNodes, awaitService, fetchHostSnapshot } from "./verify.ts";
+import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
+import { chooseClusterKeys, groupStepsIntoPhases, planHostProvisioning } from "./provision.ts";
+import { type MissingPortError, parseSetupRequest, type SetupRequest } from "./request.ts";
+import { requireSystemdUnit } from "./services.ts";
+import { awaitNodesJoined, awaitServiceResponding, fetchHostSnapshot } from "./verify.ts";
 
-export const setup: Command = {
+export const setupCommand: Command = {
   name: "setup",
   operands: "HOST HOST…",
   fewest: 1,
@@ -85,7 +85,7 @@ export const setup: Command = {
     },
     { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
-    ...PROCEDURE_OPTIONS,
+    ...SETUP_PROCEDURE_OPTIONS,
   ],
   run: (given, world) => {
     const file = given.values.get("config");
@@ -113,15 +113,17 @@ export const setup: Command = {
 };
 
 function rejectRequest(
-  problem: string | MissingPort,
+  problem: string | MissingPortError,
   given: ParsedArgs,
   world: World,
 ): ExitCode | Promise<ExitCode> {
   if (typeof problem === "string") return reportUsageError("setup", problem, world);
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly SetupHost[]>): Promise<never> => {
-    await runConcurrently(await connect(), (host) => requireUnit(host, service));
-    throw new SetupMisuse(`specify the TCP port of ${service} with --port, or use --check none`);
+    await runConcurrently(await connect(), (host) => requireSystemdUnit(host, service));
+    throw new SetupUsageError(
+      `specify the TCP port of ${service} with --port, or use --check none`,
+    );
   };
   return runSetupProcedure("setup", given.operands, checkUnit, given, world);
 }
@@ -140,7 +142,7 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
   return runSetupProcedure(
     "setup",
     given.operands,
-    (connect) => planFromFile(file, !given.flags.has("no-start"), connect, world),
+    (connect) => planSetupFromFile(file, !given.flags.has("no-start"), connect, world),
     given,
     world,
   );
@@ -156,12 +158,12 @@ async function planSetup(
   const existing = await existingConfig(request, all, witness);
   const text = existing ?? await discoverConfig(request, all, witness, world);
   const config = parseConfigOrAbort(text);
-  const keys = await sharedKeys(hosts, config.keysFile, world);
+  const keys = await chooseClusterKeys(hosts, config.keysFile, world);
   const provisions = await runConcurrently(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
       await requireUnusedAddresses([request.vip], inventory.host);
     }
-    return await provision(inventory, { text, config, keys });
+    return await planHostProvisioning(inventory, { text, config, keys });
   });
   // Print cluster.toml only if it was just generated, because an existing file may contain
   // passwords.
@@ -171,15 +173,15 @@ async function planSetup(
       : `Keeping the existing ${CONFIG_FILE}`,
   );
   return {
-    phases: phasesOf(provisions),
+    phases: groupStepsIntoPhases(provisions),
     finish: async (timeout) => {
-      await awaitNodes(
+      await awaitNodesJoined(
         hosts.map(({ name }) => name),
         () => fetchHostSnapshot(hosts[0] as SetupHost),
         timeout,
         world,
       );
-      await awaitService(
+      await awaitServiceResponding(
         request.vip,
         requestedResources(request, config) ?? [],
         hosts,
@@ -192,7 +194,7 @@ async function planSetup(
       world.print([
         `The cluster ${config.name} is running.`,
         "",
-        ...protectionLines(promises),
+        ...splitBrainProtectionLines(promises),
         ...needsVote
           ? [
             "A third vote prevents split brain in a network partition. On a node, run: hb " +
@@ -215,7 +217,7 @@ function requestedResources(
   const isService = ({ agent, check: actual }: ResourceConfig): boolean =>
     agent.class === "systemd" && agent.type === service &&
     (check === null ||
-      (actual?.[check.kind] !== undefined && checkEndpoint(actual)?.port === check.port));
+      (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
   const found = [
     resources.find((one, at) =>
       resourceAddressesOf(one, at).some(({ address }) => address === vip)
@@ -242,11 +244,11 @@ async function existingConfig(
       config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
     );
   await runConcurrently(all, (one) => {
-    if (one.configText === null) refuseUsedHost(one);
+    if (one.configText === null) abortIfHbHasRun(one);
     else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
-      refuseExistingCluster(one, `${CONFIG_FILE} does not match these arguments`);
+      abortForExistingCluster(one, `${CONFIG_FILE} does not match these arguments`);
     } else if (one.configText !== source?.configText) {
-      refuseExistingCluster(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
+      abortForExistingCluster(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
     }
   });
   return source?.configText ?? null;
@@ -265,17 +267,19 @@ async function discoverConfig(
       host.fail(`the virtual IP ${vip} is already in use on this host`);
     }
     const end = host === witness
-      ? await addressTowards(inventory, vip)
-      : requireSubnet(inventory, vip);
-    dynamicAddressWarnings(host.name, [end]).forEach((line) => world.complain(line));
+      ? await sourceAddressForPeer(inventory, vip)
+      : requireAddressInSubnet(inventory, vip);
+    dynamicAddressWarnings(host.name, [end]).forEach((line) => world.printError(line));
     return { ...end, name: host.name, witness: host === witness };
   });
   const pingNode = await findPingNode(all[0] as HostInventory, all, vip);
   if (!pingNode.ok) {
-    world.complain(`Warning: no ping node is configured, because ${pingNode.problem}`);
+    world.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
   if (request.service !== null && request.check === null) {
-    world.complain(`Warning: ${request.service} has no health check, and you must open its ports`);
+    world.printError(
+      `Warning: ${request.service} has no health check, and you must open its ports`,
+    );
   }
   return generateInitialConfig(request, members, pingNode.ok ? pingNode.value : null);
 }

@@ -1,6 +1,11 @@
 /** Verifies a cluster after its nodes have started. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { checkEndpoint, checkName, type Millis, type ResourceConfig } from "../../model/mod.ts";
+import {
+  healthCheckEndpoint,
+  healthCheckName,
+  type Millis,
+  type ResourceConfig,
+} from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
@@ -8,9 +13,9 @@ import type { World } from "../world.ts";
 import type { SetupHost } from "./host.ts";
 import { answersPing } from "./network.ts";
 import { acceptsConnection, probeHttp } from "./probes.ts";
-import { waitUntilClear } from "./procedure.ts";
+import { pollUntilNoProblem } from "./procedure.ts";
 
-export const isMember = ({ standing }: NodeView): boolean =>
+export const isClusterMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
 export const fetchHostStatus = async (host: SetupHost): Promise<StatusDocument> =>
@@ -24,19 +29,19 @@ export const fetchHostSnapshot = async (host: SetupHost): Promise<Snapshot> =>
  * Waits until the nodes have joined and have quorum, and warns of each resource that a node would
  * fail to start.
  */
-export async function awaitNodes(
+export async function awaitNodesJoined(
   names: readonly string[],
   observe: () => Promise<Snapshot>,
   timeout: Millis,
   world: World,
 ): Promise<void> {
   world.print(`Waiting for ${names.join(", ")} to join`);
-  await waitUntilClear(
+  await pollUntilNoProblem(
     async () => {
       const { nodes: all, node: observer, quorum } = await observe();
       const nodes = all.filter(({ name }) => names.includes(name));
       const missing = nodes.filter((node) =>
-        !isMember(node) || node.sameConfig === false || node.readiness?.verified === false
+        !isClusterMember(node) || node.sameConfig === false || node.readiness?.verified === false
       );
       if (missing.length > 0 || !quorum.held) {
         const states = all.map(({ name, standing }) => `${name} is ${standing}`).join(", ");
@@ -45,7 +50,7 @@ export async function awaitNodes(
       }
       for (const { name, readiness } of nodes) {
         for (const { resource, reason } of readiness?.failed ?? []) {
-          world.complain(`Warning: ${name} would fail to start ${resource}: ${reason}`);
+          world.printError(`Warning: ${name} would fail to start ${resource}: ${reason}`);
         }
       }
       return null;
@@ -60,7 +65,7 @@ export async function awaitNodes(
  * that does not run the service, because the administrator's workstation may have no route to that
  * address.
  */
-export async function awaitService(
+export async function awaitServiceResponding(
   vip: string,
   resources: readonly ResourceConfig[],
   hosts: readonly SetupHost[],
@@ -69,7 +74,7 @@ export async function awaitService(
 ): Promise<void> {
   const [observer] = hosts as readonly [SetupHost];
   world.print("Waiting for the resources to start");
-  await waitUntilClear(
+  await pollUntilNoProblem(
     async () => {
       const views = (await fetchHostSnapshot(observer)).units.flatMap((unit) => unit.resources);
       const places = resources.map(({ id }) =>
@@ -108,8 +113,9 @@ async function probe(
   vip: string,
   resources: readonly ResourceConfig[],
 ): Promise<Result<string, string>> {
-  const check = resources.find(({ check }) => check && checkEndpoint(check)?.host === vip)?.check;
-  const port = check && checkEndpoint(check)?.port;
+  const check = resources.find(({ check }) => check && healthCheckEndpoint(check)?.host === vip)
+    ?.check;
+  const port = check && healthCheckEndpoint(check)?.port;
   if (check === undefined || port === undefined) {
     return await answersPing(client, vip)
       ? ok(`${vip} answers a ping`)
@@ -123,6 +129,6 @@ async function probe(
       : refuse(`cannot connect to ${vip} port ${port}`);
   }
   return http.passed
-    ? ok(`${checkName(check)} returns ${http.result} to a request`)
-    : refuse(`gets ${http.result} from ${checkName(check)}`);
+    ? ok(`${healthCheckName(check)} returns ${http.result} to a request`)
+    : refuse(`gets ${http.result} from ${healthCheckName(check)}`);
 }

@@ -2,7 +2,7 @@
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 
 /** True if `remaining` keep quorum after the other nodes have shut down cleanly. */
-export function haveQuorum(
+export function wouldKeepQuorum(
   remaining: readonly NodeView[],
   { nodes, quorum, arbiter }: Snapshot,
 ): boolean {

@@ -4,21 +4,21 @@
  */
 import { assert } from "../../base/mod.ts";
 import type { SchemaField, TableSchema } from "../schema/decode.ts";
-import { type ModelName, modelName } from "../schema/model_names.ts";
+import { type ConfigFieldName, configFieldNameOf } from "../schema/model_names.ts";
 
 /**
  * The type of a parsed table (a draft) that is known to have no errors. The parser stores
  * `undefined` for an invalid value, so this type excludes `undefined` at every depth.
  */
-export type Accepted<Draft> = Draft extends readonly (infer Item)[]
-  ? readonly Accepted<Exclude<Item, undefined>>[]
+export type ErrorFree<Draft> = Draft extends readonly (infer Item)[]
+  ? readonly ErrorFree<Exclude<Item, undefined>>[]
   : Draft extends object
-    ? { readonly [Key in keyof Draft]: Accepted<Exclude<Draft[Key], undefined>> }
+    ? { readonly [Key in keyof Draft]: ErrorFree<Exclude<Draft[Key], undefined>> }
   : Draft;
 
-export function assertAccepted<Draft>(draft: Draft): Accepted<Draft> {
+export function assertErrorFree<Draft>(draft: Draft): ErrorFree<Draft> {
   assert(!hasInvalidValue(draft), "a file without errors has nothing that was refused");
-  return draft as Accepted<Draft>;
+  return draft as ErrorFree<Draft>;
 }
 
 /**
@@ -29,26 +29,29 @@ export const hasInvalidValue = (draft: unknown): boolean =>
   draft === undefined ||
   (typeof draft === "object" && draft !== null && Object.values(draft).some(hasInvalidValue));
 
-type ValueOf<F> = F extends SchemaField<infer Value> ? Accepted<Value> : never;
+type ValueOf<F> = F extends SchemaField<infer Value> ? ErrorFree<Value> : never;
 type Table<S extends TableSchema> = { readonly [Key in keyof S]: ValueOf<S[Key]> };
 type Built<S extends TableSchema> = {
-  readonly [Key in keyof S as ModelName<Key>]: ValueOf<S[Key]>;
+  readonly [Key in keyof S as ConfigFieldName<Key>]: ValueOf<S[Key]>;
 };
 type SetIn<S extends TableSchema> = {
-  readonly [Key in keyof S as ModelName<Key>]?: Exclude<ValueOf<S[Key]>, null>;
+  readonly [Key in keyof S as ConfigFieldName<Key>]?: Exclude<ValueOf<S[Key]>, null>;
 };
 
 /**
  * Copies the keys of `schema` from a parsed table, and renames each to its field name in
  * `ClusterConfig`.
  */
-export const toModel = <S extends TableSchema>(schema: S, draft: Table<S>): Built<S> =>
+export const toConfigFields = <S extends TableSchema>(schema: S, draft: Table<S>): Built<S> =>
   Object.fromEntries(
-    Object.keys(schema).map((key) => [modelName(key), draft[key as keyof S]]),
+    Object.keys(schema).map((key) => [configFieldNameOf(key), draft[key as keyof S]]),
   ) as Built<S>;
 
-/** Like `toModel`, but omits the keys that are unset (null). */
-export const toModelOmittingUnset = <S extends TableSchema>(schema: S, draft: Table<S>): SetIn<S> =>
+/** Like `toConfigFields`, but omits the keys that are unset (null). */
+export const toConfigFieldsOmittingUnset = <S extends TableSchema>(
+  schema: S,
+  draft: Table<S>,
+): SetIn<S> =>
   Object.fromEntries(
-    Object.entries(toModel(schema, draft)).filter(([, value]) => value !== null),
+    Object.entries(toConfigFields(schema, draft)).filter(([, value]) => value !== null),
   ) as SetIn<S>;

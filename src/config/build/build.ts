@@ -7,20 +7,34 @@ import {
   resourceId,
   unitName,
 } from "../../model/mod.ts";
-import { type Accepted, assertAccepted, toModel, toModelOmittingUnset } from "./accepted.ts";
+import {
+  assertErrorFree,
+  type ErrorFree,
+  toConfigFields,
+  toConfigFieldsOmittingUnset,
+} from "./accepted.ts";
 import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
-import { buildArbiter, buildHeartbeat, buildPing, runProgramName } from "./integrations.ts";
+import {
+  buildArbiter,
+  buildHeartbeatCompat,
+  buildPing,
+  supervisedProgramName,
+} from "./integrations.ts";
 import { buildResource } from "./resource.ts";
 import type { Constraints, ConstraintWithPath } from "./constraints.ts";
-import type { NameDirectory } from "./directory.ts";
-import { CLONE_META, FAILURE_KEYS, META } from "../schema/resource_schema.ts";
+import type { ConfigNameIndex } from "./directory.ts";
+import {
+  CLONE_META_SCHEMA,
+  FAILURE_HANDLING_SCHEMA,
+  META_ATTRIBUTES_SCHEMA,
+} from "../schema/resource_schema.ts";
 import { DEFAULT_MULTICAST_GROUP } from "../schema/link_values.ts";
 import {
-  CLUSTER,
-  CLUSTER_OPTIONS,
+  CLUSTER_OPTIONS_SCHEMA,
+  CLUSTER_SCHEMA,
   type ConfigDraft,
   type LinkDraft,
-  NODE,
+  NODE_SCHEMA,
 } from "../schema/cluster_schema.ts";
 import { heartbeatTimesOf } from "./times.ts";
 
@@ -30,41 +44,51 @@ import { heartbeatTimesOf } from "./times.ts";
  */
 export function buildConfig(
   draft: ConfigDraft,
-  directory: NameDirectory,
+  directory: ConfigNameIndex,
   constraints: Constraints,
 ): ClusterConfig {
-  const { cluster, defaults, log, status, ...file } = assertAccepted(draft);
-  const times = assertAccepted(heartbeatTimesOf(cluster));
-  const nodes = file.node.map((node) => ({ ...toModel(NODE, node), name: nodeName(node.name) }));
+  const { cluster, defaults, log, status, ...file } = assertErrorFree(draft);
+  const times = assertErrorFree(heartbeatTimesOf(cluster));
+  const nodes = file.node.map((node) => ({
+    ...toConfigFields(NODE_SCHEMA, node),
+    name: nodeName(node.name),
+  }));
   const arbiter = buildArbiter(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
   const fencing = buildFencing(file.fencing, file.fence, nodes, {
     priorityDelay: defaultPriorityDelay(voters, times),
   });
   return {
-    ...toModel(CLUSTER, cluster),
+    ...toConfigFields(CLUSTER_SCHEMA, cluster),
     ...times,
     waitForAll: cluster.wait_for_all ?? defaultWaitForAll(fencing, voters),
-    options: toModel(CLUSTER_OPTIONS, cluster),
+    options: toConfigFields(CLUSTER_OPTIONS_SCHEMA, cluster),
     nodes,
     links: file.link.map((link) => buildLink(link, file, cluster.udpport)),
     groups: file.group.map((group) => ({
       name: unitName(group.name),
       prefer: group.prefer.map(nodeName),
       members: group.members.map(resourceId),
-      meta: toModelOmittingUnset({ ...FAILURE_KEYS, ...META }, group),
+      meta: toConfigFieldsOmittingUnset(
+        { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA },
+        group,
+      ),
     })),
-    resources: assertAccepted(directory.resources).map((each) =>
+    resources: assertErrorFree(directory.resources).map((each) =>
       buildResource(each, defaults, directory)
     ),
     clones: file.clone.map((clone) => ({
       name: unitName(clone.name),
       of: resourceId(clone.of),
       prefer: clone.prefer.map(nodeName),
-      meta: toModelOmittingUnset({ ...FAILURE_KEYS, ...META, ...CLONE_META }, clone),
+      meta: toConfigFieldsOmittingUnset({
+        ...FAILURE_HANDLING_SCHEMA,
+        ...META_ATTRIBUTES_SCHEMA,
+        ...CLONE_META_SCHEMA,
+      }, clone),
     })),
     ...withoutPaths(constraints),
-    defaults: toModelOmittingUnset(META, defaults),
+    defaults: toConfigFieldsOmittingUnset(META_ATTRIBUTES_SCHEMA, defaults),
     fencing,
     watchdog: buildWatchdog(file.watchdog, times.deadtime),
     arbiter,
@@ -74,8 +98,8 @@ export function buildConfig(
       ...rest,
       appendState,
     })),
-    runs: file.run.map((run) => ({ ...run, name: runProgramName(run) })),
-    heartbeat: buildHeartbeat(file.compat),
+    runs: file.run.map((run) => ({ ...run, name: supervisedProgramName(run) })),
+    heartbeat: buildHeartbeatCompat(file.compat),
     log: {
       ...log.file === null ? {} : { file: log.file },
       ...log.facility === null ? {} : { facility: log.facility },
@@ -95,8 +119,8 @@ export function buildConfig(
 const DEFAULT_BAUD = 19200;
 
 function buildLink(
-  link: Accepted<LinkDraft>,
-  { link: links, node: nodes }: Pick<Accepted<ConfigDraft>, "link" | "node">,
+  link: ErrorFree<LinkDraft>,
+  { link: links, node: nodes }: Pick<ErrorFree<ConfigDraft>, "link" | "node">,
   udpport: number,
 ): LinkConfig {
   const { kind, addresses, device } = link;
@@ -108,7 +132,7 @@ function buildLink(
     return { kind, name, devices, baud: link.baud ?? DEFAULT_BAUD };
   }
   const port = link.port ?? udpport;
-  const defaultInterface = (each: Accepted<LinkDraft>): string =>
+  const defaultInterface = (each: ErrorFree<LinkDraft>): string =>
     each.interface ?? nodes.map(({ name }) => each.interfaces?.[name])[0] ?? "";
   const name = defaultInterface(link);
   const alike = links.filter((other) => other.kind === kind && defaultInterface(other) === name);

@@ -13,8 +13,8 @@ import type {
 } from "../../model/mod.ts";
 import type { ColocationDraft, LocationDraft, OrderDraft } from "../schema/constraint_schema.ts";
 import { hasInvalidValue } from "./accepted.ts";
-import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
-import type { NameDirectory } from "./directory.ts";
+import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
+import type { ConfigNameIndex } from "./directory.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
@@ -36,12 +36,16 @@ export interface Constraints {
  * Builds the constraints, and skips those whose table contains an invalid value. It does not check
  * that the resources they name exist.
  */
-export function readConstraints(draft: ConfigDraft, directory: NameDirectory): Constraints {
+export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex): Constraints {
   const names = new ConstraintNames(draft);
   const each = <Value, Constraint>(
     kind: "location" | "colocation" | "order",
     list: readonly (Value | undefined)[] | undefined,
-    read: (value: Value, directory: NameDirectory, names: ConstraintNames) => readonly Constraint[],
+    read: (
+      value: Value,
+      directory: ConfigNameIndex,
+      names: ConstraintNames,
+    ) => readonly Constraint[],
   ): readonly ConstraintWithPath<Constraint>[] =>
     (list ?? []).flatMap((value, index) =>
       value === undefined || hasInvalidValue(value)
@@ -81,7 +85,7 @@ class ConstraintNames {
 
 function readLocation(
   { name, resource, node, rule, score, score_attribute, role, discovery }: LocationDraft,
-  directory: NameDirectory,
+  directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly LocationConstraint[] {
   const where = node ? { kind: "node" as const, node, score: score ?? 0 } : rule
@@ -106,7 +110,7 @@ function readLocation(
 
 function readColocation(
   draft: ColocationDraft,
-  directory: NameDirectory,
+  directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly (ColocationConstraint | ColocationSets)[] {
   const { name, resource, with: other, sets, influence = null } = draft;
@@ -144,7 +148,7 @@ function readColocation(
 
 function readOrder(
   draft: OrderDraft,
-  directory: NameDirectory,
+  directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly (OrderConstraint | OrderSets)[] {
   const { name, first, then, sets, kind = "mandatory" } = draft;
@@ -194,13 +198,13 @@ function defaultThenAction(first: OrderedAction, isPromotable: boolean): Ordered
 }
 
 /** Returns true if the target is a tag or a template, and so refers to several resources. */
-const isTagOrTemplate = ({ name }: ConstraintTarget<string>, directory: NameDirectory): boolean =>
+const isTagOrTemplate = ({ name }: ConstraintTarget<string>, directory: ConfigNameIndex): boolean =>
   ["tag", "template"].includes(directory.kindOf(name) ?? "");
 
 const readSets = (
   id: string,
-  sets: readonly (Partial<SetDraft> | undefined)[],
-  directory: NameDirectory,
+  sets: readonly (Partial<ResourceSetDraft> | undefined)[],
+  directory: ConfigNameIndex,
 ): readonly ResourceSet[] =>
   sets.flatMap((set, index) =>
     set === undefined ? [] : [{
@@ -218,7 +222,7 @@ const readSets = (
  * Returns "FIRST-to-LAST", from the first and last resource in the sets, for use in a generated
  * constraint name.
  */
-function labelOf(sets: readonly (SetDraft | undefined)[]): string {
+function labelOf(sets: readonly (ResourceSetDraft | undefined)[]): string {
   const resources = sets.flatMap((set) => set?.resources ?? []);
   return `${resources[0] ?? "nothing"}-to-${resources.at(-1) ?? "nothing"}`;
 }

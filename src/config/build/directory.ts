@@ -6,16 +6,16 @@ import { didYouMean } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import { type MergedResource, mergeWithTemplate } from "./templates.ts";
+import { mergeWithTemplate, type ResourceWithTemplate } from "./templates.ts";
 
-export const NAMED_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
+export const RESOURCE_NAMESPACE_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
 
 /** The kinds of tables in cluster.toml whose names must all differ from each other. */
-export type NamedKind = typeof NAMED_KINDS[number];
+export type ResourceNamespaceKind = typeof RESOURCE_NAMESPACE_KINDS[number];
 
-export class NameDirectory {
+export class ConfigNameIndex {
   /** The resources in file order, each merged with its template. An invalid entry is undefined. */
-  readonly resources: readonly (MergedResource | undefined)[];
+  readonly resources: readonly (ResourceWithTemplate | undefined)[];
   /** The valid node names. */
   readonly nodes: readonly string[];
   /**
@@ -29,9 +29,9 @@ export class NameDirectory {
    */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
-  readonly #byName = new Map<string, MergedResource>();
+  readonly #byName = new Map<string, ResourceWithTemplate>();
   readonly #clones = new Map<string, CloneDraft>();
-  readonly #kinds = new Map<string, NamedKind>();
+  readonly #kinds = new Map<string, ResourceNamespaceKind>();
   readonly #paths = new Map<string, TomlPath>();
   readonly #groupOf = new Map<string, GroupDraft>();
   readonly #cloneOf = new Map<string, CloneDraft>();
@@ -45,12 +45,12 @@ export class NameDirectory {
     this.nodes = namesIn(draft.node);
     this.knowsAllNodes = this.nodes.length === draft.node?.length;
     this.#witnesses = new Set(namesIn(draft.node?.filter((each) => each?.witness === true)));
-    const named = NAMED_KINDS.map((kind) => [kind, namesIn(draft[kind])] as const);
+    const named = RESOURCE_NAMESPACE_KINDS.map((kind) => [kind, namesIn(draft[kind])] as const);
     this.knowsAllNames = named.every(([kind, names]) => names.length === draft[kind]?.length);
     for (const [kind, names] of named) {
       for (const name of names) if (!this.#kinds.has(name)) this.#kinds.set(name, kind);
     }
-    for (const kind of NAMED_KINDS) {
+    for (const kind of RESOURCE_NAMESPACE_KINDS) {
       (draft[kind] ?? []).forEach((each, index) => {
         if (each?.name !== undefined) this.#paths.set(each.name, [kind, index]);
       });
@@ -94,7 +94,7 @@ export class NameDirectory {
     return this.#witnesses.has(node);
   }
 
-  kindOf(name: string): NamedKind | null {
+  kindOf(name: string): ResourceNamespaceKind | null {
     return this.#kinds.get(name) ?? null;
   }
 
@@ -112,11 +112,11 @@ export class NameDirectory {
   }
 
   /** Returns the names of all objects of the given kinds. */
-  namesOf(...kinds: readonly NamedKind[]): readonly string[] {
+  namesOf(...kinds: readonly ResourceNamespaceKind[]): readonly string[] {
     return [...this.#kinds].flatMap(([name, kind]) => kinds.includes(kind) ? [name] : []);
   }
 
-  resource(name: string): MergedResource | undefined {
+  resource(name: string): ResourceWithTemplate | undefined {
     return this.#byName.get(name);
   }
 

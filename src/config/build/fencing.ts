@@ -11,16 +11,16 @@ import {
   type Millis,
   type NodeName,
   nodeName,
-  usesReservations,
+  usesScsiReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
-import { type Accepted, toModel } from "./accepted.ts";
+import { type ErrorFree, toConfigFields } from "./accepted.ts";
 import {
-  FENCE,
-  type FenceDraft,
-  FENCING,
+  FENCE_DEVICE_SCHEMA,
+  type FenceDeviceDraft,
+  FENCING_SCHEMA,
   type FencingDraft,
-  WATCHDOG,
+  WATCHDOG_SCHEMA,
   type WatchdogDraft,
 } from "../schema/fence_schema.ts";
 import type { HeartbeatTimes } from "./times.ts";
@@ -32,12 +32,12 @@ type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
  * keys.
  */
 export function buildFencing(
-  draft: Accepted<FencingDraft>,
-  devices: readonly Accepted<FenceDraft>[],
+  draft: ErrorFree<FencingDraft>,
+  devices: readonly ErrorFree<FenceDeviceDraft>[],
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
-  const { timeout, ...settings } = toModel(FENCING, draft);
+  const { timeout, ...settings } = toConfigFields(FENCING_SCHEMA, draft);
   return {
     ...settings,
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
@@ -45,12 +45,16 @@ export function buildFencing(
   };
 }
 
-function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): FenceDeviceConfig {
-  const unfencing = draft.unfencing ?? usesReservations(draft.agent);
+function buildDevice(
+  draft: ErrorFree<FenceDeviceDraft>,
+  all: Nodes,
+  timeout: Millis,
+): FenceDeviceConfig {
+  const unfencing = draft.unfencing ?? usesScsiReservations(draft.agent);
   // A device with unfencing controls access to shared storage. Its default nodes exclude witnesses,
   // which usually have no connection to that storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
-  const { command, ...device } = toModel(FENCE, draft);
+  const { command, ...device } = toConfigFields(FENCE_DEVICE_SCHEMA, draft);
   const targets = fenceTargetsOf(draft, nodes);
   return {
     ...device,
@@ -65,7 +69,7 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
     delay: delaysOf(draft, Object.keys(targets)),
     // By default, hb confirms a fencing with a status query, except for fence_scsi and fence_mpath,
     // which check the reservation keys themselves.
-    verify: draft.verify ?? (canVerify(draft.agent) && !usesReservations(draft.agent)),
+    verify: draft.verify ?? (canVerify(draft.agent) && !usesScsiReservations(draft.agent)),
     monitor: draft.monitor ?? defaultMonitorInterval(draft.agent),
   };
 }
@@ -75,7 +79,7 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
  * targets every node under the node's own name.
  */
 export function fenceTargetsOf(
-  { nodes: written }: Pick<FenceDraft, "nodes">,
+  { nodes: written }: Pick<FenceDeviceDraft, "nodes">,
   nodes: readonly string[],
 ): FenceDeviceConfig["targets"] {
   if (written?.kind === "plugs") return written.plugs as Readonly<Record<string, string>>;
@@ -84,7 +88,10 @@ export function fenceTargetsOf(
 }
 
 /** Returns the fencing delay of each target node, and omits nodes without a delay. */
-function delaysOf({ delay }: FenceDraft, targets: readonly string[]): FenceDeviceConfig["delay"] {
+function delaysOf(
+  { delay }: FenceDeviceDraft,
+  targets: readonly string[],
+): FenceDeviceConfig["delay"] {
   const each = typeof delay === "object"
     ? Object.entries(delay)
     : targets.map((node) => [node, delay] as const);
@@ -102,11 +109,11 @@ const defaultMonitorInterval = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
 
 export const buildWatchdog = (
-  draft: Accepted<WatchdogDraft> | null,
+  draft: ErrorFree<WatchdogDraft> | null,
   deadtime: Millis,
 ): WatchdogConfig | null =>
   draft && {
-    ...toModel(WATCHDOG, draft),
+    ...toConfigFields(WATCHDOG_SCHEMA, draft),
     timeout: draft.timeout ?? defaultWatchdogTimeout(deadtime),
   };
 
@@ -152,7 +159,7 @@ const DELAY_FRACTION_OF_DEADTIME = 0.2;
  */
 export const defaultPriorityDelay = (
   voters: Voters,
-  { keepalive, deadtime }: Accepted<HeartbeatTimes>,
+  { keepalive, deadtime }: ErrorFree<HeartbeatTimes>,
 ): Millis =>
   isFenceRacePossible(voters)
     ? Math.ceil(

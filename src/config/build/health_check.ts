@@ -1,17 +1,17 @@
 /** Builds a health check from its parsed table, and fills in the default interval and timeout. */
 import type { HealthCheck, MonitorConfig } from "../../model/mod.ts";
-import { CHECK, type CheckDraft } from "../schema/check_schema.ts";
+import { HEALTH_CHECK_SCHEMA, type HealthCheckDraft } from "../schema/check_schema.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
-import { type Accepted, toModelOmittingUnset } from "./accepted.ts";
+import { type ErrorFree, toConfigFieldsOmittingUnset } from "./accepted.ts";
 
 export function buildHealthCheck(
-  draft: Accepted<CheckDraft>,
+  draft: ErrorFree<HealthCheckDraft>,
   monitors: readonly MonitorConfig[],
 ): HealthCheck {
   const interval = draft.interval ?? monitors[0]?.interval ?? DEFAULT_MONITOR_INTERVAL;
   const headers = Object.keys(draft.headers ?? {}).length === 0 ? null : draft.headers;
   return {
-    ...toModelOmittingUnset(CHECK, { ...draft, headers }),
+    ...toConfigFieldsOmittingUnset(HEALTH_CHECK_SCHEMA, { ...draft, headers }),
     interval,
     timeout: draft.timeout ?? Math.min(5000, Math.max(1000, interval)),
     rise: draft.rise,

@@ -9,24 +9,24 @@ import {
   type PingConfig,
   pingName,
 } from "../../model/mod.ts";
-import { type Accepted, toModel } from "./accepted.ts";
+import { type ErrorFree, toConfigFields } from "./accepted.ts";
 import {
-  ARBITER,
+  ARBITER_SCHEMA,
   type ArbiterDraft,
-  COMPAT,
-  type CompatDraft,
+  HEARTBEAT_COMPAT_SCHEMA,
+  type HeartbeatCompatDraft,
   type PingDraft,
-  type RunDraft,
+  type SupervisedProgramDraft,
 } from "../schema/integration_schema.ts";
 import type { HeartbeatTimes } from "./times.ts";
 
 export const buildArbiter = (
-  draft: Accepted<ArbiterDraft> | null,
+  draft: ErrorFree<ArbiterDraft> | null,
   cluster: string,
   deadtime: Millis,
 ): ArbiterConfig | null =>
   draft && {
-    ...toModel(ARBITER, draft),
+    ...toConfigFields(ARBITER_SCHEMA, draft),
     key: draft.key ?? `/hb/${cluster}`,
     ...arbiterLeaseTimes(draft, deadtime),
   };
@@ -71,11 +71,13 @@ export function pingTimes(
 }
 
 /** Returns the name of a [[run]] program. The default is the base name of its executable. */
-export const runProgramName = ({ name, command }: RunDraft): string =>
+export const supervisedProgramName = ({ name, command }: SupervisedProgramDraft): string =>
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 
-export function buildHeartbeat(draft: Accepted<CompatDraft> | null): HeartbeatConfig | null {
+export function buildHeartbeatCompat(
+  draft: ErrorFree<HeartbeatCompatDraft> | null,
+): HeartbeatConfig | null {
   if (draft === null) return null;
-  const { heartbeat3, ...heartbeat } = toModel(COMPAT, draft);
+  const { heartbeat3, ...heartbeat } = toConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);
   return heartbeat3 ? heartbeat : null;
 }

@@ -1,7 +1,7 @@
 /** Builds a resource's recurring monitors, including those that hb adds by default. */
-import type { Millis, MonitorConfig, OnFail, TimedAction } from "../../model/mod.ts";
+import type { ActionWithTimeout, Millis, MonitorConfig, OnFail } from "../../model/mod.ts";
 import type { OperationDraft } from "../schema/resource_schema.ts";
-import { isPlainMonitor, type MergedResource } from "./templates.ts";
+import { isPlainMonitor, type ResourceWithTemplate } from "./templates.ts";
 
 /** The monitor settings from [defaults]. An invalid value is undefined. */
 export interface MonitorDefaults {
@@ -20,7 +20,7 @@ export interface MonitorDefaults {
  * - for a promotable clone, a monitor of the promoted role at 90% of the plain monitor's interval.
  */
 export function buildMonitors(
-  resource: MergedResource,
+  resource: ResourceWithTemplate,
   isPromotable: boolean,
   defaults: MonitorDefaults,
 ): readonly MonitorConfig[] {
@@ -40,7 +40,7 @@ export function buildMonitors(
 }
 
 function plainInterval(
-  { monitor }: MergedResource,
+  { monitor }: ResourceWithTemplate,
   draft: OperationDraft | undefined,
   others: readonly MonitorConfig[],
   usual: Millis,
@@ -85,7 +85,7 @@ function buildMonitor(
  * promote and to monitors of the promoted role.
  */
 export function allowsOnFail(
-  action: TimedAction,
+  action: ActionWithTimeout,
   role: MonitorConfig["role"],
   onFail: OnFail | null | undefined,
 ): boolean {

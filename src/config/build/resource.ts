@@ -3,25 +3,25 @@
  * inherits from its group, its clone and [defaults].
  */
 import {
+  ACTIONS_WITH_TIMEOUT,
+  type ActionWithTimeout,
   type Millis,
   nodeName,
   type OnFail,
   type ResourceConfig,
   resourceId,
-  TIMED_ACTIONS,
-  type TimedAction,
 } from "../../model/mod.ts";
-import type { NameDirectory } from "./directory.ts";
-import { type Accepted, toModelOmittingUnset } from "./accepted.ts";
+import type { ConfigNameIndex } from "./directory.ts";
+import { type ErrorFree, toConfigFieldsOmittingUnset } from "./accepted.ts";
 import { buildHealthCheck } from "./health_check.ts";
 import { allowsOnFail, buildMonitors } from "./monitors.ts";
-import { type DefaultsDraft, META } from "../schema/resource_schema.ts";
-import type { MergedResource } from "./templates.ts";
+import { type DefaultsDraft, META_ATTRIBUTES_SCHEMA } from "../schema/resource_schema.ts";
+import type { ResourceWithTemplate } from "./templates.ts";
 
 export function buildResource(
-  resource: Accepted<MergedResource>,
-  defaults: Accepted<DefaultsDraft>,
-  directory: NameDirectory,
+  resource: ErrorFree<ResourceWithTemplate>,
+  defaults: ErrorFree<DefaultsDraft>,
+  directory: ConfigNameIndex,
 ): ResourceConfig {
   const { name, agent, params, utilization, prefer } = resource;
   const group = directory.groupOf(name);
@@ -42,7 +42,7 @@ export function buildResource(
     monitors,
     timeouts: buildTimeouts(resource, defaults, applicable),
     onFail: buildOnFail(resource, defaults, applicable),
-    meta: toModelOmittingUnset(META, resource),
+    meta: toConfigFieldsOmittingUnset(META_ATTRIBUTES_SCHEMA, resource),
     utilization,
     migrationThreshold: inherited("migration_threshold") ?? 0,
     failureTimeout: inherited("failure_timeout") ?? 0,
@@ -60,11 +60,11 @@ export function buildResource(
  * with depth 0 and no role.
  */
 function buildTimeouts(
-  resource: MergedResource,
+  resource: ResourceWithTemplate,
   defaults: DefaultsDraft,
-  applicable: ReadonlySet<TimedAction>,
+  applicable: ReadonlySet<ActionWithTimeout>,
 ): ResourceConfig["timeouts"] {
-  const usual = defaults.timeouts as Readonly<Partial<Record<TimedAction, Millis | null>>>;
+  const usual = defaults.timeouts as Readonly<Partial<Record<ActionWithTimeout, Millis | null>>>;
   return mapActions((action) =>
     plainOperation(resource, action, applicable)?.timeout ??
       (applicable.has(action) ? usual[action] ?? defaults.operation?.timeout : null)
@@ -72,9 +72,9 @@ function buildTimeouts(
 }
 
 const buildOnFail = (
-  resource: MergedResource,
+  resource: ResourceWithTemplate,
   { operation: usual }: DefaultsDraft,
-  applicable: ReadonlySet<TimedAction>,
+  applicable: ReadonlySet<ActionWithTimeout>,
 ): ResourceConfig["onFail"] =>
   mapActions<OnFail>((action) =>
     plainOperation(resource, action, applicable)?.on_fail ??
@@ -86,15 +86,15 @@ const buildOnFail = (
  * clone. [defaults] and templates may contain settings for actions that do not apply.
  */
 function applicableActions(
-  resource: MergedResource,
+  resource: ResourceWithTemplate,
   defaults: DefaultsDraft,
-  directory: NameDirectory,
-): ReadonlySet<TimedAction> {
+  directory: ConfigNameIndex,
+): ReadonlySet<ActionWithTimeout> {
   const name = resource.name ?? "";
   const [group, clone] = [directory.groupOf(name), directory.enclosingClone(name)];
   const migrates = resource.allow_migrate ?? group?.allow_migrate ?? clone?.allow_migrate ??
     defaults.allow_migrate;
-  return new Set(TIMED_ACTIONS.filter((action) => {
+  return new Set(ACTIONS_WITH_TIMEOUT.filter((action) => {
     switch (action) {
       case "promote":
       case "demote":
@@ -114,9 +114,9 @@ function applicableActions(
 }
 
 function plainOperation(
-  { operation }: MergedResource,
-  action: TimedAction,
-  applicable: ReadonlySet<TimedAction>,
+  { operation }: ResourceWithTemplate,
+  action: ActionWithTimeout,
+  applicable: ReadonlySet<ActionWithTimeout>,
 ) {
   // A shared template may define promote and demote for a resource that is not promotable.
   if ((action === "promote" || action === "demote") && !applicable.has(action)) return undefined;
@@ -125,9 +125,9 @@ function plainOperation(
 
 /** Maps each action to the value that `read` returns for it, and omits actions without a value. */
 const mapActions = <Value>(
-  read: (action: TimedAction) => Value | null | undefined,
-): Readonly<Partial<Record<TimedAction, Value>>> =>
-  Object.fromEntries(TIMED_ACTIONS.flatMap((action) => {
+  read: (action: ActionWithTimeout) => Value | null | undefined,
+): Readonly<Partial<Record<ActionWithTimeout, Value>>> =>
+  Object.fromEntries(ACTIONS_WITH_TIMEOUT.flatMap((action) => {
     const value = read(action);
     return value === null || value === undefined ? [] : [[action, value]];
   }));

@@ -6,7 +6,7 @@ import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/res
  * A parsed [[resource]] table, merged with its template. Null marks a key that neither sets, and
  * that may be inherited from the group, the clone or [defaults].
  */
-export interface MergedResource extends Omit<ResourceDraft, "agent"> {
+export interface ResourceWithTemplate extends Omit<ResourceDraft, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
@@ -17,7 +17,7 @@ export interface MergedResource extends Omit<ResourceDraft, "agent"> {
 export function mergeWithTemplate(
   resource: ResourceDraft,
   templates: readonly (TemplateDraft | undefined)[],
-): MergedResource {
+): ResourceWithTemplate {
   const { template: name } = resource;
   const template = name ? templates.find((known) => known?.name === name) : undefined;
   if (template === undefined) return { ...resource, agent: resource.agent ?? undefined };

@@ -1,14 +1,16 @@
-/** The health checks that a configuration change adds, or changes so that they could begin to fail. */
+/**
+ * The health checks that a configuration change adds, or changes so that they could begin to fail.
+ */
 import {
-  checkEndpoint,
   type ClusterConfig,
   type HealthCheck,
+  healthCheckEndpoint,
   type ResourceId,
 } from "../../model/mod.ts";
 import { resourceAddressesOf } from "../check/addresses.ts";
-import { differingKeys, redefinedKeys } from "./difference.ts";
+import { changedDefinitionKeys, differingKeys } from "./difference.ts";
 
-export interface ChangedCheck {
+export interface ChangedHealthCheck {
   readonly resource: ResourceId;
   readonly check: HealthCheck;
   /**
@@ -18,14 +20,14 @@ export interface ChangedCheck {
   readonly altersService: boolean;
 }
 
-export function changedChecks(
+export function changedHealthChecks(
   before: ClusterConfig,
   after: ClusterConfig,
-): readonly ChangedCheck[] {
+): readonly ChangedHealthCheck[] {
   const previous = new Map(before.resources.map((resource) => [resource.id, resource]));
   const altered = new Set(after.resources.flatMap((resource) => {
     const old = previous.get(resource.id);
-    return old === undefined || redefinedKeys(old, resource).length > 0 ? resource.id : [];
+    return old === undefined || changedDefinitionKeys(old, resource).length > 0 ? resource.id : [];
   }));
   // If a group member restarts, all later members of the group restart too.
   for (const { members } of after.groups) {
@@ -35,7 +37,8 @@ export function changedChecks(
   const newAddresses = virtualIpsOf(after).difference(virtualIpsOf(before));
   return after.resources.flatMap(({ id, check }) => {
     if (check === undefined || isEquivalent(previous.get(id)?.check, check)) return [];
-    const altersService = altered.has(id) || newAddresses.has(checkEndpoint(check)?.host ?? "");
+    const altersService = altered.has(id) ||
+      newAddresses.has(healthCheckEndpoint(check)?.host ?? "");
     return [{ resource: id, check, altersService }];
   });
 }

@@ -3,32 +3,35 @@
  * new clone, or back to the resource or group.
  */
 import { ok } from "../../base/mod.ts";
-import { isTable, itemsOf } from "../toml/document.ts";
-import { inSequence, setValue, unsetValue } from "../toml/edits.ts";
+import { arrayItemsOf, isTable } from "../toml/document.ts";
+import { composeEdits, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
-  addObject,
-  childrenOf,
+  addConfigObject,
+  childNamesOf,
   type ConfigObject,
-  findObject,
+  findConfigObject,
   isConstraint,
   listConfigObjects,
 } from "./objects.ts";
-import { dissolveContainer } from "./remove_object.ts";
+import { dissolveGroupOrClone } from "./remove_object.ts";
 
 export const addClone = (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
-  const child = findObject(listConfigObjects(text), of, ["resource", "group"]);
+  const child = findConfigObject(listConfigObjects(text), of, ["resource", "group"]);
   if (!child.ok) return child;
-  return inSequence([addObject("clone", { name, of, ...settings }), moveToClone(name)])(text);
+  return composeEdits([
+    addConfigObject("clone", { name, of, ...settings }),
+    moveConstraintsAndPreferToClone(name),
+  ])(text);
 };
 
 /** Moves the constraints and the preferred nodes of a clone's resource or group to the clone. */
-export const moveToClone = (name: string): ConfigEdit =>
+export const moveConstraintsAndPreferToClone = (name: string): ConfigEdit =>
   withClone(name, (clone, child, objects) =>
-    inSequence([
+    composeEdits([
       movePrefer(child, clone),
-      redirect(objects, [child.name, ...childrenOf(child)], clone.name),
+      redirect(objects, [child.name, ...childNamesOf(child)], clone.name),
     ]));
 
 /**
@@ -43,15 +46,15 @@ export const removeClone = (name: string, constraints: "move" | "remove" = "move
     const moved = objects.filter(({ table }) =>
       constraints === "move" && !needsPromotion(table, clone.name)
     );
-    const names = [child.name, ...childrenOf(child)];
+    const names = [child.name, ...childNamesOf(child)];
     const resources = objects.filter((each) =>
       each.kind === "resource" && names.includes(each.name)
     );
-    return inSequence([
+    return composeEdits([
       ...resources.map(removeRoleOperations),
       movePrefer(clone, child),
       redirect(moved, [clone.name], child.name),
-      dissolveContainer(clone.name),
+      dissolveGroupOrClone(clone.name),
     ]);
   });
 
@@ -67,23 +70,23 @@ const withClone = (
 (text) => {
   const objects = listConfigObjects(text);
   const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
-  const clone = findObject(objects, cloneName, ["clone"]);
+  const clone = findConfigObject(objects, cloneName, ["clone"]);
   if (!clone.ok) return clone;
-  const child = findObject(objects, String(clone.value.table.of), ["resource", "group"]);
+  const child = findConfigObject(objects, String(clone.value.table.of), ["resource", "group"]);
   return child.ok ? edit(clone.value, child.value, objects)(text) : child;
 };
 
 const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject): ConfigEdit =>
   prefer === undefined
     ? ok
-    : inSequence([setValue([...to.path, "prefer"], prefer), unsetValue([...path, "prefer"])]);
+    : composeEdits([setValue([...to.path, "prefer"], prefer), unsetValue([...path, "prefer"])]);
 
 /**
  * Removes a resource's promote, demote and role-specific operations. The monitor of the unpromoted
  * role is kept without its role if the resource has no ordinary monitor.
  */
 function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
-  const operations = itemsOf(table.operation).filter(isTable);
+  const operations = arrayItemsOf(table.operation).filter(isTable);
   const hasBasicMonitor = (table.monitor ?? "off") !== "off" ||
     operations.some(({ name, depth, role }) => name === "monitor" && !depth && role === undefined);
   const kept = operations.flatMap(({ role, ...rest }) => {
@@ -146,7 +149,7 @@ const redirect = (
   names: readonly string[],
   target: string,
 ): ConfigEdit =>
-  inSequence(
+  composeEdits(
     objects.filter(isConstraint).map(({ path, table }) => {
       const changed = withTarget(table, names, target);
       return JSON.stringify(changed) === JSON.stringify(table) ? ok : setValue(path, changed);

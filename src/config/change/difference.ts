@@ -9,13 +9,13 @@ import {
   formatMillis,
   incompatibleLinks,
   type NodeName,
-  QUORUM_KEYS,
+  QUORUM_CONFIG_KEYS,
   quorumDigestInput,
   type ResourceConfig,
   type ResourceId,
 } from "../../model/mod.ts";
 import { type Guarantee, guaranteesOf } from "../guarantees/guarantees.ts";
-import { fileKey } from "../schema/model_names.ts";
+import { tomlKeyOfField } from "../schema/model_names.ts";
 
 export interface ConfigDifference {
   /** The reason why a running cluster cannot apply the new configuration, or null if it can. */
@@ -44,7 +44,7 @@ export function diffConfigs(before: ClusterConfig, after: ClusterConfig): Config
     atOnce: atOnce(before, after),
     redefined: new Set(
       commonResources(before, after).flatMap(([was, now]) =>
-        redefinedKeys(was, now).length > 0 ? was.id : []
+        changedDefinitionKeys(was, now).length > 0 ? was.id : []
       ),
     ),
     weaker: weaker(before, after),
@@ -69,14 +69,14 @@ export function liveChangeProblem(before: ClusterConfig, after: ClusterConfig): 
 /** Returns the keys of the quorum configuration that change, by their names in cluster.toml. */
 export function changedQuorumKeys(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const [one, other] = [quorumDigestInput(before), quorumDigestInput(after)];
-  return QUORUM_KEYS.filter((key) => !same(one[key], other[key])).map(fileKey);
+  return QUORUM_CONFIG_KEYS.filter((key) => !same(one[key], other[key])).map(tomlKeyOfField);
 }
 
 const namesOf = ({ nodes }: ClusterConfig): readonly NodeName[] => nodes.map(({ name }) => name);
 
 function together(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const [one, other] = [quorumDigestInput(before), quorumDigestInput(after)];
-  return QUORUM_KEYS.flatMap((key): readonly string[] => {
+  return QUORUM_CONFIG_KEYS.flatMap((key): readonly string[] => {
     switch (key) {
       case "nodes":
         return nodeLines(before, after);
@@ -116,7 +116,7 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
  */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
-    !QUORUM_KEYS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
+    !QUORUM_CONFIG_KEYS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
   );
   return [
     ...others.flatMap((key) => valueLines(key, before[key], after[key])),
@@ -138,7 +138,7 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
     ...namedLines("resource", resourceNames(before), resourceNames(after)),
     ...commonResources(before, after).flatMap(([was, resource]) => {
       const keys = [
-        ...redefinedKeys(was, resource),
+        ...changedDefinitionKeys(was, resource),
         ...differingKeys(was, resource, ["agent", "params"]),
       ];
       return keys.length === 0 ? [] : [`resource ${resource.id}: ${keys.join(", ")}`];
@@ -201,7 +201,8 @@ const TABLES: Readonly<Record<string, string>> = {
 
 function valueLines(key: string, one: unknown, other: unknown): readonly string[] {
   if (same(one, other) || key === "resources") return [];
-  const label = TABLES[key] ?? (isObject(one ?? other) ? `[${fileKey(key)}]` : fileKey(key));
+  const label = TABLES[key] ??
+    (isObject(one ?? other) ? `[${tomlKeyOfField(key)}]` : tomlKeyOfField(key));
   if (Array.isArray(other)) return [label];
   if (isObject(one) && isObject(other)) {
     const keys = differingKeys(one, other, ["devices"]);
@@ -272,7 +273,7 @@ export function differingKeys(
   );
   return [...new Set([...before!.keys(), ...after!.keys()])]
     .filter((key) => !but.includes(key) && !same(before!.get(key), after!.get(key)))
-    .map(fileKey);
+    .map(tomlKeyOfField);
 }
 
 const same = (one: unknown, other: unknown): boolean =>
@@ -293,7 +294,10 @@ const commonResources = (
  * Returns which of `agent` and `params` differ, ignoring the order of parameters.
  * `ConfigDigests.ofResource` covers the same keys.
  */
-export const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
+export const changedDefinitionKeys = (
+  one: ResourceConfig,
+  other: ResourceConfig,
+): readonly string[] => [
   ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
   ...differingKeys(one.params, other.params, []).length === 0 ? [] : ["params"],
 ];

@@ -14,10 +14,10 @@ import {
   type ClusterConfig,
   type ClusterKey,
   type ClusterKeys,
+  DEFAULT_FENCING_CONFIG,
   DEFAULT_OPTIONS,
   DIGEST_SEPARATOR,
   formatAgentRef,
-  NO_FENCING,
   quorumDigestInput,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -62,7 +62,7 @@ export class ConfigDigests {
       return this.#digest({
         ...Object.fromEntries(shared),
         options: unlessUsual(config.options, DEFAULT_OPTIONS),
-        fencing: unlessUsual(config.fencing, NO_FENCING),
+        fencing: unlessUsual(config.fencing, DEFAULT_FENCING_CONFIG),
         // Omit `retryFailed` if it has its default value, so that the digest equals that of older
         // hb versions, which lack this setting.
         retryFailed: config.retryFailed ? undefined : false,
@@ -106,7 +106,7 @@ export function digestOfQuorumConfig(config: ClusterConfig): string {
  * HMAC, so a key rotation does not change it. Because it would allow password guessing, it must
  * stay in the node's saved state, which only root can read.
  */
-export const digestOfDefinition = (resource: ResourceConfig): string =>
+export const digestOfResourceDefinition = (resource: ResourceConfig): string =>
   getOrInsertComputed(DEFINITION_DIGEST_CACHE, resource, ({ agent, params, check }) => {
     const text = canonical({ agent: formatAgentRef(agent), params, check });
     return createHash("sha256").update(text).digest("hex").slice(0, 16);

@@ -1,9 +1,9 @@
 /** Changes the members of a group in cluster.toml. */
 import { refuse } from "../../base/mod.ts";
-import { inSequence, removeItems, setValue } from "../toml/edits.ts";
+import { composeEdits, removeItems, setValue } from "../toml/edits.ts";
 import type { ConfigEdit } from "./config_edit.ts";
-import { addObject, childrenOf, findObject, listConfigObjects } from "./objects.ts";
-import { dissolveContainer } from "./remove_object.ts";
+import { addConfigObject, childNamesOf, findConfigObject, listConfigObjects } from "./objects.ts";
+import { dissolveGroupOrClone } from "./remove_object.ts";
 
 /**
  * The existing member before or after which new members are inserted. The default is the end of the
@@ -22,13 +22,13 @@ export const addToGroup =
   (group: string, members: readonly string[], { before, after }: Position = {}): ConfigEdit =>
   (text) => {
     const objects = listConfigObjects(text);
-    const unknown = members.map((name) => findObject(objects, name, ["resource"])).find((found) =>
-      !found.ok
-    );
+    const unknown = members.map((name) => findConfigObject(objects, name, ["resource"])).find((
+      found,
+    ) => !found.ok);
     if (unknown !== undefined) return unknown;
     const groups = objects.filter(({ kind }) => kind === "group");
     const target = groups.find(({ name }) => name === group);
-    const others = (target ? childrenOf(target) : []).filter((name) => !members.includes(name));
+    const others = (target ? childNamesOf(target) : []).filter((name) => !members.includes(name));
     const neighbour = before ?? after;
     if (neighbour !== undefined && !others.includes(neighbour)) {
       return refuse(`${neighbour} is not another member of group ${group}`);
@@ -36,14 +36,14 @@ export const addToGroup =
     const index = neighbour === undefined
       ? others.length
       : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
-    return inSequence([
+    return composeEdits([
       ...groups.filter((each) => each !== target).flatMap((each) => {
-        const leaving = childrenOf(each).filter((name) => members.includes(name));
+        const leaving = childNamesOf(each).filter((name) => members.includes(name));
         return leaving.length === 0 ? [] : [removeFromGroup(each.name, leaving)];
       }),
-      ...target === undefined ? [addObject("group", { name: group, members })] : [
+      ...target === undefined ? [addConfigObject("group", { name: group, members })] : [
         // Remove the moved members first, so that the other members keep their comments.
-        ...childrenOf(target).join() === others.toSpliced(index, 0, ...members).join()
+        ...childNamesOf(target).join() === others.toSpliced(index, 0, ...members).join()
           ? []
           : [dropMembers(group, members)],
         setValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
@@ -60,11 +60,11 @@ const dropMembers = (group: string, members: readonly string[]): ConfigEdit =>
  */
 export const removeFromGroup =
   (group: string, members: readonly string[]): ConfigEdit => (text) => {
-    const found = findObject(listConfigObjects(text), group, ["group"]);
+    const found = findConfigObject(listConfigObjects(text), group, ["group"]);
     if (!found.ok) return found;
-    const present = childrenOf(found.value);
+    const present = childNamesOf(found.value);
     const stranger = members.find((name) => !present.includes(name));
     if (stranger !== undefined) return refuse(`${stranger} is not a member of group ${group}`);
     const isEmptied = present.every((name) => members.includes(name));
-    return (isEmptied ? dissolveContainer(group) : dropMembers(group, members))(text);
+    return (isEmptied ? dissolveGroupOrClone(group) : dropMembers(group, members))(text);
   };

@@ -1,14 +1,14 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
 import { getOwn, ok, refuse } from "../../base/mod.ts";
-import { nodeInterfaces } from "../schema/vip_params.ts";
-import { isTable, itemsOf, readTables, readTomlValue } from "../toml/document.ts";
-import { inSequence, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import { parseNodeInterfaces } from "../schema/vip_params.ts";
+import { arrayItemsOf, isTable, readTables, readTomlValue } from "../toml/document.ts";
+import { composeEdits, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 /** A node's interface and address on one heartbeat link. */
-export interface LinkEnd {
+export interface NodeLinkAddress {
   readonly interface: string;
   readonly address: string;
 }
@@ -20,7 +20,7 @@ export interface LinkEnd {
 const editTables =
   (kind: string, edit: (table: TomlTable, path: readonly [string, number]) => ConfigEdit) =>
   (text: string): ReturnType<ConfigEdit> =>
-    inSequence(readTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse())(
+    composeEdits(readTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse())(
       text,
     );
 
@@ -32,8 +32,9 @@ const nodeNames = (text: string): readonly string[] =>
  * @param ends the new node's interface and address on each link; null for a serial link.
  */
 export const addNode =
-  (name: string, witness: boolean, ends: readonly (LinkEnd | null)[]): ConfigEdit => (text) =>
-    inSequence([
+  (name: string, witness: boolean, ends: readonly (NodeLinkAddress | null)[]): ConfigEdit =>
+  (text) =>
+    composeEdits([
       insertItem(["node"], witness ? { name, witness } : { name }),
       // If a fence device's `from` list allows every node except the device's own target, add the
       // new node to that list.
@@ -49,13 +50,13 @@ export const addNode =
           // A serial link's `device` key is valid only in a two-node cluster, so replace it with a
           // `devices` table that names the existing nodes.
           const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
-          return inSequence([
+          return composeEdits([
             setValue([...path, "devices"], devices),
             unsetValue([...path, "device"]),
           ]);
         }
         const end = ends[path[1]];
-        return !end ? ok : inSequence([
+        return !end ? ok : composeEdits([
           kind === "ucast" ? setValue([...path, "addresses", name], end.address) : ok,
           usual === end.interface ? ok : setValue([...path, "interfaces", name], end.interface),
         ]);
@@ -66,7 +67,7 @@ export const addNode =
  * Returns an unused name for a manual fence device for a new node. Returns null if none is needed,
  * because an existing device targets all nodes.
  */
-export function missingFenceDevice(node: string, text: string): string | null {
+export function nameOfNeededManualFenceDevice(node: string, text: string): string | null {
   const devices = readTables(text, ["fence"]);
   if (devices.some(({ nodes }) => nodes === undefined)) return null;
   let name = `manual-${node}`;
@@ -84,12 +85,12 @@ export const addManualFencing = (name: string, node: string): ConfigEdit =>
   insertItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
 
 const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
-  isTable(value) ? Object.keys(value) : itemsOf(value);
+  isTable(value) ? Object.keys(value) : arrayItemsOf(value);
 
 export function removeNode(name: string): ConfigEdit {
   const isAlone = (value: TomlValue | undefined): boolean => namesIn(value).join() === name;
   const prune = (table: TomlTable, path: TomlPath, ...keys: readonly string[]): ConfigEdit =>
-    inSequence(
+    composeEdits(
       keys.filter((key) => namesIn(table[key]).includes(name)).map((key) => {
         if (isAlone(table[key])) return unsetValue([...path, key]);
         return isTable(table[key])
@@ -97,13 +98,13 @@ export function removeNode(name: string): ConfigEdit {
           : removeItems([...path, key], (item) => item === name);
       }),
     );
-  return inSequence([
+  return composeEdits([
     editTables(
       "link",
       (link, path) =>
         link.device !== undefined || namesIn(link.devices).includes(name)
           ? unsetValue(path)
-          : inSequence([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
+          : composeEdits([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
     ),
     editTables("location", ({ node }, path) => node === name ? unsetValue(path) : ok),
     // If the removed node is the only one in `nodes` or `from`, do not just unset that key: a table
@@ -123,7 +124,7 @@ export function removeNode(name: string): ConfigEdit {
       editTables(
         kind,
         (table, path) =>
-          inSequence([
+          composeEdits([
             prune(table, path, "prefer"),
             table.agent === "hb:vip" ? pruneVip(name, path) : ok,
           ]),
@@ -148,7 +149,7 @@ const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => 
 
 const pruneVip = (name: string, resource: TomlPath): ConfigEdit => (text) => {
   const path = [...resource, "params", "interfaces"];
-  const all = nodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
+  const all = parseNodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
   if (!all.has(name)) return ok(text);
   const rest = [...all].filter(([node]) => node !== name).map((pair) => pair.join("="));
   return (rest.length === 0 ? unsetValue(path) : setValue(path, rest))(text);

@@ -1,9 +1,9 @@
 /** The named objects of cluster.toml: resources, groups, clones, constraints and fence devices. */
 import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
-import { NAMED_KINDS, NameDirectory } from "../build/directory.ts";
-import { readDraft } from "../schema/cluster_schema.ts";
-import { isTable, itemsOf, readTomlValue } from "../toml/document.ts";
+import { ConfigNameIndex, RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
+import { decodeConfigFile } from "../schema/cluster_schema.ts";
+import { arrayItemsOf, isTable, readTomlValue } from "../toml/document.ts";
 import { insertItem } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
@@ -11,7 +11,7 @@ import type { TomlTable } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
-const OBJECT_KINDS = [...NAMED_KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
+const OBJECT_KINDS = [...RESOURCE_NAMESPACE_KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
 
 export type ObjectKind = typeof OBJECT_KINDS[number];
 
@@ -35,7 +35,7 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
   if (!isTable(root)) return [];
   let generated: ReadonlyMap<string, string> | undefined;
   return OBJECT_KINDS.flatMap((kind) =>
-    itemsOf(root[kind]).flatMap((table, index): readonly ConfigObject[] => {
+    arrayItemsOf(root[kind]).flatMap((table, index): readonly ConfigObject[] => {
       if (!isTable(table)) return [];
       const path = [kind, index] as const;
       const name = table.name ?? (generated ??= constraintNames(text)).get(path.join());
@@ -48,9 +48,10 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
 function constraintNames(text: string): ReadonlyMap<string, string> {
   const problems = new ProblemList("");
   const tree = readToml(text, problems);
-  const draft = tree && readDraft(tree, { what: "", problems });
+  const draft = tree && decodeConfigFile(tree, { what: "", problems });
   if (!draft) return new Map();
-  const constraints = Object.values({ ...readConstraints(draft, new NameDirectory(draft)) }).flat();
+  const constraints = Object.values({ ...readConstraints(draft, new ConfigNameIndex(draft)) })
+    .flat();
   return new Map(constraints.reverse().map(({ it, path }) => [path.join(), it.id]));
 }
 
@@ -61,7 +62,7 @@ export const isConstraint = ({ kind }: ConfigObject): boolean =>
  * Finds an object of one of the given `kinds` by name. It fails if the name is unknown or
  * ambiguous: a constraint or fence device may have the same name as a resource.
  */
-export function findObject(
+export function findConfigObject(
   objects: readonly ConfigObject[],
   name: string,
   kinds: readonly ObjectKind[] = OBJECT_KINDS,
@@ -85,7 +86,7 @@ export function findObject(
  * Adds a table to cluster.toml after the other tables of its kind. It fails if the name is already
  * in use.
  */
-export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
+export const addConfigObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
   const taken = listConfigObjects(text).find(({ name }) => name === table.name);
   return taken === undefined
     ? insertItem([kind], table)(text)
@@ -93,7 +94,7 @@ export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (te
 };
 
 /** Returns the members of a group, or the resource or group that a clone contains. */
-export function childrenOf({ kind, table }: ConfigObject): readonly string[] {
+export function childNamesOf({ kind, table }: ConfigObject): readonly string[] {
   if (kind === "clone") return [String(table.of)];
-  return kind === "group" ? itemsOf(table.members).map(String) : [];
+  return kind === "group" ? arrayItemsOf(table.members).map(String) : [];
 }

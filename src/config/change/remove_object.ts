@@ -1,13 +1,13 @@
 /** Removes an object from cluster.toml, together with the references to it, as pcs does. */
 import { ok, refuse } from "../../base/mod.ts";
-import { isArray, isTable, itemsOf } from "../toml/document.ts";
-import { inSequence, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import { arrayItemsOf, isArray, isTable } from "../toml/document.ts";
+import { composeEdits, removeItems, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
-  childrenOf,
+  childNamesOf,
   type ConfigObject,
-  findObject,
+  findConfigObject,
   isConstraint,
   listConfigObjects,
   type ObjectKind,
@@ -20,52 +20,53 @@ const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
  * Removes the named object from cluster.toml. A group or clone is removed with its resources.
  * Groups, clones and tags that become empty are removed too.
  */
-export const removeObject = (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
-  const objects = listConfigObjects(text);
-  const found = findObject(objects, name, kinds);
-  if (!found.ok) return found;
-  const object = found.value;
-  if (object.kind === "fence") return unsetValue(object.path)(text);
-  if (isConstraint(object)) {
-    return inSequence([
-      unsetValue(object.path),
-      keepNames(objects.filter((each) => each !== object)),
-    ])(text);
-  }
-  const users = objects.filter(({ table }) => table.template === name).map((each) => each.name);
-  if (users.length > 0) return refuse(`template ${name} is used by ${users.join(", ")}`);
-  const names = new Set([name]);
-  for (const parent of names) {
-    objects.filter((each) => each.name === parent).flatMap(childrenOf).forEach((child) =>
-      names.add(child)
-    );
-  }
-  return removeNames(objects, names)(text);
-};
+export const removeConfigObject =
+  (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
+    const objects = listConfigObjects(text);
+    const found = findConfigObject(objects, name, kinds);
+    if (!found.ok) return found;
+    const object = found.value;
+    if (object.kind === "fence") return unsetValue(object.path)(text);
+    if (isConstraint(object)) {
+      return composeEdits([
+        unsetValue(object.path),
+        keepNames(objects.filter((each) => each !== object)),
+      ])(text);
+    }
+    const users = objects.filter(({ table }) => table.template === name).map((each) => each.name);
+    if (users.length > 0) return refuse(`template ${name} is used by ${users.join(", ")}`);
+    const names = new Set([name]);
+    for (const parent of names) {
+      objects.filter((each) => each.name === parent).flatMap(childNamesOf).forEach((child) =>
+        names.add(child)
+      );
+    }
+    return removeNames(objects, names)(text);
+  };
 
 /**
  * Removes several objects, which must all exist beforehand. An object that an earlier removal has
  * already deleted is skipped.
  */
-export const removeObjects =
+export const removeConfigObjects =
   (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
     const objects = listConfigObjects(text);
-    return names.map((name) => findObject(objects, name, kinds)).find((found) => !found.ok) ??
-      inSequence(
+    return names.map((name) => findConfigObject(objects, name, kinds)).find((found) => !found.ok) ??
+      composeEdits(
         names.map((name) => (rest) =>
-          findObject(listConfigObjects(rest), name, kinds).ok
-            ? removeObject(name, kinds)(rest)
+          findConfigObject(listConfigObjects(rest), name, kinds).ok
+            ? removeConfigObject(name, kinds)(rest)
             : ok(rest)
         ),
       )(text);
   };
 
 /** Removes a group or a clone and its constraints, but keeps its resources. */
-export const dissolveContainer =
+export const dissolveGroupOrClone =
   (name: string, kinds: readonly ("group" | "clone")[] = ["group", "clone"]): ConfigEdit =>
   (text) => {
     const objects = listConfigObjects(text);
-    const found = findObject(objects, name, kinds);
+    const found = findConfigObject(objects, name, kinds);
     if (!found.ok) return found;
     const clone = objects.find(({ table }) => table.of === name);
     return clone === undefined
@@ -79,7 +80,7 @@ export const dissolveContainer =
  * affected table.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
-  inSequence(
+  composeEdits(
     listConfigObjects(text).map(({ name, path }, index) => {
       const old = before[index]?.name ?? name;
       return old === name ? ok : setValue([...path, "name"], old);
@@ -97,12 +98,12 @@ function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string
     return removeNames(objects, new Set([...names, ...emptied.map(({ name }) => name)]));
   }
   // Editing from the end keeps the indices of the remaining objects valid.
-  return inSequence(
+  return composeEdits(
     objects.toReversed().map((object) => {
       const { kind, name, path, table } = object;
       if (isConstraint(object)) return pruneConstraint(object, isRemoved);
       if (kind !== "fence" && names.has(name)) return unsetValue(path);
-      return itemsOf(table.members).some(isRemoved)
+      return arrayItemsOf(table.members).some(isRemoved)
         ? removeItems([...path, "members"], isRemoved)
         : ok;
     }),
@@ -114,15 +115,15 @@ function pruneConstraint(
   isRemoved: (value: TomlValue | undefined) => boolean,
 ): ConfigEdit {
   if (REFERENCE_KEYS.some((key) => isRemoved(table[key]))) return unsetValue(path);
-  const sets = itemsOf(table.sets).map((set, index) =>
+  const sets = arrayItemsOf(table.sets).map((set, index) =>
     isTable(set)
-      ? { members: itemsOf(set.resources), at: [...path, "sets", index], key: ["resources"] }
-      : { members: itemsOf(set), at: [...path, "sets", index], key: [] }
+      ? { members: arrayItemsOf(set.resources), at: [...path, "sets", index], key: ["resources"] }
+      : { members: arrayItemsOf(set), at: [...path, "sets", index], key: [] }
   );
   const all = sets.flatMap(({ members }) => members);
   if (!all.some(isRemoved)) return ok;
   if (all.filter((member) => !isRemoved(member)).length < 2) return unsetValue(path);
-  return inSequence([
+  return composeEdits([
     // Write the constraint's name into the file, because its generated name would change when
     // members are removed from its sets.
     setValue([...path, "name"], name),

@@ -9,12 +9,18 @@
  * The schema decides where a name with dots ends, and which type the value has.
  */
 import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
-import { TIMED_ACTIONS } from "../../model/mod.ts";
+import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
-import { FILE_FORM } from "../schema/cluster_schema.ts";
+import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
 import type { TableSchema, ValueReader } from "../schema/decode.ts";
 import { parseDocument, readTables, readTomlValue } from "../toml/document.ts";
-import { explainUnknownName, inSequence, insertItem, setValue, unsetValue } from "../toml/edits.ts";
+import {
+  composeEdits,
+  explainUnknownName,
+  insertItem,
+  setValue,
+  unsetValue,
+} from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
 import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
@@ -33,19 +39,19 @@ interface Target {
 export const setValueFromInput =
   (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
     if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
-    const target = locate(text, FILE_FORM.keys ?? {}, [], words);
+    const target = locate(text, CONFIG_FILE_FORMAT.keys ?? {}, [], words);
     if (!target.ok) return target;
     const { path, accepts, prepare = ok } = target.value;
     if (typed === null) {
       return readTomlValue(text, path) === undefined
         ? refuse("it is not in the file")
-        : inSequence([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
+        : composeEdits([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
     }
     const literal = literalOf(typed) ?? typed;
     // A parameter such as 1_000 or +1 must reach the agent as it was typed.
     const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
     const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
-    return inSequence([prepare, setValue(path, value)])(text);
+    return composeEdits([prepare, setValue(path, value)])(text);
   };
 
 const isOperation = (path: TomlPath): boolean =>
@@ -109,7 +115,7 @@ function locateItem(
   }
   const [name = "", ...rest] = words;
   if (Number(name) - 1 in names) return locate(text, schema, [...path, Number(name) - 1], rest);
-  if (path.at(-1) !== "operation" || !TIMED_ACTIONS.some((action) => action === name)) {
+  if (path.at(-1) !== "operation" || !ACTIONS_WITH_TIMEOUT.some((action) => action === name)) {
     return refuse(explainUnknownName(String(path.at(-1)), name, names));
   }
   const target = locate(text, schema, [...path, names.length], rest);

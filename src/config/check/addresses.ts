@@ -1,12 +1,12 @@
 /** Checks that the IP addresses of resources are well-formed and not already in use. */
 import { isVirtualIp } from "../../model/mod.ts";
 import { didYouMean, getOwn } from "../../base/mod.ts";
-import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
+import { canonicalIpv6, isIpv6, isLinkLocalIpv6 } from "../schema/address.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
-import type { MergedResource } from "../build/templates.ts";
+import type { ResourceWithTemplate } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { foreignKeyHint } from "../schema/foreign_names.ts";
-import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.ts";
+import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_params.ts";
 
 /**
  * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
@@ -30,7 +30,7 @@ export const checkVips: ConfigCheck = (checking) => {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
       }
     }
-    for (const node of nodeInterfaces(params["interfaces"] ?? "").keys()) {
+    for (const node of parseNodeInterfaces(params["interfaces"] ?? "").keys()) {
       const why = checking.directory.explainUnknownNode(node);
       if (why === null) continue;
       checking.error([...path, "interfaces"], `Cannot use the interface of ${node}: ${why}`);
@@ -76,13 +76,13 @@ interface AddressWithPath {
  * IPaddr or IPaddr2.
  */
 export function resourceAddressesOf(
-  { agent, params }: Pick<MergedResource, "agent" | "params">,
+  { agent, params }: Pick<ResourceWithTemplate, "agent" | "params">,
   index: number,
 ): readonly AddressWithPath[] {
   const found = (text: string | undefined, path: TomlPath, interfaceName?: string) =>
-    addressWords(text ?? "").flatMap((word): readonly AddressWithPath[] => {
+    splitListParam(text ?? "").flatMap((word): readonly AddressWithPath[] => {
       const [given = ""] = word.split("/");
-      const alone = isIpv6(given) ? shortIpv6(given) : /^[\d.]+/.exec(given)?.[0];
+      const alone = isIpv6(given) ? canonicalIpv6(given) : /^[\d.]+/.exec(given)?.[0];
       if (alone === undefined) return [];
       // A link-local address is unique only on its link (RFC 4291, 2.5.6), so qualify it with the
       // interface.

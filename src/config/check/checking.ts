@@ -3,10 +3,10 @@
  * reporting problems.
  */
 import { type Constraints, readConstraints } from "../build/constraints.ts";
-import { NameDirectory } from "../build/directory.ts";
+import { ConfigNameIndex } from "../build/directory.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import { locateIn, type TableTree, type TomlPath } from "../toml/tree.ts";
+import { sourcePositionOf, type TableTree, type TomlPath } from "../toml/tree.ts";
 
 /**
  * A validation rule that relates several values. It skips undefined values, which have already been
@@ -16,7 +16,7 @@ export type ConfigCheck = (checking: CheckContext) => void;
 
 export class CheckContext {
   readonly draft: ConfigDraft;
-  readonly directory: NameDirectory;
+  readonly directory: ConfigNameIndex;
   /**
    * The constraints whose tables contain no invalid value. The resources that they name may not
    * exist.
@@ -27,18 +27,18 @@ export class CheckContext {
 
   constructor(draft: ConfigDraft, root: TableTree, problems: ProblemList) {
     this.draft = draft;
-    this.directory = new NameDirectory(draft);
+    this.directory = new ConfigNameIndex(draft);
     this.constraints = readConstraints(draft, this.directory);
     this.#root = root;
     this.#problems = problems;
   }
 
   error(path: TomlPath, message: string): void {
-    this.#problems.error(locateIn(this.#root, path), message);
+    this.#problems.error(sourcePositionOf(this.#root, path), message);
   }
 
   warning(path: TomlPath, message: string): void {
-    this.#problems.warning(locateIn(this.#root, path), message);
+    this.#problems.warning(sourcePositionOf(this.#root, path), message);
   }
 
   /**
@@ -69,7 +69,7 @@ export class CheckContext {
 
   /** Returns the line number of the value at `path`. */
   line(path: TomlPath): number {
-    return locateIn(this.#root, path).line;
+    return sourcePositionOf(this.#root, path).line;
   }
 
   /**

@@ -6,8 +6,8 @@ import { didYouMean } from "../../base/mod.ts";
 import {
   isVirtualIp,
   MAX_INSTANCES,
+  MAX_TESTED_INSTANCES,
   supportsUniqueClones,
-  TESTED_INSTANCES,
 } from "../../model/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
@@ -40,14 +40,14 @@ function checkInstances(checking: CheckContext): void {
     (sum, { instances, each }) => sum + instances - each,
     directory.resources.length,
   );
-  if (all <= TESTED_INSTANCES) return;
+  if (all <= MAX_TESTED_INSTANCES) return;
   const [largest] = clones;
   const path = largest === undefined ? ["resource"] : ["clone", largest.index];
   if (all <= MAX_INSTANCES) {
     return checking.warning(
       path,
       `Untested cluster size: ${all} resources, including clone instances; hb is tested with ` +
-        `${TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 3s of ` +
+        `${MAX_TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 3s of ` +
         "deadtime for each 1000 resources, or split the cluster",
     );
   }

@@ -4,7 +4,7 @@
  */
 import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkCompat: ConfigCheck = (checking) => {
+export const checkHeartbeat3Compatibility: ConfigCheck = (checking) => {
   const { draft } = checking;
   const { compat, node, group, clone } = draft;
   if (compat?.heartbeat3 !== true) return;

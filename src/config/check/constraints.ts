@@ -4,7 +4,7 @@
  */
 import { didYouMean } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
+import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
 import { nodesNamedIn } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
@@ -61,7 +61,7 @@ export const checkColocations: ConfigCheck = (checking) => {
   }
 };
 
-export const checkOrders: ConfigCheck = (checking) => {
+export const checkOrderConstraints: ConfigCheck = (checking) => {
   for (const { index, value } of validEntries(checking.draft.order)) {
     const path = ["order", index];
     const { first, then, sets, kind, symmetrical, first_action, then_action, require_all } = value;
@@ -101,7 +101,7 @@ function checkSides(
   one: SomeTarget,
   otherKey: string,
   other: SomeTarget,
-  sets: readonly (SetDraft | undefined)[] | null | undefined,
+  sets: readonly (ResourceSetDraft | undefined)[] | null | undefined,
 ): void {
   const title = `[[${path[0]}]]`;
   if (sets !== null) {
@@ -208,7 +208,7 @@ function explainRoleOrAction(
 function checkSets(
   checking: CheckContext,
   path: TomlPath,
-  sets: readonly (SetDraft | undefined)[] | null | undefined,
+  sets: readonly (ResourceSetDraft | undefined)[] | null | undefined,
 ): void {
   if (sets?.length === 0) {
     checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');

@@ -7,7 +7,7 @@ const AGENTS = /^ocf:(?:pacemaker:controld|(?:pacemaker|ocfs2):o2cb|heartbeat:cl
 /**
  * Returns the reason why the agent cannot work with hb, or null if it does not require Corosync.
  */
-export const explainCorosyncAgent = (agent: string): string | null =>
+export const corosyncAgentProblem = (agent: string): string | null =>
   AGENTS.test(agent)
     ? `${agent} requires Corosync, so DLM and the GFS2, OCFS2 or shared LVM volumes that use it ` +
       "cannot start; keep them on Pacemaker, or use a file system that one node mounts at a time"
@@ -15,7 +15,7 @@ export const explainCorosyncAgent = (agent: string): string | null =>
 
 export function checkCorosyncAgents(checking: CheckContext, { resources }: ClusterConfig): void {
   for (const [index, { agent }] of resources.entries()) {
-    const reason = explainCorosyncAgent(formatAgentRef(agent));
+    const reason = corosyncAgentProblem(formatAgentRef(agent));
     if (reason === null) continue;
     checking.warning(["resource", index, "agent"], `Unsupported agent: ${reason}`);
   }

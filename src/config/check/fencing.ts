@@ -9,7 +9,7 @@ import {
 } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import { type FenceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
+import { type FenceDeviceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
 import { foreignKeyHint } from "../schema/foreign_names.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
@@ -27,7 +27,7 @@ export const checkFencing: ConfigCheck = (checking) => {
   checkCoverage(checking);
 };
 
-function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDraft): void {
+function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDeviceDraft): void {
   const here = [...path, "nodes"];
   if (!nodes) return;
   const names = nodes.kind === "names" ? nodes.names : Object.keys(nodes.plugs);
@@ -45,7 +45,7 @@ function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDr
   checking.refuseRepeated(here, "fence node", names);
 }
 
-function checkFrom(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
+function checkFrom(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
@@ -67,11 +67,11 @@ function checkFrom(checking: CheckContext, path: TomlPath, device: FenceDraft): 
 }
 
 /** Returns true for manual and watchdog fencing, which run no agent. */
-const runsNoAgent = (agent: FenceDraft["agent"]): boolean =>
+const runsNoAgent = (agent: FenceDeviceDraft["agent"]): boolean =>
   agent?.kind === "manual" || agent?.kind === "watchdog";
 
 /** Returns the nodes that the device can fence. The list is empty if its `nodes` key is invalid. */
-const targetNames = (checking: CheckContext, device: FenceDraft): readonly string[] =>
+const targetNames = (checking: CheckContext, device: FenceDeviceDraft): readonly string[] =>
   device.nodes === undefined ? [] : Object.keys(fenceTargetsOf(device, checking.directory.nodes));
 
 function refuseUnknownNode(
@@ -84,7 +84,7 @@ function refuseUnknownNode(
   if (why !== null) checking.error(path, `Cannot ${verb} node "${name}": ${why}`);
 }
 
-function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
+function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { delay } = device;
   if (typeof delay !== "object" || device.nodes === undefined) return;
   const targets = targetNames(checking, device);
@@ -97,7 +97,7 @@ function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDraft)
   }
 }
 
-function checkAgent(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
+function checkAgent(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { agent, command, verify, monitor } = device;
   if (agent === undefined) return;
   const isCommand = agent.kind === "command";
@@ -173,7 +173,11 @@ const AGENT_KIND_LABELS: Readonly<Record<FenceAgentRef["kind"], string>> = {
   watchdog: "watchdog fencing",
 };
 
-function checkParams(checking: CheckContext, path: TomlPath, { agent, params }: FenceDraft): void {
+function checkParams(
+  checking: CheckContext,
+  path: TomlPath,
+  { agent, params }: FenceDeviceDraft,
+): void {
   if (agent === undefined || params === undefined) return;
   for (const [name, value] of Object.entries(params)) {
     const here = [...path, "params", name];

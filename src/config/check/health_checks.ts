@@ -1,5 +1,10 @@
 /** Finds health checks that can never pass or never run. */
-import { checkEndpoint, type ClusterConfig, isIpAddressAgent, unitsOf } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  healthCheckEndpoint,
+  isIpAddressAgent,
+  unitsOf,
+} from "../../model/mod.ts";
 import { resourceAddressesOf } from "./addresses.ts";
 import type { CheckContext } from "./checking.ts";
 
@@ -22,7 +27,7 @@ export function checkHealthChecks(checking: CheckContext, config: ClusterConfig)
       )?.id ??
         config.orders.find(({ first }) => first === id || first === name)?.then;
       if (service === undefined) continue;
-      const host = checkEndpoint(check)?.host ?? "";
+      const host = healthCheckEndpoint(check)?.host ?? "";
       const testsThisNode = /^(127\.|localhost$|::1$)/.test(host) ||
         resourceAddressesOf(resource, index).some(({ address }) => address === host);
       if (!testsThisNode) continue;

@@ -4,7 +4,7 @@
 import { didYouMean } from "../../base/mod.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkNotify: ConfigCheck = (checking) => {
+export const checkNotifyScripts: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const { index, value } of validEntries(checking.draft.notify)) {
     const { resource, command, on, nodes, priority } = value;

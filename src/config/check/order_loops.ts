@@ -126,7 +126,7 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
     [then, thenAction]: readonly [string, OrderedAction],
     symmetrical: boolean,
   ) => {
-    // `checkOrders` already reports a resource that is ordered after itself.
+    // `checkOrderConstraints` already reports a resource that is ordered after itself.
     if (first === then && firstAction === thenAction) return;
     const label = `${describe(first, firstAction)} before ${describe(then, thenAction)}`;
     steps.push({ from: end(first, firstAction), to: begin(then, thenAction), label, path });
@@ -136,7 +136,7 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
   };
   for (const { it, path } of constraints.orders) {
     if (it.kind !== "mandatory" || !it.requireAll) continue;
-    // `checkOrders` already reports an order between a group and its own member.
+    // `checkOrderConstraints` already reports an order between a group and its own member.
     if (directory.groupOf(it.first)?.name === it.then) continue;
     if (directory.groupOf(it.then)?.name === it.first) continue;
     add(path, [it.first, it.firstAction], [it.then, it.thenAction], it.symmetrical);

@@ -8,18 +8,18 @@ import {
   serialTransmitTime,
   unitsOf,
 } from "../../model/mod.ts";
-import { rewriteMarked } from "../secrets/redact_config.ts";
+import { rewriteSensitiveValues } from "../secrets/redact_config.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { checkCorosyncAgents } from "./corosync_agents.ts";
 import { checkNfsScope } from "./nfs.ts";
-import { checkStopTime } from "./stop_time.ts";
+import { checkVirtualIpStopTime } from "./stop_time.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /**
  * Warns of risky settings. Each warning states the possible consequence, because only the
  * administrator can decide to accept a risk.
  */
-export function checkRisks(checking: CheckContext, config: ClusterConfig): void {
+export function warnOfRiskySettings(checking: CheckContext, config: ClusterConfig): void {
   for (
     const check of [
       warnOfNoResources,
@@ -35,7 +35,7 @@ export function checkRisks(checking: CheckContext, config: ClusterConfig): void 
   checkRedactedValues(checking, config);
   checkCorosyncAgents(checking, config);
   checkNfsScope(checking, config);
-  checkStopTime(checking, config);
+  checkVirtualIpStopTime(checking, config);
 }
 
 /**
@@ -44,7 +44,7 @@ export function checkRisks(checking: CheckContext, config: ClusterConfig): void 
  */
 function checkRedactedValues(checking: CheckContext, config: ClusterConfig): void {
   const keys = new Set<string>();
-  rewriteMarked(config, () => ({ name, words }) => {
+  rewriteSensitiveValues(config, () => ({ name, words }) => {
     if (words.some((word) => word.includes(REDACTED))) keys.add(name);
     return words;
   });

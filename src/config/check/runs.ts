@@ -1,9 +1,9 @@
 /** Checks that each [[run]] program has an absolute path and a unique name. */
-import { runProgramName } from "../build/integrations.ts";
+import { supervisedProgramName } from "../build/integrations.ts";
 import { explainInvalidName } from "../schema/cluster_values.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkRuns: ConfigCheck = (checking) => {
+export const checkSupervisedPrograms: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
   for (const { index, value: run } of validEntries(checking.draft.run)) {
     const path = ["run", index];
@@ -17,7 +17,7 @@ export const checkRuns: ConfigCheck = (checking) => {
       continue;
     }
     if (program === undefined || run.name === undefined) continue;
-    const name = runProgramName(run);
+    const name = supervisedProgramName(run);
     const at = run.name === null ? [...path, "command"] : [...path, "name"];
     const why = explainInvalidName(name);
     if (why !== null) {

@@ -3,12 +3,15 @@ import {
   type ClusterConfig,
   formatMillis,
   isFencingEnabled,
-  isSbd,
+  isSbdDevice,
   maxWatchdogResetDelay,
 } from "../../model/mod.ts";
 import type { CheckContext } from "./checking.ts";
 import { type SafetyFacts, safetyFactsOf } from "../guarantees/safety_facts.ts";
-import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
+import {
+  resourcesAtRiskFromSlowStop,
+  timeToStopAfterQuorumLoss,
+} from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: SafetyFacts) => void;
 
@@ -16,7 +19,7 @@ type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: Safe
  * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
  * guarantees that still hold.
  */
-export function checkSafety(checking: CheckContext, config: ClusterConfig): void {
+export function warnOfUnsafeSettings(checking: CheckContext, config: ClusterConfig): void {
   const grounds = safetyFactsOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
@@ -63,11 +66,11 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
 
 const slowStop: SafetyCheck = (checking, config, grounds) => {
   if (grounds.fencing.kind === "covers") return;
-  for (const id of slowStops(config, grounds)) {
+  for (const id of resourcesAtRiskFromSlowStop(config, grounds)) {
     checking.warning(
       ["resource", config.resources.findIndex((resource) => resource.id === id)],
       `Slow stop without fencing: ${id} has ${
-        formatMillis(timeToStop(config))
+        formatMillis(timeToStopAfterQuorumLoss(config))
       } to stop on a node ` +
         "that loses quorum, including the stops ordered before it. If it takes longer, it is active on " +
         `two nodes and can corrupt its data. Configure ${grounds.fencing.remedy}`,
@@ -164,7 +167,7 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
 };
 
 const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } }) => {
-  if (devices.some(isSbd) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
+  if (devices.some(isSbdDevice) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
     checking.warning(
       checking.firstSetPath("watchdog", "device"),
       "Watchdog conflict: sbd uses /dev/watchdog by default, and only one program can open it; " +
@@ -172,7 +175,7 @@ const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } })
     );
   }
   devices.forEach((device, index) => {
-    if (!isSbd(device) || device.params["method"]?.toLowerCase() !== "onoff") return;
+    if (!isSbdDevice(device) || device.params["method"]?.toLowerCase() !== "onoff") return;
     checking.warning(
       ["fence", index, "params", "method"],
       'Unsafe SBD method: with "onoff", a retry can erase a poison pill before the target reads ' +

@@ -2,7 +2,7 @@
 import { MAX_INSTANCES, MAX_NODES } from "../../model/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import { locateIn, type TableTree } from "../toml/tree.ts";
+import { sourcePositionOf, type TableTree } from "../toml/tree.ts";
 
 const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
   node: MAX_NODES,
@@ -22,7 +22,11 @@ const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
 /**
  * Reports each exceeded limit. Returns true if the file is small enough for the remaining checks.
  */
-export function checkSizes(draft: ConfigDraft, root: TableTree, problems: ProblemList): boolean {
+export function checkTableCounts(
+  draft: ConfigDraft,
+  root: TableTree,
+  problems: ProblemList,
+): boolean {
   const excess = Object.entries(MAX_TABLES).flatMap(([name, most]) => {
     const tables = draft[name as keyof ConfigDraft];
     return Array.isArray(tables) && tables.length > most
@@ -30,7 +34,7 @@ export function checkSizes(draft: ConfigDraft, root: TableTree, problems: Proble
       : [];
   });
   for (const { name, most, all } of excess) {
-    const at = locateIn(root, [name, most]);
+    const at = sourcePositionOf(root, [name, most]);
     problems.error(at, `Cannot use ${all} [[${name}]] tables: the maximum is ${most}`);
   }
   return excess.length === 0;

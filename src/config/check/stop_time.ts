@@ -1,6 +1,6 @@
 /** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
 import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../../model/mod.ts";
-import { addressWords } from "../schema/vip_params.ts";
+import { splitListParam } from "../schema/vip_params.ts";
 import type { CheckContext } from "./checking.ts";
 
 /**
@@ -9,12 +9,12 @@ import type { CheckContext } from "./checking.ts";
  */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
-export function checkStopTime(
+export function checkVirtualIpStopTime(
   checking: CheckContext,
   { resources, deadtime }: ClusterConfig,
 ): void {
   const { length: count } = resources.filter(({ agent }) => isVirtualIp(agent))
-    .flatMap(({ params }) => addressWords(params["address"] ?? ""));
+    .flatMap(({ params }) => splitListParam(params["address"] ?? ""));
   const needed = Math.ceil(count * DEADTIME_PER_ADDRESS / 100) * 100;
   if (deadtime >= count * DEADTIME_PER_ADDRESS) return;
   checking.warning(

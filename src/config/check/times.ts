@@ -3,7 +3,7 @@ import { formatMillis, type Millis } from "../../model/mod.ts";
 import { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
 import type { CheckContext, ConfigCheck } from "./checking.ts";
 
-export const checkTimes: ConfigCheck = (checking) => {
+export const checkHeartbeatTimes: ConfigCheck = (checking) => {
   const { cluster } = checking.draft;
   if (cluster === undefined) return;
   const { keepalive, warntime, deadtime, initdead } = heartbeatTimesOf(cluster);

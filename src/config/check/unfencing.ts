@@ -1,13 +1,17 @@
 /** Checks `[[fence]]` devices that revoke storage access. */
-import { usesReservations } from "../../model/mod.ts";
+import { usesScsiReservations } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
-import type { FenceDraft } from "../schema/fence_schema.ts";
+import type { FenceDeviceDraft } from "../schema/fence_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { CheckContext } from "./checking.ts";
 
-export function checkUnfencing(checking: CheckContext, path: TomlPath, device: FenceDraft): void {
+export function checkUnfencing(
+  checking: CheckContext,
+  path: TomlPath,
+  device: FenceDeviceDraft,
+): void {
   const { agent, unfencing, action, params } = device;
-  if (agent === undefined || !(unfencing || usesReservations(agent))) return;
+  if (agent === undefined || !(unfencing || usesScsiReservations(agent))) return;
   const refuse = (keys: TomlPath, message: string): void =>
     checking.error([...path, ...keys], message);
   if (action === "reboot") {
@@ -22,7 +26,7 @@ export function checkUnfencing(checking: CheckContext, path: TomlPath, device: F
       'Cannot use unfencing = true: it requires a fence_NAME agent or agent = "command"',
     );
   }
-  if (agent.kind !== "fence" || !usesReservations(agent)) return;
+  if (agent.kind !== "fence" || !usesScsiReservations(agent)) return;
   if (unfencing === false) {
     refuse(
       ["unfencing"],
@@ -54,7 +58,7 @@ const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as 
  * Validates the reservation keys of fence_mpath. The agent compares keys as text, so it would
  * report a node whose key has another format as already fenced.
  */
-function multipathKeyProblem(device: FenceDraft): string | null {
+function multipathKeyProblem(device: FenceDeviceDraft): string | null {
   if (device.nodes === undefined) return null;
   if (device.nodes?.kind !== "plugs") return "the nodes have no reservation keys";
   const keys = Object.values(fenceTargetsOf(device, [])).filter((key) => key !== undefined);

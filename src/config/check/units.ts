@@ -1,7 +1,7 @@
 /** Checks that names are unique, and that group members and the nodes in `prefer` are valid. */
 import { didYouMean } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import { NAMED_KINDS } from "../build/directory.ts";
+import { RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /**
@@ -15,7 +15,7 @@ const NAMED = [
       `Cannot use node ${name}: it is already defined on line ${line}; remove the duplicate`,
   },
   {
-    kinds: NAMED_KINDS,
+    kinds: RESOURCE_NAMESPACE_KINDS,
     again: (name: string, line: number) =>
       `Cannot use name = "${name}": it is already used on line ${line}; each resource, ` +
       "group, clone, template and tag needs a unique name",
@@ -32,7 +32,7 @@ const NAMED = [
   },
 ] as const;
 
-export const checkNames: ConfigCheck = (checking) => {
+export const checkUniqueNames: ConfigCheck = (checking) => {
   for (const { kinds, again } of NAMED) {
     const lines = new Map<string, number>();
     for (const kind of kinds) {
@@ -52,7 +52,7 @@ export const checkNames: ConfigCheck = (checking) => {
   }
 };
 
-export const checkMembers: ConfigCheck = (checking) => {
+export const checkGroupMembers: ConfigCheck = (checking) => {
   const groupOf = new Map<string, GroupDraft>();
   for (const { index, value: group } of validEntries(checking.draft.group)) {
     if (group.members?.length === 0) {
@@ -96,7 +96,7 @@ function explainMember(
  * Checks that each entry of `prefer` is an existing node, is not a witness, and is listed only
  * once.
  */
-export const checkPrefer: ConfigCheck = (checking) => {
+export const checkPreferredNodes: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {
     const list = validEntries<{ prefer: GroupDraft["prefer"] }>(checking.draft[kind]);

@@ -5,7 +5,7 @@ import {
   detectsIsolation,
   effectiveMeta,
   type FenceDeviceConfig,
-  isSbd,
+  isSbdDevice,
   isTwoNodeCluster,
   maxWatchdogResetDelay,
   type Millis,
@@ -51,7 +51,7 @@ export interface SafetyFacts {
    * lacks quorum or contains only witnesses.
    */
   readonly halvable: boolean;
-  readonly fencing: FencingCoverage;
+  readonly fencing: FencingEffectiveness;
   /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
   /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
@@ -71,7 +71,7 @@ export interface SafetyFacts {
  * Whether fencing protects every failover. With the kind `covers`, a lost node's resources fail
  * over only after its fencing is confirmed; with `none`, they may fail over without it.
  */
-export type FencingCoverage =
+export type FencingEffectiveness =
   | {
     readonly kind: "covers";
     readonly proof: FenceConfirmationMethod;
@@ -139,10 +139,14 @@ function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   return [...sums].some(isTie) || (own - theirs) * 2 <= votes - 2 * lent;
 }
 
-function fencingOf(config: ClusterConfig): FencingCoverage {
+function fencingOf(config: ClusterConfig): FencingEffectiveness {
   const { fencing: { enabled, devices, startup, priorityDelay } } = config;
   const runners = config.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  const none = (why: string, remedy: string): FencingCoverage => ({ kind: "none", why, remedy });
+  const none = (why: string, remedy: string): FencingEffectiveness => ({
+    kind: "none",
+    why,
+    remedy,
+  });
   if (devices.length === 0) {
     return none("fencing is not configured", "a [[fence]] device for every node");
   }
@@ -213,6 +217,6 @@ function proofsOf(
     if (kinds.includes("manual")) return "operator";
     const called = level.filter(({ agent }) => agent.kind !== "watchdog");
     if (called.length === 0) return "watchdog";
-    return called.every(isSbd) ? "sbd" : "device";
+    return called.every(isSbdDevice) ? "sbd" : "device";
   });
 }

@@ -1,7 +1,9 @@
 /**
- * Finds storage and databases that may still be stopping when another node takes over without fencing.
+ * Finds storage and databases that may still be stopping when another node takes over without
+ * fencing.
  *
- * Agents do not declare whether they hold data, so this is a heuristic based on names and promotability.
+ * Agents do not declare whether they hold data, so this is a heuristic based on names and
+ * promotability.
  */
 import {
   type ClusterConfig,
@@ -33,7 +35,7 @@ const STATEFUL = new RegExp(`(?<![a-z])(${STORAGE}|${DATABASES})(?![a-z])`, "i")
  * The time that a node has to stop its resources after it loses quorum, before its peers may take
  * over.
  */
-export const timeToStop = ({ deadtime }: ClusterConfig): Millis =>
+export const timeToStopAfterQuorumLoss = ({ deadtime }: ClusterConfig): Millis =>
   Math.floor(deadtime * (1 - LEASE_FRACTION));
 
 /**
@@ -41,7 +43,10 @@ export const timeToStop = ({ deadtime }: ClusterConfig): Millis =>
  * over after a quorum loss. The list is empty if fencing prevents this, or if nodes do not stop
  * resources on quorum loss.
  */
-export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly ResourceId[] {
+export function resourcesAtRiskFromSlowStop(
+  config: ClusterConfig,
+  grounds: SafetyFacts,
+): readonly ResourceId[] {
   const { fencing, panics, releases, runners } = grounds;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
@@ -49,7 +54,7 @@ export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly
   // Order constraints can make units stop one after another, so use the sum of all stop timeouts as
   // the upper bound for each unit.
   const ofAll = config.orders.length + config.orderSets.length > 0 ? longestStop(units) : null;
-  return units.filter((unit) => (ofAll ?? longestStop([unit])) > timeToStop(config))
+  return units.filter((unit) => (ofAll ?? longestStop([unit])) > timeToStopAfterQuorumLoss(config))
     .flatMap((unit) => unit.members.filter((member) => isExclusiveData(member, unit)))
     .map(({ id }) => id);
 }
@@ -59,9 +64,9 @@ export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly
  * guarantee. Null if no resource is at risk from a slow stop.
  */
 export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts): string | null {
-  const slow = slowStops(config, grounds);
+  const slow = resourcesAtRiskFromSlowStop(config, grounds);
   if (slow.length === 0) return null;
-  const time = formatMillis(timeToStop(config));
+  const time = formatMillis(timeToStopAfterQuorumLoss(config));
   return `the isolated node stops ${slow.join(", ")} within ${time} (otherwise split brain)`;
 }
 

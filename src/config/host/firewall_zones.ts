@@ -26,7 +26,7 @@ export interface Firewall extends Readonly<Record<FirewallScope, readonly Firewa
   readonly defaultZone: string;
 }
 
-export interface ZonePort {
+export interface FirewallZonePort {
   readonly zone: string;
   readonly port: number;
 }
@@ -40,9 +40,9 @@ export const firewallCmdLine = (
   ...options,
 ];
 
-export const portOptions = (
+export const firewallPortOptions = (
   verb: "add" | "remove",
-  { zone, port }: ZonePort,
+  { zone, port }: FirewallZonePort,
   protocol: FirewallProtocol = "udp",
 ): readonly string[] => [`--zone=${zone}`, `--${verb}-port=${port}/${protocol}`];
 
@@ -52,9 +52,9 @@ const accepts = ({ acceptsAll, ports }: FirewallZone, port: number): boolean =>
     return first <= port && port <= last;
   });
 
-export const closedScopes = (
+export const scopesWithPortClosed = (
   firewall: Firewall,
-  { zone, port }: ZonePort,
+  { zone, port }: FirewallZonePort,
 ): readonly FirewallScope[] =>
   FIREWALL_SCOPES.filter((scope) =>
     !firewall[scope].some((one) => one.name === zone && accepts(one, port))
@@ -63,12 +63,12 @@ export const closedScopes = (
 /**
  * Returns the zones and ports on which this node receives heartbeats, with the index of each link.
  */
-export function linkPorts(
+export function heartbeatFirewallPorts(
   firewall: Firewall,
   config: ClusterConfig,
   node: NodeName,
   { interfaces }: HostFacts,
-): readonly (ZonePort & { readonly link: number })[] {
+): readonly (FirewallZonePort & { readonly link: number })[] {
   return config.links.flatMap((link, index) => {
     if (link.kind === "serial") return [];
     const local = { ...link, interface: linkInterface(link, node) };
@@ -108,7 +108,11 @@ function zoneOf(
  * zone whose source covers the whole subnet. A zone whose sources are single hosts, such as the
  * cluster's nodes, is omitted.
  */
-export function clientZones(firewall: Firewall, name: string, subnet: string): readonly string[] {
+export function clientFirewallZones(
+  firewall: Firewall,
+  name: string,
+  subnet: string,
+): readonly string[] {
   const local = firewall.runtime.find(({ sources }) =>
     sources.some((one) => contains(one, subnet))
   );

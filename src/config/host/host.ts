@@ -4,12 +4,12 @@ import {
   isVirtualIp,
   type LinkConfig,
   linkInterface,
-  LOOPBACK,
+  LOOPBACK_INTERFACE,
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { isIpv6, parseAddress, shortIpv6 } from "../schema/address.ts";
-import { addressWords, vipInterface } from "../schema/vip_params.ts";
+import { canonicalIpv6, isIpv6, parseIpv4Cidr } from "../schema/address.ts";
+import { splitListParam, vipInterface } from "../schema/vip_params.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentDescriptions, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
@@ -154,14 +154,16 @@ function checkLink(
     `Cannot use address ${own} of ${node}: interface ${found.name} of this host ` +
       `has ${found.addresses.join(", ") || "no address"}` +
       (owningInterface === undefined ? "" : `; ${own} is on ${owningInterface.name}`) +
-      (owningInterface?.name === LOOPBACK
+      (owningInterface?.name === LOOPBACK_INTERFACE
         ? '; to follow the routing table, set interface = "lo"'
         : ""),
   );
 }
 
 const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>
-  addresses.some((held) => held.split("/")[0] === (isIpv6(address) ? shortIpv6(address) : address));
+  addresses.some((held) =>
+    held.split("/")[0] === (isIpv6(address) ? canonicalIpv6(address) : address)
+  );
 
 function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): string {
   const names = interfaces.map((found) => found.name);
@@ -187,10 +189,10 @@ export function explainMissingVipInterface(
     };
   }
   const networks = interfaces.flatMap((found) =>
-    found.addresses.flatMap((held) => parseAddress(held) ?? [])
+    found.addresses.flatMap((held) => parseIpv4Cidr(held) ?? [])
   );
-  const homeless = addressWords(text).find((word) => {
-    const vip = parseAddress(word);
+  const homeless = splitListParam(text).find((word) => {
+    const vip = parseIpv4Cidr(word);
     return vip !== null &&
       !networks.some(({ address, prefix }) => sharePrefix(vip.address, address, prefix ?? 32));
   });

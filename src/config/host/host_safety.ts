@@ -9,7 +9,7 @@ import {
   type FenceDeviceConfig,
   type HeartbeatConfig,
   type NodeName,
-  SENDMAIL,
+  SENDMAIL_PATH,
   type StatusConfig,
 } from "../../model/mod.ts";
 import type { HostFileLookup } from "./agent_files.ts";
@@ -71,9 +71,9 @@ export function checkHostPrerequisites(
       return absent === null ? [] : [hostWarning(["notify", index, "command"], message)];
     }),
     ...config.alerts.flatMap(({ name, mail }, index) =>
-      mail === null || host.fileExists(SENDMAIL) ? [] : [hostWarning(
+      mail === null || host.fileExists(SENDMAIL_PATH) ? [] : [hostWarning(
         ["alert", index, "mail"],
-        `Alert ${name} cannot send mail from this host: ${SENDMAIL} does not exist; ` +
+        `Alert ${name} cannot send mail from this host: ${SENDMAIL_PATH} does not exist; ` +
           "install a mail server such as postfix",
       )]
     ),
@@ -101,7 +101,7 @@ const GLUE = ["/usr/lib", "/usr/lib64"].map((folder) => `${folder}/stonith/plugi
  * Returns the path of the program that a fence device runs on this host. Null if the device runs no
  * program or the program is missing.
  */
-export function fenceProgram(agent: FenceAgentRef, host: HostFileLookup): string | null {
+export function fenceAgentPath(agent: FenceAgentRef, host: HostFileLookup): string | null {
   switch (agent.kind) {
     case "fence":
       return host.commandPath(agent.name);
@@ -121,7 +121,7 @@ export function fenceProgram(agent: FenceAgentRef, host: HostFileLookup): string
 function explainAbsent(agent: FenceAgentRef, host: HostFileLookup): string | null {
   if (agent.kind === "manual" || agent.kind === "watchdog") return null;
   if (agent.kind === "command") return explainProgram(agent.command[0] ?? "", host);
-  if (fenceProgram(agent, host) !== null) return null;
+  if (fenceAgentPath(agent, host) !== null) return null;
   if (agent.kind === "fence") {
     return `cannot find ${agent.name}; correct the name, or install it (RHEL, with the High ` +
       `Availability Add-On: dnf install /usr/sbin/${agent.name}; Debian: apt install fence-agents)`;

@@ -10,7 +10,7 @@ import {
 } from "../../model/mod.ts";
 import { agentPath } from "./agent_files.ts";
 import {
-  fenceProgram,
+  fenceAgentPath,
   type HostPermissionFacts,
   type HostProblem,
   hostWarning,
@@ -55,7 +55,7 @@ export function checkHostPermissions(
         ? warnIfModifiable(
           ["fence", index, "agent"],
           `the agent of fence device ${name}`,
-          fenceProgram(agent, host),
+          fenceAgentPath(agent, host),
           host,
         )
         : []

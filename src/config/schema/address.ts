@@ -1,7 +1,7 @@
 /** Parses IPv4 and IPv6 addresses and networks. */
 import {
-  bitLength,
-  broadcastOf,
+  addressBitLength,
+  broadcastAddressOf,
   type Cidr,
   hasHostBits,
   type IpAddress,
@@ -12,7 +12,7 @@ import {
 } from "../../base/mod.ts";
 
 /** Parses `10.0.0.1` or `10.0.0.1/24`. The prefix length has at most two digits. */
-export function parseAddress(text: string): Cidr<number> | null {
+export function parseIpv4Cidr(text: string): Cidr<number> | null {
   const { address, prefix = null } = parseCidr(text) ?? {};
   return typeof address === "number" && !/\/\d{3}/.test(text) ? { address, prefix } : null;
 }
@@ -27,7 +27,7 @@ export function isIpv6(text: string): boolean {
 }
 
 /** The canonical text of an IPv6 address (RFC 5952), with its zone. */
-export function shortIpv6(text: string): string {
+export function canonicalIpv6(text: string): string {
   const [address = "", zone] = text.split("%");
   const short = new URL(`http://[${address}]/`).hostname.slice(1, -1);
   return zone === undefined ? short : `${short}%${zone}`;
@@ -40,7 +40,7 @@ export function explainUnusableAddress({ address, prefix }: Cidr<number>): strin
   if (first >= 224) return "addresses from 224.0.0.0 upward are multicast or reserved";
   if (prefix === null || prefix > 30) return null;
   if (!hasHostBits(address, prefix)) return `it is the network address of its /${prefix}`;
-  if (address === broadcastOf(address, prefix)) {
+  if (address === broadcastAddressOf(address, prefix)) {
     return `it is the broadcast address of its /${prefix}`;
   }
   return null;
@@ -51,8 +51,8 @@ export function explainUnusableAddress({ address, prefix }: Cidr<number>): strin
  * it is one.
  * @param wanted the message for a text that is not an IPv4 address at all.
  */
-export function explainLoneIpv4(value: string, wanted: string): string | null {
-  const address = parseAddress(value);
+export function explainInvalidIpv4Host(value: string, wanted: string): string | null {
+  const address = parseIpv4Cidr(value);
   if (address === null) return wanted;
   return address.prefix === null
     ? explainUnusableAddress(address)
@@ -73,8 +73,8 @@ export function parseNetwork(text: string): Network | null {
   const cidr = parseCidr(isIpv6(host) ? host.replace(/%.*/, "") + text.slice(host.length) : text);
   if (cidr === null) return null;
   const address = unmapped(cidr.address);
-  const prefix = cidr.prefix ?? bitLength(address);
-  return prefix <= bitLength(address) ? { address, prefix } : null;
+  const prefix = cidr.prefix ?? addressBitLength(address);
+  return prefix <= addressBitLength(address) ? { address, prefix } : null;
 }
 
 const IPV4_MAPPED = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff);

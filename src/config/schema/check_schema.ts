@@ -1,84 +1,91 @@
 /** The keys of a resource's health check. */
-import { checkEndpoint } from "../../model/mod.ts";
-import { locateIn } from "../toml/tree.ts";
-import { absolutePath, commandWord, hostName } from "./cluster_values.ts";
+import { healthCheckEndpoint } from "../../model/mod.ts";
+import { sourcePositionOf } from "../toml/tree.ts";
+import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";
 import {
-  type Decoded,
-  list,
-  optional,
-  record,
-  sensitive,
-  table,
+  type DecodedTable,
+  listReader,
+  markSensitive,
+  optionalKey,
+  recordReader,
+  tableReader,
   type ValueReader,
-  withForm,
+  withFormat,
   withWriter,
   writeTable,
 } from "./decode.ts";
-import { explainHeaderName, headerValue, userName, webhook } from "./integration_values.ts";
-import { choice, text, time, wholeNumber } from "./values.ts";
+import {
+  explainInvalidHeaderName,
+  headerValueReader,
+  userNameReader,
+  webhookUrlReader,
+} from "./integration_values.ts";
+import { choiceReader, durationReader, integerReader, stringReader } from "./values.ts";
 
-const hostAndPort = text(
+const hostAndPort = stringReader(
   (tcp) =>
-    /^([\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i.test(tcp) && checkEndpoint({ tcp }) !== null
+    /^([\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i.test(tcp) && healthCheckEndpoint({ tcp }) !== null
       ? null
       : 'it must be HOST:PORT, e.g. "127.0.0.1:5432" or "[::1]:5432"',
   "HOST:PORT",
   "127.0.0.1:5432",
 );
 
-const statusCode = wholeNumber(200, 599);
-const statusCodes: ValueReader<readonly (number | undefined)[]> = withForm(
+const statusCode = integerReader(200, 599);
+const statusCodes: ValueReader<readonly (number | undefined)[]> = withFormat(
   (tree, reading) =>
-    tree.kind === "array" ? list(statusCode)(tree, reading) : [statusCode(tree, reading)],
+    tree.kind === "array" ? listReader(statusCode)(tree, reading) : [statusCode(tree, reading)],
   { is: "HTTP status code, or a list of them", example: 200 },
 );
 
-const bodyText = text(
+const bodyText = stringReader(
   ({ length }) => length >= 1 && length <= 1024 ? null : "it must have 1 to 1024 characters",
   "text",
   "ok",
 );
 
-export const CHECK = {
-  http: sensitive(
+export const HEALTH_CHECK_SCHEMA = {
+  http: markSensitive(
     "url",
-    optional(
-      withForm(webhook, { example: "http://127.0.0.1/" }),
+    optionalKey(
+      withFormat(webhookUrlReader, { example: "http://127.0.0.1/" }),
       null,
       "The URL for a GET request. hb uses no proxy and does not follow redirects.",
     ),
   ),
-  tcp: optional(hostAndPort, null, "The check passes if this port accepts a connection."),
-  command: sensitive(
+  tcp: optionalKey(hostAndPort, null, "The check passes if this port accepts a connection."),
+  command: markSensitive(
     "command",
-    optional(
-      list(withForm(commandWord, { example: "/usr/bin/pg_isready" })),
+    optionalKey(
+      listReader(withFormat(commandArgumentReader, { example: "/usr/bin/pg_isready" })),
       null,
       "A program and its arguments, run without a shell. The check passes on exit status 0.",
     ),
   ),
-  user: optional(
-    withForm(userName, { example: "postgres" }),
+  user: optionalKey(
+    withFormat(userNameReader, { example: "postgres" }),
     null,
     "The command runs as this user.",
     "root",
   ),
-  status: optional(statusCodes, null, "The expected HTTP status.", "200 to 399"),
-  body: optional(bodyText, null, "Text that must occur in the first 64 KiB of the response."),
-  host: optional(
-    hostName,
+  status: optionalKey(statusCodes, null, "The expected HTTP status.", "200 to 399"),
+  body: optionalKey(bodyText, null, "Text that must occur in the first 64 KiB of the response."),
+  host: optionalKey(
+    hostNameReader,
     null,
     "The name for the Host header and for verifying the server's certificate.",
     "the URL's host",
   ),
-  headers: sensitive(
+  headers: markSensitive(
     "secret",
-    optional(
-      withForm(
-        record(
-          headerValue,
+    optionalKey(
+      withFormat(
+        recordReader(
+          headerValueReader,
           (key) =>
-            /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+            /^host$/i.test(key)
+              ? 'use the check\'s key host = "NAME"'
+              : explainInvalidHeaderName(key),
         ),
         { example: { Authorization: "Bearer x7" } },
       ),
@@ -86,49 +93,49 @@ export const CHECK = {
       "Additional HTTP request headers. hb treats their values as secrets.",
     ),
   ),
-  ca_file: optional(
-    withForm(absolutePath, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
+  ca_file: optionalKey(
+    withFormat(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
   ),
-  role: optional(
-    choice(["promoted", "unpromoted"]),
+  role: optionalKey(
+    choiceReader(["promoted", "unpromoted"]),
     null,
     "Checks only the instances of a promotable clone that have this role.",
     "both",
   ),
-  interval: optional(
-    time("100ms", "24h"),
+  interval: optionalKey(
+    durationReader("100ms", "24h"),
     null,
     "The interval between attempts.",
     "the resource's monitor interval, or 10s without a monitor",
   ),
-  timeout: optional(
-    withForm(time("50ms", "1h"), { example: "2s" }),
+  timeout: optionalKey(
+    withFormat(durationReader("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",
   ),
-  rise: optional(
-    wholeNumber(1, 100),
+  rise: optionalKey(
+    integerReader(1, 100),
     1,
     "The number of consecutive passes that complete a start or end a failure.",
   ),
-  fall: optional(
-    wholeNumber(1, 100),
+  fall: optionalKey(
+    integerReader(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed.",
   ),
 };
 
-export type CheckDraft = Decoded<typeof CHECK>;
+export type HealthCheckDraft = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
 
-const readKeys = table(CHECK, "check");
+const readKeys = tableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
-export const healthCheck: ValueReader<CheckDraft> = withWriter(
-  (check) => writeTable(CHECK, check),
+export const healthCheckReader: ValueReader<HealthCheckDraft> = withWriter(
+  (check) => writeTable(HEALTH_CHECK_SCHEMA, check),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;
     if (tree.kind !== "table") {
@@ -137,14 +144,14 @@ export const healthCheck: ValueReader<CheckDraft> = withWriter(
     }
     const check = readKeys(tree, reading);
     for (const [key, reason] of check === undefined ? [] : conflicts(check)) {
-      reading.problems.error(locateIn(tree, [key]), `Cannot use check: ${reason}`);
+      reading.problems.error(sourcePositionOf(tree, [key]), `Cannot use check: ${reason}`);
     }
     return check;
   },
-  { keys: CHECK },
+  { keys: HEALTH_CHECK_SCHEMA },
 );
 
-function* conflicts(check: CheckDraft): Iterable<readonly [key: string, reason: string]> {
+function* conflicts(check: HealthCheckDraft): Iterable<readonly [key: string, reason: string]> {
   const [kind, second] = (["http", "tcp", "command"] as const).filter((key) => check[key] !== null);
   if (kind === undefined) return yield ["http", `it needs http, tcp or command, e.g. ${EXAMPLE}`];
   if (second !== undefined) return yield [second, `it has both ${kind} and ${second}; remove one`];

@@ -1,64 +1,89 @@
 /** The schema of cluster.toml: every table and key, with its range and default. */
 import { DEFAULT_OPTIONS, INFINITY } from "../../model/mod.ts";
-import { COLOCATION, LOCATION, ORDER } from "./constraint_schema.ts";
-import { explainAttributeName } from "./constraint_values.ts";
+import { COLOCATION_SCHEMA, LOCATION_SCHEMA, ORDER_SCHEMA } from "./constraint_schema.ts";
+import { explainInvalidAttributeName } from "./constraint_values.ts";
 import {
-  arrayOfTables,
-  type Decoded,
-  list,
-  optional,
+  type DecodedTable,
+  listReader,
+  optionalKey,
   optionalRecord,
-  record,
-  required,
-  table,
-  type ValueForm,
-  withDefaults,
-  withForm,
+  recordReader,
+  requiredKey,
+  tableArrayReader,
+  tableReader,
+  tableWithDefaults,
+  type ValueFormat,
+  withFormat,
   writeTable,
 } from "./decode.ts";
-import { FENCE, FENCING, WATCHDOG } from "./fence_schema.ts";
-import { baudRate, DEFAULT_MULTICAST_GROUP, linkAddress, multicastGroup } from "./link_values.ts";
-import { NOTIFY } from "./notify_schema.ts";
-import { ALERT, ARBITER, COMPAT, PING, RUN } from "./integration_schema.ts";
-import { CLONE, DEFAULTS, GROUP, RESOURCE, TAG, TEMPLATE, UTILIZATION } from "./resource_schema.ts";
-import { boolean, choice, score, time, wholeNumber } from "./values.ts";
+import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA, WATCHDOG_SCHEMA } from "./fence_schema.ts";
 import {
-  absolutePath,
-  agentParam,
-  hostName,
-  interfaceName,
-  listenAddress,
-  networkAddress,
-  nodeReference,
-  objectName,
+  baudRateReader,
+  DEFAULT_MULTICAST_GROUP,
+  linkAddressReader,
+  multicastGroupReader,
+} from "./link_values.ts";
+import { NOTIFY_SCRIPT_SCHEMA } from "./notify_schema.ts";
+import {
+  ALERT_SCHEMA,
+  ARBITER_SCHEMA,
+  HEARTBEAT_COMPAT_SCHEMA,
+  PING_SCHEMA,
+  SUPERVISED_PROGRAM_SCHEMA,
+} from "./integration_schema.ts";
+import {
+  CLONE_SCHEMA,
+  DEFAULTS_SCHEMA,
+  GROUP_SCHEMA,
+  RESOURCE_SCHEMA,
+  TAG_SCHEMA,
+  TEMPLATE_SCHEMA,
+  UTILIZATION_FIELD,
+} from "./resource_schema.ts";
+import {
+  booleanReader,
+  choiceReader,
+  durationReader,
+  integerReader,
+  scoreReader,
+} from "./values.ts";
+import {
+  absolutePathReader,
+  agentParamReader,
+  hostNameReader,
+  interfaceNameReader,
+  listenAddressReader,
+  networkAddressReader,
+  nodeReferenceReader,
+  objectNameReader,
 } from "./cluster_values.ts";
 
 const NODE_HEALTH = {
-  strategy: optional(
-    choice(["none", "only-green", "migrate-on-red", "progressive", "custom"]),
+  strategy: optionalKey(
+    choiceReader(["none", "only-green", "migrate-on-red", "progressive", "custom"]),
     DEFAULT_OPTIONS.nodeHealth.strategy,
     'Selects how #health-* node attributes affect placement. "none" ignores them. ' +
       '"migrate-on-red" bans resources from a node with a red attribute. "only-green" also ' +
       'bans them for yellow. "progressive" adds base and the score of each attribute to the ' +
       `node's score. "custom" does the same without base.`,
   ),
-  base: optional(
-    score(-INFINITY),
+  base: optionalKey(
+    scoreReader(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.base,
     'The initial health score of each node with strategy = "progressive".',
   ),
-  red: optional(
-    score(-INFINITY),
+  red: optionalKey(
+    scoreReader(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.red,
     'The score of a "red" attribute with strategy "progressive" or "custom".',
   ),
-  yellow: optional(
-    score(-INFINITY),
+  yellow: optionalKey(
+    scoreReader(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.yellow,
     'The score of a "yellow" attribute with strategy "progressive" or "custom".',
   ),
-  green: optional(
-    score(-INFINITY),
+  green: optionalKey(
+    scoreReader(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.green,
     'The score of a "green" attribute with strategy "progressive" or "custom".',
   ),
@@ -72,75 +97,75 @@ export const CLUSTER_TIME_RANGES = {
   initdead: ["50ms", "1h"],
 } as const;
 
-export const CLUSTER = {
-  name: required(
-    objectName,
+export const CLUSTER_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
     'name = "web"',
     "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
-  keepalive: optional(
-    time(...CLUSTER_TIME_RANGES.keepalive),
+  keepalive: optionalKey(
+    durationReader(...CLUSTER_TIME_RANGES.keepalive),
     1000,
     "The interval between heartbeats. It must be at most a third of deadtime.",
   ),
-  deadtime: optional(
-    time(...CLUSTER_TIME_RANGES.deadtime),
+  deadtime: optionalKey(
+    durationReader(...CLUSTER_TIME_RANGES.deadtime),
     10_000,
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
-  warntime: optional(
-    withForm(time(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
+  warntime: optionalKey(
+    withFormat(durationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
     "half of deadtime",
   ),
-  initdead: optional(
-    withForm(time(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
+  initdead: optionalKey(
+    withFormat(durationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
     null,
     "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
       "be at least deadtime.",
     "twice deadtime, but at least 12s",
   ),
-  udpport: optional(
-    wholeNumber(1, 65535),
+  udpport: optionalKey(
+    integerReader(1, 65535),
     694,
     "The UDP port for links that do not set their own port.",
   ),
-  auto_failback: optional(
-    boolean,
+  auto_failback: optionalKey(
+    booleanReader,
     false,
     "If true, resources move back to a preferred node when it returns, unless stickiness " +
       "outweighs the preference. If false, they stay on their current node.",
   ),
-  failback_delay: optional(
-    withForm(time("1s", "24h"), { example: "5m" }),
+  failback_delay: optionalKey(
+    withFormat(durationReader("1s", "24h"), { example: "5m" }),
     null,
     "With auto_failback, a running resource moves to a better node only after the nodes have been " +
       "stable for this long. A node that joins or leaves restarts the delay, and so does a change " +
       "of connectivity or of an attribute that a location rule reads. Failovers are not delayed.",
     "no delay",
   ),
-  retry_failed: optional(
-    boolean,
+  retry_failed: optionalKey(
+    booleanReader,
     true,
     "If true, hb retries a resource with back-off if earlier failures have banned it from all " +
       "nodes, or if its health check fails on all nodes. If false, it waits for `hb cleanup` or " +
       "failure_timeout, as Pacemaker does.",
   ),
-  keys: optional(
-    absolutePath,
+  keys: optionalKey(
+    absolutePathReader,
     "/etc/hb/keys",
     "The file with the shared keys that sign cluster messages. Create it with `hb keygen`.",
   ),
-  encrypt: optional(
-    boolean,
+  encrypt: optionalKey(
+    booleanReader,
     false,
     "If true, messages between nodes are encrypted as well as signed. If false, they are " +
       "only signed.",
   ),
-  no_quorum: optional(
-    choice(["stop", "freeze", "ignore", "demote", "fence"]),
+  no_quorum: optionalKey(
+    choiceReader(["stop", "freeze", "ignore", "demote", "fence"]),
     "stop" as const,
     'Selects how a node reacts to quorum loss. "stop" stops all resources. "freeze" keeps ' +
       'active resources running but starts no others. "ignore" continues as if the node had ' +
@@ -148,8 +173,8 @@ export const CLUSTER = {
       'makes the node fence itself (see panic in [fencing]). Without fencing, "freeze" and ' +
       '"ignore" can cause a split brain.',
   ),
-  wait_for_all: optional(
-    boolean,
+  wait_for_all: optionalKey(
+    booleanReader,
     null,
     "If true, no resource starts after a boot until all nodes have been online at the same " +
       "time. If false, quorum is enough.",
@@ -158,44 +183,44 @@ export const CLUSTER = {
 };
 
 /** Further keys of [cluster], which correspond to Pacemaker's cluster options. */
-export const CLUSTER_OPTIONS = {
-  symmetric_cluster: optional(
-    boolean,
+export const CLUSTER_OPTIONS_SCHEMA = {
+  symmetric_cluster: optionalKey(
+    booleanReader,
     DEFAULT_OPTIONS.symmetric,
     "If true, resources can run on any node that is not banned. If false, a resource runs " +
       "only on nodes that a [[location]] or prefer allows.",
   ),
-  stop_all_resources: optional(
-    boolean,
+  stop_all_resources: optionalKey(
+    booleanReader,
     DEFAULT_OPTIONS.stopAllResources,
     "If true, hb stops all managed resources and keeps them stopped.",
   ),
-  maintenance_mode: optional(
-    boolean,
+  maintenance_mode: optionalKey(
+    booleanReader,
     DEFAULT_OPTIONS.maintenanceMode,
     "If true, hb does not start, stop or monitor any resource. Active resources keep " +
       "running. `hb maintenance` overrides this key.",
   ),
-  enable_startup_probes: optional(
-    boolean,
+  enable_startup_probes: optionalKey(
+    booleanReader,
     DEFAULT_OPTIONS.enableStartupProbes,
     "If false, simulations omit the initial probes. In a running cluster, each node always " +
       "probes its resources when hb starts.",
   ),
-  start_failure_is_fatal: optional(
-    boolean,
+  start_failure_is_fatal: optionalKey(
+    booleanReader,
     DEFAULT_OPTIONS.startFailureIsFatal,
     "If true, one failed start bans the resource from that node until `hb cleanup` or " +
       "failure_timeout clears the failure; see also retry_failed. If false, hb retries up to " +
       "migration_threshold.",
   ),
-  node_health: withDefaults(
+  node_health: tableWithDefaults(
     NODE_HEALTH,
     "[cluster.node_health]",
     "Moves resources away from unhealthy nodes, based on #health-* node attributes.",
   ),
-  placement_strategy: optional(
-    choice(["default", "utilization", "minimal", "balanced"]),
+  placement_strategy: optionalKey(
+    choiceReader(["default", "utilization", "minimal", "balanced"]),
     DEFAULT_OPTIONS.placementStrategy,
     'Selects how utilization affects placement. "default" ignores it. The other values ' +
       "exclude nodes without enough free capacity, and differ when scores are equal: " +
@@ -203,98 +228,104 @@ export const CLUSTER_OPTIONS = {
       'with the most free capacity, and "minimal" packs resources onto as few nodes as ' +
       "possible.",
   ),
-  batch_limit: optional(
-    wholeNumber(0, 10_000),
+  batch_limit: optionalKey(
+    integerReader(0, 10_000),
     DEFAULT_OPTIONS.batchLimit,
     "The maximum number of concurrent actions in the cluster. With 0, only " +
       "node_action_limit applies.",
   ),
-  node_action_limit: optional(
-    wholeNumber(0, 10_000),
+  node_action_limit: optionalKey(
+    integerReader(0, 10_000),
     DEFAULT_OPTIONS.nodeActionLimit,
     "The maximum number of concurrent actions on one node. 0 means twice the number of CPUs.",
   ),
 };
 
-export const NODE = {
-  name: required(
-    nodeReference,
+export const NODE_SCHEMA = {
+  name: requiredKey(
+    nodeReferenceReader,
     'name = "…" (the output of uname -n)',
     "The host name, as printed by `uname -n`.",
   ),
-  votes: optional(
-    wholeNumber(0, 100),
+  votes: optionalKey(
+    integerReader(0, 100),
     1,
     "The node's quorum votes. A partition needs more than half of all votes, except in a " +
       "cluster of two nodes with one vote each and no arbiter.",
   ),
-  witness: optional(boolean, false, "If true, the node votes for quorum but never runs resources."),
+  witness: optionalKey(
+    booleanReader,
+    false,
+    "If true, the node votes for quorum but never runs resources.",
+  ),
   attributes: optionalRecord(
-    agentParam,
-    explainAttributeName,
+    agentParamReader,
+    explainInvalidAttributeName,
     { site: "north" },
     "Node attributes, such as the site or disk type, for use in [[location]] rules.",
   ),
-  utilization: UTILIZATION,
+  utilization: UTILIZATION_FIELD,
 };
 
 const LINK = {
-  kind: required(
-    choice(["ucast", "bcast", "mcast", "serial"]),
+  kind: requiredKey(
+    choiceReader(["ucast", "bcast", "mcast", "serial"]),
     'kind = "ucast", "bcast", "mcast" or "serial"',
     `The transport. "ucast" sends UDP unicast to each node's address. "bcast" broadcasts ` +
       `on the interface's subnet. "mcast" sends to a multicast group. "serial" uses a ` +
       "null-modem cable between two nodes.",
   ),
-  interface: optional(
-    interfaceName,
+  interface: optionalKey(
+    interfaceNameReader,
     null,
     "The network interface. Required, unless the link is serial or interfaces lists every node.",
   ),
-  interfaces: optional(
-    withForm(record(interfaceName, () => null), { example: { node1: "eth0", node2: "ens192" } }),
+  interfaces: optionalKey(
+    withFormat(recordReader(interfaceNameReader, () => null), {
+      example: { node1: "eth0", node2: "ens192" },
+    }),
     null,
     "The interface on each node, if the names differ. A node that is not listed uses interface.",
   ),
-  addresses: optional(
-    withForm(record(linkAddress, () => null), {
+  addresses: optionalKey(
+    withFormat(recordReader(linkAddressReader, () => null), {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
     "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
-  port: optional(
-    withForm(wholeNumber(1, 65535), { example: 695 }),
+  port: optionalKey(
+    withFormat(integerReader(1, 65535), { example: 695 }),
     null,
     "The UDP port of this link.",
     "udpport in [cluster]",
   ),
-  group: optional(
-    multicastGroup,
+  group: optionalKey(
+    multicastGroupReader,
     null,
     "The multicast group address of an mcast link.",
     DEFAULT_MULTICAST_GROUP,
   ),
-  ttl: optional(
-    withForm(wholeNumber(1, 255), { example: 2 }),
+  ttl: optionalKey(
+    withFormat(integerReader(1, 255), { example: 2 }),
     null,
     "The time to live (hop limit) of packets on an mcast link.",
     "1 (local subnet only)",
   ),
-  device: optional(
-    withForm(absolutePath, { example: "/dev/ttyS0" }),
+  device: optionalKey(
+    withFormat(absolutePathReader, { example: "/dev/ttyS0" }),
     null,
     "The device of a serial link, if it is the same on both nodes of a two-node cluster.",
   ),
-  devices: optional(
-    withForm(record(absolutePath, () => null), {
+  devices: optionalKey(
+    withFormat(recordReader(absolutePathReader, () => null), {
       example: { node1: "/dev/ttyS0", node2: "/dev/ttyUSB0" },
     }),
     null,
     "The two nodes of a serial link and the device on each. Use instead of device.",
   ),
-  baud: optional(
-    baudRate,
+  baud: optionalKey(
+    baudRateReader,
     null,
     "The baud rate of a serial link.",
     "19200",
@@ -306,18 +337,18 @@ export const LOG_FACILITIES =
 local2 local3 local4 local5 local6 local7".split(" ");
 
 const LOG = {
-  file: optional(
-    withForm(absolutePath, { example: "/var/log/hb.log" }),
+  file: optionalKey(
+    withFormat(absolutePathReader, { example: "/var/log/hb.log" }),
     null,
     "If set, hb logs to this file in addition to standard error.",
   ),
-  facility: optional(
-    withForm(choice(LOG_FACILITIES), { example: "daemon" }),
+  facility: optionalKey(
+    withFormat(choiceReader(LOG_FACILITIES), { example: "daemon" }),
     null,
     "If set, hb also logs to syslog with this facility.",
   ),
-  level: optional(
-    choice(["debug", "info", "warning", "error"]),
+  level: optionalKey(
+    choiceReader(["debug", "info", "warning", "error"]),
     "info" as const,
     'The lowest severity that is logged: "debug" logs everything, and "error" logs only errors.',
   ),
@@ -325,44 +356,44 @@ const LOG = {
 
 /** The keys of [status.tls], which name PEM files. */
 const TLS = {
-  certificate: required(
-    absolutePath,
+  certificate: requiredKey(
+    absolutePathReader,
     'certificate = "/etc/hb/status.crt"',
     "The PEM file with the server certificate and its intermediate certificates.",
   ),
-  key: required(
-    absolutePath,
+  key: requiredKey(
+    absolutePathReader,
     "the path of the private key file",
     "The PEM file with the certificate's private key.",
   ),
 };
 
 const STATUS = {
-  listen: optional(
-    listenAddress,
+  listen: optionalKey(
+    listenAddressReader,
     { hostname: "127.0.0.1", port: 7694 },
     'The address of the read-only status page and HTTP API. ":PORT" listens on all IPv4 ' +
       'addresses. "off" disables the listener.',
   ),
-  hosts: optional(
-    list(hostName),
+  hosts: optionalKey(
+    listReader(hostNameReader),
     [],
     "Additional host names that clients may use in the URL. IP addresses and node names " +
       "are always accepted.",
   ),
-  allow: optional(
-    list(networkAddress),
+  allow: optionalKey(
+    listReader(networkAddressReader),
     [],
     "The networks from which remote clients may connect. If empty, any client may connect. " +
       "Local clients are always allowed.",
   ),
-  tls: optional(
-    table(TLS, "[status.tls]"),
+  tls: optionalKey(
+    tableReader(TLS, "[status.tls]"),
     null,
     "Serves the status page and API over HTTPS instead of HTTP.",
   ),
-  token_file: optional(
-    withForm(absolutePath, { example: "/etc/hb/status-token" }),
+  token_file: optionalKey(
+    withFormat(absolutePathReader, { example: "/etc/hb/status-token" }),
     null,
     "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
       'the token, health checks such as /active return only "ok" or "no".',
@@ -370,122 +401,122 @@ const STATUS = {
 };
 
 const FILE = {
-  cluster: required(
-    table({ ...CLUSTER, ...CLUSTER_OPTIONS }, "[cluster]"),
+  cluster: requiredKey(
+    tableReader({ ...CLUSTER_SCHEMA, ...CLUSTER_OPTIONS_SCHEMA }, "[cluster]"),
     "[cluster]",
     "Cluster-wide settings: name, timers, quorum policy and scheduling.",
   ),
-  node: optional(arrayOfTables(table(NODE, "[[node]]")), [], "A cluster node."),
-  link: optional(
-    arrayOfTables(table(LINK, "[[link]]")),
+  node: optionalKey(tableArrayReader(tableReader(NODE_SCHEMA, "[[node]]")), [], "A cluster node."),
+  link: optionalKey(
+    tableArrayReader(tableReader(LINK, "[[link]]")),
     [],
     "A heartbeat link between the nodes. A node is declared dead only if its heartbeats " +
       "stop on all links.",
   ),
-  defaults: withDefaults(DEFAULTS, "[defaults]", "Default settings for all resources."),
-  group: optional(
-    arrayOfTables(table(GROUP, "[[group]]")),
+  defaults: tableWithDefaults(DEFAULTS_SCHEMA, "[defaults]", "Default settings for all resources."),
+  group: optionalKey(
+    tableArrayReader(tableReader(GROUP_SCHEMA, "[[group]]")),
     [],
     "Resources that run on the same node and start in order.",
   ),
-  clone: optional(
-    arrayOfTables(table(CLONE, "[[clone]]")),
+  clone: optionalKey(
+    tableArrayReader(tableReader(CLONE_SCHEMA, "[[clone]]")),
     [],
     "A resource or group that runs on several nodes at the same time.",
   ),
-  resource: optional(
-    arrayOfTables(table(RESOURCE, "[[resource]]")),
+  resource: optionalKey(
+    tableArrayReader(tableReader(RESOURCE_SCHEMA, "[[resource]]")),
     [],
     "A service, virtual IP or other resource that an agent starts, stops and monitors.",
   ),
-  template: optional(
-    arrayOfTables(table(TEMPLATE, "[[template]]")),
+  template: optionalKey(
+    tableArrayReader(tableReader(TEMPLATE_SCHEMA, "[[template]]")),
     [],
     "Shared settings that resources inherit through their template key.",
   ),
-  tag: optional(
-    arrayOfTables(table(TAG, "[[tag]]")),
+  tag: optionalKey(
+    tableArrayReader(tableReader(TAG_SCHEMA, "[[tag]]")),
     [],
     "A name that refers to several resources in constraints.",
   ),
-  location: optional(
-    arrayOfTables(table(LOCATION, "[[location]]")),
+  location: optionalKey(
+    tableArrayReader(tableReader(LOCATION_SCHEMA, "[[location]]")),
     [],
     "A constraint that makes a resource prefer or avoid nodes.",
   ),
-  colocation: optional(
-    arrayOfTables(table(COLOCATION, "[[colocation]]")),
+  colocation: optionalKey(
+    tableArrayReader(tableReader(COLOCATION_SCHEMA, "[[colocation]]")),
     [],
     "A constraint that keeps resources on the same node or on different nodes.",
   ),
-  order: optional(
-    arrayOfTables(table(ORDER, "[[order]]")),
+  order: optionalKey(
+    tableArrayReader(tableReader(ORDER_SCHEMA, "[[order]]")),
     [],
     "A constraint on the order in which resources start, stop, or change role.",
   ),
-  fencing: withDefaults(
-    FENCING,
+  fencing: tableWithDefaults(
+    FENCING_SCHEMA,
     "[fencing]",
     "Cluster-wide fencing (STONITH) settings. Fencing powers off or reboots a failed node " +
       "before its resources start elsewhere.",
   ),
-  fence: optional(
-    arrayOfTables(table(FENCE, "[[fence]]")),
+  fence: optionalKey(
+    tableArrayReader(tableReader(FENCE_DEVICE_SCHEMA, "[[fence]]")),
     [],
     "A fence device, which powers off or reboots nodes.",
   ),
-  watchdog: optional(
-    table(WATCHDOG, "[watchdog]"),
+  watchdog: optionalKey(
+    tableReader(WATCHDOG_SCHEMA, "[watchdog]"),
     null,
     "A watchdog device, which resets the host if hb hangs.",
   ),
-  arbiter: optional(
-    table(ARBITER, "[arbiter]"),
+  arbiter: optionalKey(
+    tableReader(ARBITER_SCHEMA, "[arbiter]"),
     null,
     "An external etcd cluster that gives one additional quorum vote to one partition.",
   ),
-  ping: optional(
-    arrayOfTables(table(PING, "[[ping]]")),
+  ping: optionalKey(
+    tableArrayReader(tableReader(PING_SCHEMA, "[[ping]]")),
     [],
     "A ping node: an external host that nodes ping to check their connectivity. In a " +
       "two-node cluster without an arbiter and with a deadtime of at least 500ms, a node " +
       "that loses its peer and all ping nodes gives up quorum.",
   ),
-  alert: optional(
-    arrayOfTables(table(ALERT, "[[alert]]")),
+  alert: optionalKey(
+    tableArrayReader(tableReader(ALERT_SCHEMA, "[[alert]]")),
     [],
     "A destination for event notifications. Set exactly one of command, webhook and mail.",
   ),
-  notify: optional(
-    arrayOfTables(table(NOTIFY, "[[notify]]")),
+  notify: optionalKey(
+    tableArrayReader(tableReader(NOTIFY_SCRIPT_SCHEMA, "[[notify]]")),
     [],
     "A script that runs when a node gains or loses a resource, like keepalived's notify " +
       "scripts. The scripts of a resource run in order. A failure is logged and has no other effect.",
   ),
-  run: optional(
-    arrayOfTables(table(RUN, "[[run]]")),
+  run: optionalKey(
+    tableArrayReader(tableReader(SUPERVISED_PROGRAM_SCHEMA, "[[run]]")),
     [],
     "A program that hb runs on every node and restarts if it exits, like Heartbeat's respawn.",
   ),
-  compat: optional(
-    table(COMPAT, "[compat]"),
+  compat: optionalKey(
+    tableReader(HEARTBEAT_COMPAT_SCHEMA, "[compat]"),
     null,
     "Lets this node join a running Heartbeat 3 cluster during a migration.",
   ),
-  log: withDefaults(LOG, "[log]", "Log destinations and verbosity."),
-  status: withDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
+  log: tableWithDefaults(LOG, "[log]", "Log destinations and verbosity."),
+  status: tableWithDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
 };
 
 /** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
-export const FILE_FORM: ValueForm = { keys: FILE };
+export const CONFIG_FILE_FORMAT: ValueFormat = { keys: FILE };
 
-export const readDraft = table(FILE, "this file");
-export const writeFileTables = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
+export const decodeConfigFile = tableReader(FILE, "this file");
+export const encodeConfigFile = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
   writeTable(FILE, tables) ?? {};
 
 /**
  * The values of cluster.toml after each key has been validated on its own, but before the checks
  * that relate several keys. An invalid value is undefined; an absent key without a default is null.
  */
-export type ConfigDraft = Decoded<typeof FILE>;
-export type LinkDraft = Decoded<typeof LINK>;
+export type ConfigDraft = DecodedTable<typeof FILE>;
+export type LinkDraft = DecodedTable<typeof LINK>;

@@ -10,11 +10,17 @@ import {
   parseAgentRef,
   type StatusConfig,
 } from "../../model/mod.ts";
-import { explainLoneIpv4, isIpv6, isLinkLocalIpv6 } from "./address.ts";
-import { type ReadContext, rejectValue, type ValueReader, withForm, withWriter } from "./decode.ts";
+import { explainInvalidIpv4Host, isIpv6, isLinkLocalIpv6 } from "./address.ts";
+import {
+  type ReadContext,
+  rejectValue,
+  type ValueReader,
+  withFormat,
+  withWriter,
+} from "./decode.ts";
 import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
-import { text } from "./values.ts";
+import { stringReader } from "./values.ts";
 
 /**
  * Matches a valid name for a node, resource or other object. Names appear in file paths, URLs and
@@ -26,12 +32,20 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
  * Reads the name of a group, resource or node. The limit of 64 characters is Linux's for host
  * names.
  */
-export const objectName = text(explainInvalidName, "name", "web");
+export const objectNameReader = stringReader(explainInvalidName, "name", "web");
 
 /** Value readers for keys that refer by name to a node, resource, group or clone. */
-export const nodeReference = withForm(objectName, { is: "node name", example: "node1" });
-export const unitReference = withForm(objectName, { is: "name of a resource, group or clone" });
-export const resourceReference = withForm(objectName, { is: "resource name", example: "vip" });
+export const nodeReferenceReader = withFormat(objectNameReader, {
+  is: "node name",
+  example: "node1",
+});
+export const unitReferenceReader = withFormat(objectNameReader, {
+  is: "name of a resource, group or clone",
+});
+export const resourceReferenceReader = withFormat(objectNameReader, {
+  is: "resource name",
+  example: "vip",
+});
 
 export function explainInvalidName(value: string): string | null {
   if (!NAME.test(value)) {
@@ -43,7 +57,7 @@ export function explainInvalidName(value: string): string | null {
 }
 
 /** Reads an interface name, which Linux limits to 15 bytes. */
-export const interfaceName = text(
+export const interfaceNameReader = stringReader(
   (value) =>
     /^[^\s/:]{1,15}$/.test(value) && value !== "." && value !== ".."
       ? null
@@ -56,21 +70,24 @@ export const interfaceName = text(
  * Reads the address of a ping node. Host names are rejected, because a DNS failure would look like
  * a link failure.
  */
-export const hostAddress = text(
+export const pingAddressReader = stringReader(
   (value) => {
     if (isIpv6(value)) {
       return isLinkLocalIpv6(value) && !value.includes("%")
         ? `a link-local address needs an interface, e.g. "${value}%eth0"`
         : null;
     }
-    return explainLoneIpv4(value, 'it must be an IPv4 or IPv6 address, e.g. "192.168.1.254"');
+    return explainInvalidIpv4Host(
+      value,
+      'it must be an IPv4 or IPv6 address, e.g. "192.168.1.254"',
+    );
   },
   "IPv4 or IPv6 address",
   "192.168.1.254",
 );
 
 /** Reads a host name as it appears in an HTTP Host header, without a port. */
-export const hostName = text(
+export const hostNameReader = stringReader(
   (value) =>
     /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(value)
       ? null
@@ -80,7 +97,7 @@ export const hostName = text(
 );
 
 /** Reads a network or a single address, such as `10.0.0.0/24` or `fd00::/8`. */
-export const networkAddress = text(
+export const networkAddressReader = stringReader(
   (value) =>
     parseNetwork(value) === null
       ? 'it must be a network or an address, e.g. "10.0.0.0/24" or "fd00::/8"'
@@ -90,7 +107,7 @@ export const networkAddress = text(
 );
 
 /** Reads an etcd endpoint URL without a path, such as `http://10.0.0.1:2379`. */
-export const endpointUrl: ValueReader<string> = withForm((tree, reading) => {
+export const etcdEndpointReader: ValueReader<string> = withFormat((tree, reading) => {
   const found = tree.kind === "string" ? tree.value.replace(/\/$/, "") : "";
   const url = URL.canParse(found) ? new URL(found) : null;
   const isPlain = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== "" &&
@@ -101,13 +118,13 @@ export const endpointUrl: ValueReader<string> = withForm((tree, reading) => {
 }, { is: '"http://HOST:PORT" or "https://HOST:PORT"', example: "https://etcd1:2379" });
 
 /** Reads an absolute path. A relative one would depend on the daemon's working directory. */
-export const absolutePath = text(
+export const absolutePathReader = stringReader(
   (value) => value.startsWith("/") && !value.includes("\0") ? null : "it must be an absolute path",
   "absolute path",
   "/etc/hb/file",
 );
 
-export const resourceAgent = withWriter<AgentRef>(formatAgentRef, (tree, reading) => {
+export const resourceAgentReader = withWriter<AgentRef>(formatAgentRef, (tree, reading) => {
   if (tree.kind !== "string") {
     return rejectValue(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
   }
@@ -133,7 +150,7 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
  * Reads a fence agent. For agent = "command", `buildDevice` later fills in the program from the
  * `command` key.
  */
-export const fenceAgent = withWriter<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
+export const fenceAgentReader = withWriter<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
   if (tree.kind !== "string") return rejectValue(tree, reading, FENCE_AGENT);
   const { value } = tree;
   if (value === "manual" || value === "watchdog") return { kind: value };
@@ -155,8 +172,8 @@ export const fenceAgent = withWriter<FenceAgentRef>(writeFenceAgent, (tree, read
  * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
  * machine.
  */
-export const fencePlug: ValueReader<string> = withForm((tree, reading) => {
-  const value = agentParam(tree, reading);
+export const fencePlugReader: ValueReader<string> = withFormat((tree, reading) => {
+  const value = agentParamReader(tree, reading);
   return value === undefined || (value !== "" && !/[\r\n]/.test(value)) ? value : rejectValue(
     tree,
     reading,
@@ -165,7 +182,7 @@ export const fencePlug: ValueReader<string> = withForm((tree, reading) => {
 }, { is: "single-line string", example: "7" });
 
 /** Reads one element of a command: the program or an argument. */
-export const commandWord = text(
+export const commandArgumentReader = stringReader(
   (value) =>
     value !== "" && !value.includes("\0")
       ? null
@@ -180,7 +197,7 @@ const PARAM = "a string, a number, a boolean, or a list of these";
  * Reads an agent parameter. Every value becomes a string, because agents receive parameters in
  * environment variables.
  */
-export const agentParam: ValueReader<string> = withForm((tree, reading) => {
+export const agentParamReader: ValueReader<string> = withFormat((tree, reading) => {
   switch (tree.kind) {
     case "string":
       return tree.value.includes("\0")
@@ -205,7 +222,7 @@ function listParam(tree: ArrayTree, reading: ReadContext): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
       ? rejectValue(item, reading, `a parameter must be ${PARAM}`)
-      : agentParam(item, reading)
+      : agentParamReader(item, reading)
   );
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
   if (odd !== undefined) {
@@ -245,7 +262,7 @@ const writeListen = (listen: NonNullable<Listen> | "off"): string => {
  * Reads a listen address: "127.0.0.1:7694", ":7694" for all IPv4 addresses, or "off", which gives
  * null.
  */
-export const listenAddress = withWriter<Listen>(writeListen, (tree, reading) => {
+export const listenAddressReader = withWriter<Listen>(writeListen, (tree, reading) => {
   const found = tree.kind === "string" ? tree.value : tree.text;
   if (found === "off") return null;
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([A-Za-z0-9.-]*)):(\d{1,5})$/.exec(found);

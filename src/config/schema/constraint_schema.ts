@@ -1,67 +1,71 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type Decoded, optional, withForm } from "./decode.ts";
+import { type DecodedTable, optionalKey, withFormat } from "./decode.ts";
 import {
-  attributeName,
-  constraintName,
-  constraintTarget,
-  resourceSets,
-  ruleExpression,
+  attributeNameReader,
+  constraintNameReader,
+  constraintTargetReader,
+  resourceSetsReader,
+  ruleExpressionReader,
 } from "./constraint_values.ts";
-import { required } from "./decode.ts";
-import { boolean, choice, score } from "./values.ts";
-import { nodeReference } from "./cluster_values.ts";
+import { requiredKey } from "./decode.ts";
+import { booleanReader, choiceReader, scoreReader } from "./values.ts";
+import { nodeReferenceReader } from "./cluster_values.ts";
 
-const ROLE = withForm(choice(["started", "stopped", "unpromoted", "promoted"]), {
+const ROLE = withFormat(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
   example: "promoted",
 });
-const ACTION = choice(["start", "stop", "promote", "demote"]);
-const SCORE = score(-INFINITY);
+const ACTION = choiceReader(["start", "stop", "promote", "demote"]);
+const SCORE = scoreReader(-INFINITY);
 
-const NAME = optional(
-  constraintName,
+const NAME = optionalKey(
+  constraintNameReader,
   null,
   "The constraint's name in messages.",
   "generated from the names in the constraint",
 );
 
-export const LOCATION = {
+export const LOCATION_SCHEMA = {
   name: NAME,
-  resource: required(
-    constraintTarget(ROLE),
+  resource: requiredKey(
+    constraintTargetReader(ROLE),
     'resource = "web"',
     "The resource, group, clone or tag to place.",
   ),
-  node: optional(nodeReference, null, "The node that receives the score. Set either node or rule."),
-  rule: optional(
-    ruleExpression,
+  node: optionalKey(
+    nodeReferenceReader,
+    null,
+    "The node that receives the score. Set either node or rule.",
+  ),
+  rule: optionalKey(
+    ruleExpressionReader,
     null,
     "An expression that selects the nodes that receive the score. Compare attributes with " +
       "lt, gt, lte, gte, eq or ne; test them with defined or not_defined; combine tests with " +
       '"and" and "or". Time conditions look like "date gt 2026-01-31" or "hours 9-16 weekdays ' +
       '1-5".',
   ),
-  score: optional(
+  score: optionalKey(
     SCORE,
     null,
     'A positive score prefers the nodes and a negative score avoids them. "INFINITY" ' +
       'chooses them whenever they are available. "-INFINITY" bans them.',
     '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
-  score_attribute: optional(
-    withForm(attributeName, { example: "disk-speed" }),
+  score_attribute: optionalKey(
+    withFormat(attributeNameReader, { example: "disk-speed" }),
     null,
     "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
-  role: optional(
+  role: optionalKey(
     ROLE,
     null,
     'Limits the constraint to one role. For example, "promoted" affects only where a clone ' +
       "is promoted.",
     "every role",
   ),
-  discovery: optional(
-    choice(["always", "never", "exclusive"]),
+  discovery: optionalKey(
+    choiceReader(["always", "never", "exclusive"]),
     "always" as const,
     '"exclusive" restricts the resource to the nodes that its exclusive constraints select. ' +
       '"always" and "never" do not affect placement. Unlike in Pacemaker, "never" does not stop ' +
@@ -69,48 +73,48 @@ export const LOCATION = {
   ),
 };
 
-export const COLOCATION = {
+export const COLOCATION_SCHEMA = {
   name: NAME,
-  resource: optional(
-    constraintTarget(ROLE),
+  resource: optionalKey(
+    constraintTargetReader(ROLE),
     null,
     "The dependent resource, which is placed relative to `with`.",
   ),
-  with: optional(
-    withForm(constraintTarget(ROLE), { example: "db" }),
+  with: optionalKey(
+    withFormat(constraintTargetReader(ROLE), { example: "db" }),
     null,
     "The primary resource, which is placed first.",
   ),
-  sets: optional(
-    resourceSets({ role: ROLE, score: SCORE }),
+  sets: optionalKey(
+    resourceSetsReader({ role: ROLE, score: SCORE }),
     null,
     "Resource sets, which colocate several resources. Use instead of `resource` and `with`.",
   ),
-  score: optional(
+  score: optionalKey(
     SCORE,
     INFINITY,
     '"INFINITY" requires the same node and "-INFINITY" requires different nodes. Other ' +
       "scores are preferences: positive for together, negative for apart.",
   ),
-  role: optional(
+  role: optionalKey(
     ROLE,
     null,
     "Applies the constraint only to this role of `resource`.",
     "every role",
   ),
-  with_role: optional(
+  with_role: optionalKey(
     ROLE,
     null,
     'Considers only instances of `with` that have this role, such as "promoted".',
     "every role",
   ),
-  node_attribute: optional(
-    attributeName,
+  node_attribute: optionalKey(
+    attributeNameReader,
     "#uname",
     "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
-  influence: optional(
-    withForm(boolean, { example: false }),
+  influence: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "If true, both resources move when `resource` can no longer run on their node. If " +
       "false, `with` stays and `resource` stops.",
@@ -118,42 +122,46 @@ export const COLOCATION = {
   ),
 };
 
-export const ORDER = {
+export const ORDER_SCHEMA = {
   name: NAME,
-  first: optional(
-    withForm(constraintTarget(ACTION), { example: "db" }),
+  first: optionalKey(
+    withFormat(constraintTargetReader(ACTION), { example: "db" }),
     null,
     "The resource whose action must complete first.",
   ),
-  then: optional(constraintTarget(ACTION), null, "The resource whose action waits for `first`."),
-  sets: optional(
-    resourceSets({ role: ROLE, action: ACTION }),
+  then: optionalKey(
+    constraintTargetReader(ACTION),
+    null,
+    "The resource whose action waits for `first`.",
+  ),
+  sets: optionalKey(
+    resourceSetsReader({ role: ROLE, action: ACTION }),
     null,
     "Resource sets, which order several resources. Use instead of `first` and `then`.",
   ),
-  kind: optional(
-    choice(["mandatory", "optional", "serialize"]),
+  kind: optionalKey(
+    choiceReader(["mandatory", "optional", "serialize"]),
     "mandatory" as const,
     '"mandatory" runs the action of `then` only after that of `first` has succeeded. ' +
       '"optional" applies the order only if both actions are scheduled together. "serialize" ' +
       "allows either order but never runs the actions concurrently.",
   ),
-  symmetrical: optional(
-    withForm(boolean, { example: false }),
+  symmetrical: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
       "false, only the stated order applies.",
     'true, except with kind = "serialize"',
   ),
-  first_action: optional(
-    withForm(ACTION, { example: "promote" }),
+  first_action: optionalKey(
+    withFormat(ACTION, { example: "promote" }),
     null,
     "The action of `first` that must complete.",
     "start",
   ),
-  then_action: optional(ACTION, null, "The action of `then` that waits.", "first_action"),
-  require_all: optional(
-    withForm(boolean, { example: false }),
+  then_action: optionalKey(ACTION, null, "The action of `then` that waits.", "first_action"),
+  require_all: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
       "running instance is enough.",
@@ -161,6 +169,6 @@ export const ORDER = {
   ),
 };
 
-export type LocationDraft = Decoded<typeof LOCATION>;
-export type ColocationDraft = Decoded<typeof COLOCATION>;
-export type OrderDraft = Decoded<typeof ORDER>;
+export type LocationDraft = DecodedTable<typeof LOCATION_SCHEMA>;
+export type ColocationDraft = DecodedTable<typeof COLOCATION_SCHEMA>;
+export type OrderDraft = DecodedTable<typeof ORDER_SCHEMA>;

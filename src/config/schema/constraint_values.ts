@@ -5,22 +5,22 @@
 import { isPrototypeKey } from "../../base/mod.ts";
 import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
-  type Decoded,
-  list,
-  optional,
+  type DecodedTable,
+  listReader,
+  optionalKey,
   rejectValue,
-  required,
-  table,
+  requiredKey,
+  tableReader,
   type ValueReader,
-  withForm,
+  withFormat,
   withWriter,
   writeTable,
 } from "./decode.ts";
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
-import { boolean, text } from "./values.ts";
+import { booleanReader, stringReader } from "./values.ts";
 import { type TomlTree, truncateForMessage } from "../toml/tree.ts";
-import { objectName, unitReference } from "./cluster_values.ts";
+import { objectNameReader, unitReferenceReader } from "./cluster_values.ts";
 
 /**
  * A constraint's reference to a resource: `db`, or `db:promoted` with a role or action in `word`.
@@ -34,16 +34,16 @@ export interface ConstraintTarget<Word extends string> {
  * Returns a parser for a constraint's reference to a resource, such as `db` or `db:promoted`.
  * @param word parses the role or action after the colon.
  */
-export function constraintTarget<Word extends string>(
+export function constraintTargetReader<Word extends string>(
   word: ValueReader<Word>,
 ): ValueReader<ConstraintTarget<Word>> {
-  return withForm((tree, reading) => {
+  return withFormat((tree, reading) => {
     if (tree.kind !== "string") {
       return rejectValue(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
     }
     const [first = "", second, third] = tree.value.split(":");
     if (third !== undefined) return rejectValue(tree, reading, "it can contain at most one colon");
-    const named = objectName(part(tree, first), reading);
+    const named = objectNameReader(part(tree, first), reading);
     const suffix = second === undefined ? null : word(part(tree, second), {
       ...reading,
       what: `${reading.what} = "${first}:…" with suffix`,
@@ -60,7 +60,7 @@ const part = (tree: TomlTree, value: string): TomlTree => ({
 });
 
 /** A resource set in a constraint. A plain list of names is a set with default options. */
-export interface SetDraft {
+export interface ResourceSetDraft {
   readonly resources: readonly (string | undefined)[] | undefined;
   readonly sequential: boolean | undefined;
   readonly require_all: boolean | undefined;
@@ -78,29 +78,38 @@ interface SetOptionReaders {
 }
 
 /** Reads resource sets, such as `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
-export function resourceSets(
+export function resourceSetsReader(
   { role, action, score }: SetOptionReaders,
-): ValueReader<readonly (SetDraft | undefined)[]> {
+): ValueReader<readonly (ResourceSetDraft | undefined)[]> {
   const schema = {
-    resources: required(list(unitReference), 'resources = ["a", "b"]', "The members of the set."),
-    sequential: optional(
-      boolean,
+    resources: requiredKey(
+      listReader(unitReferenceReader),
+      'resources = ["a", "b"]',
+      "The members of the set.",
+    ),
+    sequential: optionalKey(
+      booleanReader,
       true,
       "If true, the constraint also applies between the members, in list order. If false, " +
         "they are independent of each other.",
     ),
-    require_all: optional(
-      boolean,
+    require_all: optionalKey(
+      booleanReader,
       true,
       "In an order constraint: if true, the next set waits for all members; if false, one " +
         "member is enough.",
     ),
-    role: optional(role, null, "The role of the members to which the constraint applies.", "any"),
+    role: optionalKey(
+      role,
+      null,
+      "The role of the members to which the constraint applies.",
+      "any",
+    ),
     ...(action === undefined ? {} : {
-      action: optional(action, null, "The action of the members that is ordered.", '"start"'),
+      action: optionalKey(action, null, "The action of the members that is ordered.", '"start"'),
     }),
     ...(score === undefined ? {} : {
-      score: optional(
+      score: optionalKey(
         score,
         null,
         "The colocation score between the members of this set.",
@@ -108,8 +117,8 @@ export function resourceSets(
       ),
     }),
   };
-  const asTable = table(schema, "a set");
-  const names = list(objectName);
+  const asTable = tableReader(schema, "a set");
+  const names = listReader(objectNameReader);
   /**
    * Encodes a resource set for the file. It omits options that have their default, and writes a
    * plain list of names if no option remains.
@@ -122,7 +131,7 @@ export function resourceSets(
     });
     return Object.keys(written ?? {}).length > 1 ? written : set.resources;
   };
-  return list(withWriter<SetDraft>(write, (tree, reading) => {
+  return listReader(withWriter<ResourceSetDraft>(write, (tree, reading) => {
     if (tree.kind === "array") {
       const resources = names(tree, { ...reading, what: "a set's resources" });
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
@@ -130,15 +139,15 @@ export function resourceSets(
     if (tree.kind !== "table") {
       return rejectValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
-    const read = asTable(tree, reading) as Decoded<typeof schema> | undefined;
-    return read && { ...NOTHING, ...read } as SetDraft;
+    const read = asTable(tree, reading) as DecodedTable<typeof schema> | undefined;
+    return read && { ...NOTHING, ...read } as ResourceSetDraft;
   }, { is: "list of names, or a set table (see below)", example: ["web", "db"], keys: schema }));
 }
 
 const NOTHING = { role: null, action: null, score: null, isList: false };
 
 /** Reads a rule expression, and reports a syntax error at its column inside the string. */
-export const ruleExpression = withWriter<Rule>(printRule, (tree, reading) => {
+export const ruleExpressionReader = withWriter<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
     return rejectValue(
       tree,
@@ -161,7 +170,7 @@ export const ruleExpression = withWriter<Rule>(printRule, (tree, reading) => {
  * Reads a constraint name. It may be longer than other names, because a generated one combines two
  * resource names.
  */
-export const constraintName = text(
+export const constraintNameReader = stringReader(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isPrototypeKey(value)
       ? null
@@ -174,7 +183,7 @@ export const constraintName = text(
  * Returns the reason why a node attribute name is invalid, or null. `#` is allowed for Pacemaker's
  * `#uname` and `#health-…`.
  */
-export function explainAttributeName(value: string): string | null {
+export function explainInvalidAttributeName(value: string): string | null {
   if (!/^[A-Za-z0-9_#][A-Za-z0-9_.:#-]{0,254}$/.test(value)) {
     return "an attribute name must begin with a letter, a digit, _ or #; the rest may also " +
       "contain . : -";
@@ -182,4 +191,8 @@ export function explainAttributeName(value: string): string | null {
   return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
 }
 
-export const attributeName = text(explainAttributeName, "node attribute name", "site");
+export const attributeNameReader = stringReader(
+  explainInvalidAttributeName,
+  "node attribute name",
+  "site",
+);

@@ -6,8 +6,8 @@
 import { closestMatch, didYouMean } from "../../base/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import { foreignKeyHint } from "./foreign_names.ts";
-import { modelName } from "./model_names.ts";
-import { notSupported } from "./not_supported.ts";
+import { configFieldNameOf } from "./model_names.ts";
+import { isUnsupportedKey } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
 
@@ -19,11 +19,11 @@ export interface ValueReader<Value> {
    * in `ClusterConfig`.
    */
   readonly write?: Writer;
-  readonly form?: ValueForm;
+  readonly form?: ValueFormat;
 }
 
 /** Describes the valid values of a key, for `hb help config`. */
-export interface ValueForm {
+export interface ValueFormat {
   /**
    * A description of the valid values, such as `time from 10ms to 1m`. Absent for a nested table.
    */
@@ -46,14 +46,17 @@ type Writer = (value: any) => TomlValue | undefined;
 export const withWriter = <Value>(
   write: Writer,
   read: ValueReader<Value>,
-  form: ValueForm = {},
+  form: ValueFormat = {},
 ): ValueReader<Value> => Object.assign(read, { write, form });
 
 /**
  * Copies a `ValueReader` and gives it a more specific description or example for the help, such as
  * "node name" in place of "name".
  */
-export const withForm = <Value>(read: ValueReader<Value>, form: ValueForm): ValueReader<Value> =>
+export const withFormat = <Value>(
+  read: ValueReader<Value>,
+  form: ValueFormat,
+): ValueReader<Value> =>
   Object.assign(
     (tree: TomlTree, reading: ReadContext) => read(tree, reading),
     read.write === undefined ? {} : { write: read.write },
@@ -98,7 +101,7 @@ export interface SchemaField<Value> {
  */
 export type Sensitivity = "secret" | "params" | "command" | "agent" | "url" | "webhook";
 
-export const sensitive = <Value>(
+export const markSensitive = <Value>(
   mark: Sensitivity,
   field: SchemaField<Value>,
 ): SchemaField<Value> => ({
@@ -110,7 +113,7 @@ export const sensitive = <Value>(
 export type TableSchema = Readonly<Record<string, SchemaField<any>>>;
 
 /** A decoded table. An invalid value is undefined, so that later checks skip it. */
-export type Decoded<S extends TableSchema> = {
+export type DecodedTable<S extends TableSchema> = {
   readonly [Key in keyof S]: (S[Key] extends SchemaField<infer Value> ? Value : never) | undefined;
 };
 
@@ -118,7 +121,7 @@ export type Decoded<S extends TableSchema> = {
  * Declares a required key.
  * @param about the key's help text; a test fails if it is empty.
  */
-export const required = <Value>(
+export const requiredKey = <Value>(
   read: ValueReader<Value>,
   add: string,
   about = "",
@@ -132,7 +135,7 @@ export const required = <Value>(
  * Declares an optional key, whose default is `value`.
  * @param otherwise a description of the default, if `value` cannot express it.
  */
-export const optional = <Value, Default>(
+export const optionalKey = <Value, Default>(
   read: ValueReader<Value>,
   value: Default,
   about = "",
@@ -162,7 +165,10 @@ export function rejectValue(
  * Returns a reader for a TOML table, which reports unknown and missing keys.
  * @param title how messages name the table, e.g. `[cluster]`.
  */
-export function table<S extends TableSchema>(schema: S, title: string): ValueReader<Decoded<S>> {
+export function tableReader<S extends TableSchema>(
+  schema: S,
+  title: string,
+): ValueReader<DecodedTable<S>> {
   return withWriter((values) => writeTable(schema, values), (tree, { problems }) => {
     if (tree.kind !== "table") return refuseShape(tree, title, problems);
     const meant = new Set<string | null>();
@@ -193,7 +199,7 @@ export function table<S extends TableSchema>(schema: S, title: string): ValueRea
 export function writeTable(schema: TableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
-    const value = encodeValue(read, known.get(modelName(key)));
+    const value = encodeValue(read, known.get(configFieldNameOf(key)));
     return value === undefined ? [] : [[key, value] as const];
   });
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
@@ -211,13 +217,14 @@ const writeAll = (read: ValueReader<unknown>, values: readonly unknown[]): reado
   values.map((value) => encodeValue(read, value)).filter((value) => value !== undefined);
 
 /** Declares an optional table whose keys all have defaults. */
-export const withDefaults = <S extends TableSchema>(
+export const tableWithDefaults = <S extends TableSchema>(
   schema: S,
   title: string,
   about = "",
-): SchemaField<Decoded<S>> => optional(table(schema, title), defaultsOf(schema), about);
+): SchemaField<DecodedTable<S>> =>
+  optionalKey(tableReader(schema, title), defaultsOf(schema), about);
 
-function defaultsOf<S extends TableSchema>(schema: S): Decoded<S> {
+function defaultsOf<S extends TableSchema>(schema: S): DecodedTable<S> {
   const values = Object.entries(schema).map(([key, { absent }]) => [
     key,
     "value" in absent ? absent.value : undefined,
@@ -229,7 +236,7 @@ function defaultsOf<S extends TableSchema>(schema: S): Decoded<S> {
  * Reads an array of tables, such as `[[node]]`. An invalid entry becomes undefined, so that indices
  * still match the file.
  */
-export function arrayOfTables<Value>(
+export function tableArrayReader<Value>(
   read: ValueReader<Value>,
 ): ValueReader<readonly (Value | undefined)[]> {
   const writeTables = (values: readonly unknown[]) =>
@@ -250,7 +257,7 @@ export function arrayOfTables<Value>(
 /**
  * Reads a table with arbitrary keys. `refusal` validates each key, and `read` decodes each value.
  */
-export function record<Value>(
+export function recordReader<Value>(
   read: ValueReader<Value>,
   refusal: (key: string) => string | null,
 ): ValueReader<Readonly<Record<string, Value | undefined>>> {
@@ -283,10 +290,12 @@ export const optionalRecord = <Value>(
   example: TomlTable,
   about: string,
 ): SchemaField<Readonly<Record<string, Value | undefined>>> =>
-  optional(withForm(record(read, refusal), { example }), {}, about);
+  optionalKey(withFormat(recordReader(read, refusal), { example }), {}, about);
 
 /** Reads a list, and reports each invalid item at its own position. */
-export function list<Value>(read: ValueReader<Value>): ValueReader<readonly (Value | undefined)[]> {
+export function listReader<Value>(
+  read: ValueReader<Value>,
+): ValueReader<readonly (Value | undefined)[]> {
   return withWriter(
     (values) => writeAll(read, values),
     (tree, reading) =>
@@ -320,7 +329,7 @@ function refuseKey(
 ): void {
   const isTable = value.kind !== "unreadable" && value.text.startsWith("[");
   const thing = isTable ? value.text : key;
-  const reason = notSupported(title, key)
+  const reason = isUnsupportedKey(title, key)
     ? "it is not supported by this version of hb"
     : `there is no such ${isTable ? "table" : "key"} in ${title}${
       hintFor(key, Object.keys(schema))

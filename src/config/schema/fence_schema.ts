@@ -1,61 +1,63 @@
 /** The keys of [fencing], [[fence]] and [watchdog]. */
-import { type Millis, NO_FENCING } from "../../model/mod.ts";
+import { DEFAULT_FENCING_CONFIG, type Millis } from "../../model/mod.ts";
 import {
-  type Decoded,
-  list,
-  optional,
+  type DecodedTable,
+  listReader,
+  markSensitive,
+  optionalKey,
   optionalRecord,
-  record,
-  required,
-  sensitive,
+  recordReader,
+  requiredKey,
   type ValueReader,
-  withForm,
+  withFormat,
   withWriter,
 } from "./decode.ts";
 import {
-  absolutePath,
-  agentParam,
-  commandWord,
+  absolutePathReader,
+  agentParamReader,
+  commandArgumentReader,
   explainInvalidParamName,
-  fenceAgent,
-  fencePlug,
-  nodeReference,
-  objectName,
+  fenceAgentReader,
+  fencePlugReader,
+  nodeReferenceReader,
+  objectNameReader,
 } from "./cluster_values.ts";
-import { boolean, choice, time, wholeNumber } from "./values.ts";
+import { booleanReader, choiceReader, durationReader, integerReader } from "./values.ts";
 
-const OFF_OR_REBOOT = choice(["reboot", "off"]);
-const DELAY = time("0s", "10m");
-const TIMEOUT = time("1s", "1h");
+const OFF_OR_REBOOT = choiceReader(["reboot", "off"]);
+const DELAY = durationReader("0s", "10m");
+const TIMEOUT = durationReader("1s", "1h");
 
 /** Reads `panic`: "reboot", "off", or a command with its arguments. */
-const panic: ValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withForm(
+const panic: ValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withFormat(
   (tree, reading) =>
-    tree.kind === "array" ? list(commandWord)(tree, reading) : OFF_OR_REBOOT(tree, reading),
+    tree.kind === "array"
+      ? listReader(commandArgumentReader)(tree, reading)
+      : OFF_OR_REBOOT(tree, reading),
   { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
 );
 
-export const FENCING = {
-  enabled: optional(
-    boolean,
-    NO_FENCING.enabled,
+export const FENCING_SCHEMA = {
+  enabled: optionalKey(
+    booleanReader,
+    DEFAULT_FENCING_CONFIG.enabled,
     "If true, hb fences failed nodes automatically, provided that a [[fence]] device exists. " +
       "If false, only `hb fence` uses the devices.",
   ),
-  action: optional(
+  action: optionalKey(
     OFF_OR_REBOOT,
-    NO_FENCING.action,
+    DEFAULT_FENCING_CONFIG.action,
     '"reboot" power-cycles a fenced node. "off" leaves it powered off until an ' +
       "administrator turns it on.",
   ),
-  timeout: optional(TIMEOUT, 60_000, "The timeout of each [[fence]] device that sets none."),
-  startup: optional(
-    boolean,
-    NO_FENCING.startup,
+  timeout: optionalKey(TIMEOUT, 60_000, "The timeout of each [[fence]] device that sets none."),
+  startup: optionalKey(
+    booleanReader,
+    DEFAULT_FENCING_CONFIG.startup,
     "If true, hb also fences nodes that have not been seen since the cluster started. If " +
       "false, it assumes that they run no resources, which risks a split brain.",
   ),
-  priority_delay: optional(
+  priority_delay: optionalKey(
     DELAY,
     null,
     "In an even split, the side that runs fewer resources (or those with lower priority) " +
@@ -63,11 +65,11 @@ export const FENCING = {
     "for two nodes without an arbiter, the greater of deadtime / 5 and twice keepalive; " +
       "otherwise 0s",
   ),
-  panic: sensitive(
+  panic: markSensitive(
     "command",
-    optional(
+    optionalKey(
       panic,
-      NO_FENCING.panic,
+      DEFAULT_FENCING_CONFIG.panic,
       'Selects how a node fences itself. "reboot" resets the host immediately, "off" powers it ' +
         "off, and a list runs that command.",
     ),
@@ -78,23 +80,23 @@ export const FENCING = {
  * The targets of a fence device: a list of node names (`["n1", "n2"]`), or a map from node to plug
  * (`{ n1 = "3" }`).
  */
-export type FencedNodes =
+export type FenceTargetsDraft =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
 
-const fencedNodes: ValueReader<FencedNodes> = withForm((tree, reading) => {
+const fencedNodes: ValueReader<FenceTargetsDraft> = withFormat((tree, reading) => {
   if (tree.kind === "table") {
-    const plugs = record(fencePlug, () => null)(tree, reading);
+    const plugs = recordReader(fencePlugReader, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
   }
-  const names = list(objectName)(tree, reading);
+  const names = listReader(objectNameReader)(tree, reading);
   return names && { kind: "names", names };
 }, {
   is: "list of node names, or a table that maps node names to plugs",
   example: { node1: "7", node2: "8" },
 });
 
-const DELAYS = record(DELAY, () => null);
+const DELAYS = recordReader(DELAY, () => null);
 
 /**
  * Reads a fence device's `delay`: either one delay for all target nodes, or a table with a delay
@@ -106,106 +108,110 @@ const delays = withWriter<Millis | Readonly<Record<string, Millis | undefined>>>
   { is: `${DELAY.form?.is}, or a table with a time for each target node`, example: "5s" },
 );
 
-export const FENCE = {
-  name: required(objectName, 'name = "ipmi"', "The device's name in commands and messages."),
-  agent: required(
-    fenceAgent,
+export const FENCE_DEVICE_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
+    'name = "ipmi"',
+    "The device's name in commands and messages.",
+  ),
+  agent: requiredKey(
+    fenceAgentReader,
     'agent = "fence_ipmilan" or another agent',
     "The fencing method. fence_NAME runs an agent from the fence-agents package. " +
       'external/NAME runs a cluster-glue plugin. "command" runs your own program. "manual" ' +
       `waits for \`hb fence confirm\`. "watchdog" waits until the lost node's [watchdog] must ` +
       "have reset it.",
   ),
-  command: sensitive(
+  command: markSensitive(
     "command",
-    optional(
-      list(commandWord),
+    optionalKey(
+      listReader(commandArgumentReader),
       null,
       'The program and arguments for agent = "command". hb passes it the action and the ' +
         "target node.",
     ),
   ),
-  params: sensitive(
+  params: markSensitive(
     "params",
     optionalRecord(
-      agentParam,
+      agentParamReader,
       explainInvalidParamName,
       { ip: "192.168.2.1", username: "admin", lanplus: true },
       "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
     ),
   ),
-  nodes: optional(
+  nodes: optionalKey(
     fencedNodes,
     null,
     "The nodes that this device can fence. A table also gives each node's plug, port or " +
       "virtual machine name, like pcmk_host_map.",
     "all nodes",
   ),
-  from: optional(
-    withForm(list(nodeReference), { example: ["node1", "node2"] }),
+  from: optionalKey(
+    withFormat(listReader(nodeReferenceReader), { example: ["node1", "node2"] }),
     null,
     "The nodes that may use this device to fence others.",
     "all nodes",
   ),
-  level: optional(
-    wholeNumber(1, 9),
+  level: optionalKey(
+    integerReader(1, 9),
     1,
     "The fencing level. hb tries lower levels first. All devices on a level must succeed.",
   ),
-  action: optional(
+  action: optionalKey(
     OFF_OR_REBOOT,
     null,
     'Overrides the fencing action for this device: "reboot" power-cycles the node, and "off" ' +
       "leaves it powered off.",
     "action in [fencing]",
   ),
-  delay: optional(
+  delay: optionalKey(
     delays,
     0,
     "A fixed delay before fencing a target. To decide a fence race, set a delay for the " +
       "node that should survive.",
     "0s",
   ),
-  random_delay: optional(
+  random_delay: optionalKey(
     DELAY,
     0,
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
-  timeout: optional(
-    withForm(TIMEOUT, { example: "2m" }),
+  timeout: optionalKey(
+    withFormat(TIMEOUT, { example: "2m" }),
     null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
     "the timeout in [fencing]",
   ),
-  retries: optional(
-    wholeNumber(0, 10),
+  retries: optionalKey(
+    integerReader(0, 10),
     2,
     "The number of retries after a failed call, before hb tries the next level.",
   ),
-  verify: optional(
-    boolean,
+  verify: optionalKey(
+    booleanReader,
     null,
     "If true, hb queries the power state to confirm that the node is off. If false, it " +
       "trusts the agent's exit status.",
     "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
-  monitor: optional(
-    withForm(time("1s", "24h", { off: 0 }), { example: "5m" }),
+  monitor: optionalKey(
+    withFormat(durationReader("1s", "24h", { off: 0 }), { example: "5m" }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',
   ),
-  unfencing: optional(
-    boolean,
+  unfencing: optionalKey(
+    booleanReader,
     null,
     "If true, the device revokes a node's access to shared storage and leaves the node " +
       "running. Each target runs the agent's on action itself before it starts resources, like " +
       "provides=unfencing. Witnesses are then omitted from the defaults of nodes and from.",
     "true for fence_scsi and fence_mpath, otherwise false",
   ),
-  allow_shared_plug: optional(
-    boolean,
+  allow_shared_plug: optionalKey(
+    booleanReader,
     false,
     "If true, hb uses the device even if two nodes share a plug or a management controller, or " +
       "if a plug has another node's name. If false, hb refuses such a call, because it would " +
@@ -213,18 +219,18 @@ export const FENCE = {
   ),
 };
 
-export const WATCHDOG = {
-  device: optional(absolutePath, "/dev/watchdog", "The path of the watchdog device."),
-  timeout: optional(
-    time("1s", "10m"),
+export const WATCHDOG_SCHEMA = {
+  device: optionalKey(absolutePathReader, "/dev/watchdog", "The path of the watchdog device."),
+  timeout: optionalKey(
+    durationReader("1s", "10m"),
     null,
     "The watchdog resets the host if hb does not feed it for this long. Use whole seconds. " +
       "Without fencing, it must be less than deadtime minus keepalive to prevent a split " +
       "brain.",
     "three quarters of deadtime, rounded down, but at least 1s",
   ),
-  require_quorum: optional(
-    boolean,
+  require_quorum: optionalKey(
+    booleanReader,
     false,
     "If true, the watchdog resets a node that loses quorum, even if the node has stopped " +
       "all resources.",
@@ -234,6 +240,6 @@ export const WATCHDOG = {
 /** The parameters that hb itself passes in each call of a fence agent. */
 export const RESERVED_FENCE_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
 
-export type FencingDraft = Decoded<typeof FENCING>;
-export type FenceDraft = Decoded<typeof FENCE>;
-export type WatchdogDraft = Decoded<typeof WATCHDOG>;
+export type FencingDraft = DecodedTable<typeof FENCING_SCHEMA>;
+export type FenceDeviceDraft = DecodedTable<typeof FENCE_DEVICE_SCHEMA>;
+export type WatchdogDraft = DecodedTable<typeof WATCHDOG_SCHEMA>;

@@ -1,6 +1,6 @@
 /** Readers for [[alert]] and [[run]]: URLs, HTTP headers, email addresses and user names. */
-import { type ValueReader, withForm } from "./decode.ts";
-import { text } from "./values.ts";
+import { type ValueReader, withFormat } from "./decode.ts";
+import { stringReader } from "./values.ts";
 
 /** Returns a reader for a secret string. Its error messages never include the value. */
 const secret = (
@@ -8,7 +8,7 @@ const secret = (
   is: string,
   example: string,
 ): ValueReader<string> =>
-  withForm((tree, { what, problems }) => {
+  withFormat((tree, { what, problems }) => {
     if (tree.kind === "unreadable") return undefined;
     const reason = tree.kind === "string" ? refusal(tree.value) : "it must be a quoted string";
     if (tree.kind === "string" && reason === null) return tree.value;
@@ -20,7 +20,7 @@ const secret = (
  * Reads a webhook URL as a secret, because the path of a chat system's webhook serves as its
  * password.
  */
-export const webhook = secret(
+export const webhookUrlReader = secret(
   (value) => {
     const url = URL.canParse(value) ? new URL(value) : null;
     if (url === null || !/^https?:$/.test(url.protocol) || /[\s#]/.test(value)) {
@@ -36,7 +36,7 @@ export const webhook = secret(
 );
 
 /** Reads an HTTP header value, which may contain visible characters and spaces (RFC 9110, 5.5). */
-export const headerValue = secret(
+export const headerValueReader = secret(
   (value) =>
     /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/.test(value)
       ? null
@@ -49,7 +49,7 @@ export const headerValue = secret(
  * Validates an HTTP header name (RFC 9110, 5.1), and rejects the headers that hb sets to frame the
  * request.
  */
-export const explainHeaderName = (key: string): string | null =>
+export const explainInvalidHeaderName = (key: string): string | null =>
   !/^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(key)
     ? "a header name can contain only A-Z a-z 0-9 - _"
     : /^(host|connection|content-length|transfer-encoding)$/i.test(key)
@@ -60,7 +60,7 @@ export const explainHeaderName = (key: string): string | null =>
  * Reads an email address that is safe in a header line and cannot be mistaken for a sendmail
  * option.
  */
-export const mailAddress = text(
+export const mailAddressReader = stringReader(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9._%+=-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)?$/.test(
         value,
@@ -72,7 +72,7 @@ export const mailAddress = text(
 );
 
 /** Reads a user name in the forms that useradd(8) and directory services use. */
-export const userName = text(
+export const userNameReader = stringReader(
   (value) =>
     /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/.test(value)
       ? null

@@ -1,13 +1,13 @@
 /** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
-import { explainLoneIpv4, isIpv6, parseAddress } from "./address.ts";
-import { rejectValue, type ValueReader, withForm } from "./decode.ts";
-import { text } from "./values.ts";
+import { explainInvalidIpv4Host, isIpv6, parseIpv4Cidr } from "./address.ts";
+import { rejectValue, type ValueReader, withFormat } from "./decode.ts";
+import { stringReader } from "./values.ts";
 
 /**
  * Reads a node's address on a link, without a prefix length. A link-local IPv6 address uses the
  * link's interface as its zone.
  */
-export const linkAddress = text(
+export const linkAddressReader = stringReader(
   (value) => {
     if (isIpv6(value)) {
       if (value.includes("%")) return "remove the zone after %; hb uses the link's interface";
@@ -15,7 +15,7 @@ export const linkAddress = text(
         ? "it must be a unicast address other than loopback"
         : null;
     }
-    return explainLoneIpv4(value, 'it must be an address, e.g. "192.168.1.1" or "fd00::1"');
+    return explainInvalidIpv4Host(value, 'it must be an address, e.g. "192.168.1.1" or "fd00::1"');
   },
   "IPv4 or IPv6 address",
   "192.168.1.1",
@@ -24,10 +24,10 @@ export const linkAddress = text(
 /** The default multicast group, from the organization-local scope (RFC 2365). */
 export const DEFAULT_MULTICAST_GROUP = "239.192.6.94";
 
-export const multicastGroup = text(
+export const multicastGroupReader = stringReader(
   (value) =>
     /^ff[0-9a-f]{2}:/i.test(value) && isIpv6(value) && !value.includes("%") ||
-      (parseAddress(value)?.prefix === null && /^2(2[4-9]|3\d)\./.test(value))
+      (parseIpv4Cidr(value)?.prefix === null && /^2(2[4-9]|3\d)\./.test(value))
       ? null
       : 'it must be a multicast address, e.g. "239.192.6.94" or "ff05::694"',
   "multicast address",
@@ -36,7 +36,7 @@ export const multicastGroup = text(
 
 const BAUD_RATES = [1200, 2400, 4800, 9600, 19200, 38400, 57600, 115200, 230400, 460800, 921600];
 
-export const baudRate: ValueReader<number> = withForm(
+export const baudRateReader: ValueReader<number> = withFormat(
   (tree, reading) =>
     tree.kind === "number" && BAUD_RATES.includes(tree.value)
       ? tree.value

@@ -17,7 +17,7 @@ const IRREGULAR_NAMES = {
   unique: "globallyUnique",
 } as const;
 
-export type ModelName<Key> = Key extends keyof typeof IRREGULAR_NAMES
+export type ConfigFieldName<Key> = Key extends keyof typeof IRREGULAR_NAMES
   ? (typeof IRREGULAR_NAMES)[Key]
   : Key extends string ? Camel<Key>
   : never;
@@ -26,11 +26,11 @@ type Camel<Key extends string> = Key extends `${infer First}_${infer Rest}`
   ? `${First}${Capitalize<Camel<Rest>>}`
   : Key;
 
-export const modelName = (key: string): string =>
+export const configFieldNameOf = (key: string): string =>
   getOwn(IRREGULAR_NAMES, key) ??
     key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 /** Converts a field name of `ClusterConfig` to its key in cluster.toml. */
-export const fileKey = (name: string): string =>
+export const tomlKeyOfField = (name: string): string =>
   Object.entries(IRREGULAR_NAMES).find(([, other]) => other === name)?.[0] ??
     name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -18,5 +18,5 @@ export const UNSUPPORTED_VALUES = {
   requires: ["unfencing"],
 } as const;
 
-export const notSupported = (title: string, key: string): boolean =>
+export const isUnsupportedKey = (title: string, key: string): boolean =>
   getOwn(NOT_SUPPORTED, title)?.includes(key) ?? false;

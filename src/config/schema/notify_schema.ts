@@ -1,57 +1,76 @@
 /** The keys of [[notify]]. */
 import { NOTIFY_STATES } from "../../model/mod.ts";
-import { commandWord, explainInvalidName, nodeReference, objectName } from "./cluster_values.ts";
-import { list, optional, record, required, sensitive, withForm } from "./decode.ts";
-import { userName } from "./integration_values.ts";
-import { boolean, choice, time, wholeNumber } from "./values.ts";
+import {
+  commandArgumentReader,
+  explainInvalidName,
+  nodeReferenceReader,
+  objectNameReader,
+} from "./cluster_values.ts";
+import {
+  listReader,
+  markSensitive,
+  optionalKey,
+  recordReader,
+  requiredKey,
+  withFormat,
+} from "./decode.ts";
+import { userNameReader } from "./integration_values.ts";
+import { booleanReader, choiceReader, durationReader, integerReader } from "./values.ts";
 
-export const NOTIFY = {
-  resource: required(
-    withForm(objectName, { is: "name of a resource or group" }),
+export const NOTIFY_SCRIPT_SCHEMA = {
+  resource: requiredKey(
+    withFormat(objectNameReader, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
-  on: optional(
-    list(choice([...NOTIFY_STATES])),
+  on: optionalKey(
+    listReader(choiceReader([...NOTIFY_STATES])),
     [...NOTIFY_STATES],
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
       'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
   ),
-  command: sensitive(
+  command: markSensitive(
     "command",
-    required(
-      list(commandWord),
+    requiredKey(
+      listReader(commandArgumentReader),
       'command = ["/usr/local/bin/on-failover"]',
       "The program and its arguments. hb does not pass them through a shell.",
     ),
   ),
-  append_state: optional(
-    boolean,
+  append_state: optionalKey(
+    booleanReader,
     false,
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
-  priority: optional(
-    withForm(record(wholeNumber(1, 255), explainInvalidName), { example: { node1: 150 } }),
+  priority: optionalKey(
+    withFormat(recordReader(integerReader(1, 255), explainInvalidName), {
+      example: { node1: 150 },
+    }),
     {},
     "Each node's priority for append_state. hb adds a tenth of the finite scores of the " +
       "resource's matching location rules. A node that is not listed passes 0. This key does " +
       "not affect placement.",
   ),
-  nodes: optional(list(nodeReference), [], "The nodes that run the script.", "all nodes"),
-  user: optional(
-    withForm(userName, { example: "keepalived_script" }),
+  nodes: optionalKey(
+    listReader(nodeReferenceReader),
+    [],
+    "The nodes that run the script.",
+    "all nodes",
+  ),
+  user: optionalKey(
+    withFormat(userNameReader, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
-  group: optional(
-    withForm(userName, { is: "group name", example: "keepalived_script" }),
+  group: optionalKey(
+    withFormat(userNameReader, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",
   ),
-  timeout: optional(
-    time("1s", "1h"),
+  timeout: optionalKey(
+    durationReader("1s", "1h"),
     60_000,
     "hb kills the script after this time and continues with the next one.",
   ),

@@ -1,47 +1,53 @@
 /** The keys of resources, templates, groups, clones, tags and [defaults]. */
-import { INFINITY, type Millis, type ResourceMeta, TIMED_ACTIONS } from "../../model/mod.ts";
+import { ACTIONS_WITH_TIMEOUT, INFINITY, type Millis, type ResourceMeta } from "../../model/mod.ts";
 import {
-  arrayOfTables,
-  type Decoded,
-  list,
-  optional,
+  type DecodedTable,
+  listReader,
+  markSensitive,
+  optionalKey,
   optionalRecord,
-  required,
-  sensitive,
-  table,
-  withDefaults,
-  withForm,
+  requiredKey,
+  tableArrayReader,
+  tableReader,
+  tableWithDefaults,
+  withFormat,
   writeTable,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
-import { healthCheck } from "./check_schema.ts";
+import { healthCheckReader } from "./check_schema.ts";
 import { UNSUPPORTED_VALUES } from "./not_supported.ts";
-import { boolean, choice, score, time, wholeNumber } from "./values.ts";
 import {
-  agentParam,
-  commandWord,
+  booleanReader,
+  choiceReader,
+  durationReader,
+  integerReader,
+  scoreReader,
+} from "./values.ts";
+import {
+  agentParamReader,
+  commandArgumentReader,
   explainInvalidCapacityName,
   explainInvalidParamName,
-  nodeReference,
-  objectName,
-  resourceAgent,
-  resourceReference,
-  unitReference,
+  nodeReferenceReader,
+  objectNameReader,
+  resourceAgentReader,
+  resourceReferenceReader,
+  unitReferenceReader,
 } from "./cluster_values.ts";
 
 /** The default interval between monitors. */
 export const DEFAULT_MONITOR_INTERVAL: Millis = 10_000;
 
-const OPERATION_TIME = withForm(time("100ms", "24h"), { example: "2m" });
-const MONITOR = withForm(time("100ms", "24h", { off: 0 }), { example: "30s" });
-const ON_FAIL = withForm(
-  choice(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
+const OPERATION_TIME = withFormat(durationReader("100ms", "24h"), { example: "2m" });
+const MONITOR = withFormat(durationReader("100ms", "24h", { off: 0 }), { example: "30s" });
+const ON_FAIL = withFormat(
+  choiceReader(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
   { example: "restart" },
 );
-const SIZE = wholeNumber(0, 2_147_483_647);
-const COUNT = wholeNumber(1, 10_000);
+const SIZE = integerReader(0, 2_147_483_647);
+const COUNT = integerReader(1, 10_000);
 
-export const UTILIZATION = optionalRecord(
+export const UTILIZATION_FIELD = optionalRecord(
   SIZE,
   explainInvalidCapacityName,
   { memory: 32, cpu: 8 },
@@ -49,9 +55,9 @@ export const UTILIZATION = optionalRecord(
     'Ignored if placement_strategy is "default".',
 );
 
-const THRESHOLD = withForm(score(1), { example: 3 });
-const FAILURE_TIMEOUT = withForm(time("1s", "8784h", { never: 0 }), { example: "10m" });
-const STICKINESS = score(-INFINITY);
+const THRESHOLD = withFormat(scoreReader(1), { example: 3 });
+const FAILURE_TIMEOUT = withFormat(durationReader("1s", "8784h", { never: 0 }), { example: "10m" });
+const STICKINESS = scoreReader(-INFINITY);
 
 const THRESHOLD_HELP =
   "The number of failures on a node after which the resource moves to another node. With " +
@@ -67,48 +73,50 @@ const INHERITED = "inherited from the group, the clone or [defaults]";
 /**
  * The keys for failure handling and stickiness. A resource that does not set them inherits them.
  */
-export const FAILURE_KEYS = {
-  migration_threshold: optional(THRESHOLD, null, THRESHOLD_HELP, INHERITED),
-  failure_timeout: optional(FAILURE_TIMEOUT, null, FAILURE_TIMEOUT_HELP, INHERITED),
-  stickiness: optional(STICKINESS, null, STICKINESS_HELP, INHERITED),
+export const FAILURE_HANDLING_SCHEMA = {
+  migration_threshold: optionalKey(THRESHOLD, null, THRESHOLD_HELP, INHERITED),
+  failure_timeout: optionalKey(FAILURE_TIMEOUT, null, FAILURE_TIMEOUT_HELP, INHERITED),
+  stickiness: optionalKey(STICKINESS, null, STICKINESS_HELP, INHERITED),
 };
 
 /** The meta attributes that resources, templates, groups, clones and [defaults] share. */
-export const META = {
-  target_role: optional(
-    withForm(choice(["started", "stopped", "unpromoted", "promoted"]), { example: "stopped" }),
+export const META_ATTRIBUTES_SCHEMA = {
+  target_role: optionalKey(
+    withFormat(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
+      example: "stopped",
+    }),
     null,
     'The desired state. "started" and "promoted" run the resource and allow promotion. ' +
       '"stopped" keeps it stopped. "unpromoted" runs a promotable clone without promoting it.',
     '"started"',
   ),
-  managed: optional(
-    withForm(boolean, { example: false }),
+  managed: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "If false, hb monitors the resource but does not start or stop it.",
     "true",
   ),
-  maintenance: optional(
-    boolean,
+  maintenance: optionalKey(
+    booleanReader,
     null,
     "If true, hb does not start, stop or monitor the resource.",
     "false",
   ),
-  priority: optional(
-    score(-INFINITY),
+  priority: optionalKey(
+    scoreReader(-INFINITY),
     null,
     "If not all resources can run, hb stops those with a lower priority first.",
     "0",
   ),
-  critical: optional(
-    withForm(boolean, { example: false }),
+  critical: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "If true, a resource that reaches migration_threshold moves together with its group " +
       "and the resources that it is colocated with. If false, it stops and they stay.",
     "true",
   ),
-  multiple_active: optional(
-    choice(["stop_start", "block", "stop_only", "stop_unexpected"]),
+  multiple_active: optionalKey(
+    choiceReader(["stop_start", "block", "stop_only", "stop_unexpected"]),
     null,
     'The recovery for a resource that is active on several nodes. "stop_start" stops it ' +
       'everywhere and starts it on one node. "stop_only" stops it everywhere and does not ' +
@@ -116,8 +124,8 @@ export const META = {
       'should not run. "block" takes no action and waits for an administrator.',
     "keep the resource running on one node and stop it on the others",
   ),
-  requires: optional(
-    withForm(choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
+  requires: optionalKey(
+    withFormat(choiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
       example: "fencing",
     }),
     null,
@@ -128,15 +136,15 @@ export const META = {
     "quorum, and fencing of the unclean nodes that may still run the resource (for a " +
       "clone, all unclean nodes)",
   ),
-  allow_migrate: optional(
-    boolean,
+  allow_migrate: optionalKey(
+    booleanReader,
     null,
     "If true, the resource moves by live migration (the agent's migrate_to and " +
       "migrate_from actions). If false, it is stopped and then started.",
     "false",
   ),
-  allow_unhealthy_nodes: optional(
-    boolean,
+  allow_unhealthy_nodes: optionalKey(
+    booleanReader,
     null,
     "If true, node health scores do not ban this resource from a node.",
     "false",
@@ -153,18 +161,18 @@ const ON_FAIL_HELP = 'The recovery after a failed operation. "restart" stops the
 const AS_PACEMAKER = '"restart"; for a stop, "fence" if fencing is enabled and otherwise "block"';
 
 const OPERATION_DEFAULTS = {
-  timeout: optional(
+  timeout: optionalKey(
     OPERATION_TIME,
     null,
     "The timeout for operations that have no more specific timeout.",
     "derived from the agent's meta-data or the systemd unit, otherwise 20s",
   ),
-  on_fail: optional(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
+  on_fail: optionalKey(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
 };
 
-const TIMEOUTS = Object.fromEntries(TIMED_ACTIONS.map((action) => [
+const TIMEOUTS = Object.fromEntries(ACTIONS_WITH_TIMEOUT.map((action) => [
   action,
-  optional(
+  optionalKey(
     OPERATION_TIME,
     null,
     `The timeout for ${action} operations.`,
@@ -172,102 +180,106 @@ const TIMEOUTS = Object.fromEntries(TIMED_ACTIONS.map((action) => [
   ),
 ]));
 
-export const DEFAULTS = {
-  migration_threshold: optional(THRESHOLD, INFINITY, THRESHOLD_HELP),
-  failure_timeout: optional(FAILURE_TIMEOUT, 0, FAILURE_TIMEOUT_HELP),
-  stickiness: optional(STICKINESS, null, STICKINESS_HELP, "0, or 1 for clones"),
-  ...META,
-  monitor: optional(
+export const DEFAULTS_SCHEMA = {
+  migration_threshold: optionalKey(THRESHOLD, INFINITY, THRESHOLD_HELP),
+  failure_timeout: optionalKey(FAILURE_TIMEOUT, 0, FAILURE_TIMEOUT_HELP),
+  stickiness: optionalKey(STICKINESS, null, STICKINESS_HELP, "0, or 1 for clones"),
+  ...META_ATTRIBUTES_SCHEMA,
+  monitor: optionalKey(
     MONITOR,
     DEFAULT_MONITOR_INTERVAL,
     'The interval between monitors of each resource. "off" disables them.',
   ),
-  timeouts: withDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
-  operation: withDefaults(
+  timeouts: tableWithDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
+  operation: tableWithDefaults(
     OPERATION_DEFAULTS,
     "[defaults.operation]",
     "Default settings for all operations of all resources.",
   ),
 };
 
-const PREFER = optional(
-  list(nodeReference),
+const PREFER = optionalKey(
+  listReader(nodeReferenceReader),
   [],
   "The preferred nodes, with the most preferred first. See also auto_failback.",
 );
 
-export const GROUP = {
-  name: required(objectName, 'name = "web"', "The group's name in commands and constraints."),
+export const GROUP_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
+    'name = "web"',
+    "The group's name in commands and constraints.",
+  ),
   prefer: PREFER,
-  members: required(
-    list(resourceReference),
+  members: requiredKey(
+    listReader(resourceReferenceReader),
     'members = ["vip", "nginx"]',
     "The group's resources, which start in this order and stop in reverse order.",
   ),
-  ...FAILURE_KEYS,
-  ...META,
+  ...FAILURE_HANDLING_SCHEMA,
+  ...META_ATTRIBUTES_SCHEMA,
 };
 
-export const CLONE_META = {
-  promotable: optional(
-    boolean,
+export const CLONE_META_SCHEMA = {
+  promotable: optionalKey(
+    booleanReader,
     null,
     "If true, instances start unpromoted and hb promotes up to promoted_max of them. " +
       "Requires an OCF agent that supports promote and demote.",
     "false",
   ),
-  promoted_max: optional(
+  promoted_max: optionalKey(
     COUNT,
     null,
     "The maximum number of promoted instances in the cluster.",
     "1",
   ),
-  promoted_node_max: optional(
+  promoted_node_max: optionalKey(
     COUNT,
     null,
     "The maximum number of promoted instances on one node.",
     "1",
   ),
-  max: optional(
-    withForm(COUNT, { example: 2 }),
+  max: optionalKey(
+    withFormat(COUNT, { example: 2 }),
     null,
     "The maximum number of instances in the cluster.",
     "one for each node",
   ),
-  node_max: optional(
+  node_max: optionalKey(
     COUNT,
     null,
     "The maximum number of instances on one node. More than 1 requires unique = true.",
     "1",
   ),
-  min: optional(
-    wholeNumber(0, 10_000),
+  min: optionalKey(
+    integerReader(0, 10_000),
     null,
     "The number of instances that must run before resources ordered after the clone can start.",
     "0",
   ),
-  interleave: optional(
-    boolean,
+  interleave: optionalKey(
+    booleanReader,
     null,
     "Applies to constraints between clones. If true, an instance depends only on the other " +
       "clone's instance on the same node. If false, it depends on all instances.",
     "false",
   ),
-  notify: optional(
-    boolean,
+  notify: optionalKey(
+    booleanReader,
     null,
     "If true, hb calls the agent's notify action before and after any instance starts, " +
       "stops or changes role.",
     "false",
   ),
-  ordered: optional(
-    boolean,
+  ordered: optionalKey(
+    booleanReader,
     null,
     "If true, instances start one at a time. If false, they start concurrently.",
     "false",
   ),
-  unique: optional(
-    boolean,
+  unique: optionalKey(
+    booleanReader,
     null,
     "If true, each instance has a distinct identity and number (Pacemaker's " +
       "globally-unique). This requires OCF agents. If false, instances are interchangeable.",
@@ -275,56 +287,64 @@ export const CLONE_META = {
   ),
 };
 
-export const CLONE = {
-  name: required(objectName, 'name = "db-clone"', "The clone's name in commands and constraints."),
-  of: required(objectName, 'of = "db" (a resource or a group)', "The resource or group to clone."),
+export const CLONE_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
+    'name = "db-clone"',
+    "The clone's name in commands and constraints.",
+  ),
+  of: requiredKey(
+    objectNameReader,
+    'of = "db" (a resource or a group)',
+    "The resource or group to clone.",
+  ),
   prefer: PREFER,
-  ...CLONE_META,
-  ...FAILURE_KEYS,
-  ...META,
+  ...CLONE_META_SCHEMA,
+  ...FAILURE_HANDLING_SCHEMA,
+  ...META_ATTRIBUTES_SCHEMA,
 };
 
 const OPERATION = {
-  name: required(
-    choice(TIMED_ACTIONS),
+  name: requiredKey(
+    choiceReader(ACTIONS_WITH_TIMEOUT),
     'name = "monitor", "start" or another action',
     "The agent action that these settings apply to.",
   ),
-  interval: optional(
-    withForm(OPERATION_TIME, { example: "30s" }),
+  interval: optionalKey(
+    withFormat(OPERATION_TIME, { example: "30s" }),
     null,
     "The interval between runs of a monitor. Each monitor of a resource needs a different " +
       "interval.",
     "the resource's monitor key",
   ),
-  timeout: optional(
+  timeout: optionalKey(
     OPERATION_TIME,
     null,
     "The operation fails if it takes longer than this.",
     "inherited from [defaults], or derived from the agent's meta-data or the systemd unit, " +
       "otherwise 20s",
   ),
-  depth: optional(
-    wholeNumber(0, 100),
+  depth: optionalKey(
+    integerReader(0, 100),
     0,
     "The check level of a monitor (OCF_CHECK_LEVEL). 0 is the basic check; many agents " +
       "check more thoroughly at 10 or 20.",
   ),
-  role: optional(
-    choice(["promoted", "unpromoted"]),
+  role: optionalKey(
+    choiceReader(["promoted", "unpromoted"]),
     null,
     "Runs this monitor only on instances of a promotable clone that have this role.",
     "both",
   ),
-  on_fail: optional(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
-  start_delay: optional(
-    time("0s", "24h"),
+  on_fail: optionalKey(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
+  start_delay: optionalKey(
+    durationReader("0s", "24h"),
     null,
     "The delay between the resource's start and the first run of this monitor.",
     "0s",
   ),
-  enabled: optional(
-    withForm(boolean, { example: false }),
+  enabled: optionalKey(
+    withFormat(booleanReader, { example: false }),
     null,
     "If false, this monitor does not run.",
     "true",
@@ -332,10 +352,10 @@ const OPERATION = {
 };
 
 const SETTINGS = {
-  agent: sensitive(
+  agent: markSensitive(
     "agent",
-    optional(
-      withForm(resourceAgent, { example: "ocf:heartbeat:pgsql" }),
+    optionalKey(
+      withFormat(resourceAgentReader, { example: "ocf:heartbeat:pgsql" }),
       null,
       "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
         "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
@@ -343,102 +363,109 @@ const SETTINGS = {
       "inherited from the template; required otherwise",
     ),
   ),
-  params: sensitive(
+  params: markSensitive(
     "params",
     optionalRecord(
-      agentParam,
+      agentParamReader,
       explainInvalidParamName,
       { pgdata: "/var/lib/pgsql/data" },
       "The agent's parameters. To list them, run `hb agent meta AGENT`.",
     ),
   ),
   prefer: PREFER,
-  monitor: optional(
+  monitor: optionalKey(
     MONITOR,
     null,
     'The interval between monitors of the resource. "off" disables them.',
     "monitor in [defaults]",
   ),
-  preflight: sensitive(
+  preflight: markSensitive(
     "command",
-    optional(
-      withForm(list(commandWord), { example: ["nginx", "-t"] }),
+    optionalKey(
+      withFormat(listReader(commandArgumentReader), { example: ["nginx", "-t"] }),
       null,
       "A command that tests whether a node could start the resource. Each node runs it as root " +
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
     ),
   ),
-  check: optional(
-    healthCheck,
+  check: optionalKey(
+    healthCheckReader,
     null,
     "An HTTP, TCP or command health check. A start is complete when " +
       "the check passes. If the check fails, the resource moves to another node, but it never " +
       "stops on all nodes.",
   ),
-  overlap: optional(
-    boolean,
+  overlap: optionalKey(
+    booleanReader,
     null,
     "If true, a planned move starts the resource on the new node before the group's " +
       "virtual IP moves, which reduces downtime. Use it only for services that can safely " +
       "run on two nodes.",
     "false",
   ),
-  ...FAILURE_KEYS,
-  ...META,
-  utilization: UTILIZATION,
+  ...FAILURE_HANDLING_SCHEMA,
+  ...META_ATTRIBUTES_SCHEMA,
+  utilization: UTILIZATION_FIELD,
 };
 
-export const RESOURCE = {
-  name: required(objectName, 'name = "vip"', "The resource's name in commands and constraints."),
-  template: optional(
-    withForm(objectName, { example: "web-server" }),
+export const RESOURCE_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
+    'name = "vip"',
+    "The resource's name in commands and constraints.",
+  ),
+  template: optionalKey(
+    withFormat(objectNameReader, { example: "web-server" }),
     null,
     "The [[template]] that supplies the settings that this resource omits.",
   ),
   ...SETTINGS,
-  operation: optional(
-    arrayOfTables(table(OPERATION, "[[resource.operation]]")),
+  operation: optionalKey(
+    tableArrayReader(tableReader(OPERATION, "[[resource.operation]]")),
     [],
     "Settings for one operation: its timeout, its failure handling, or an additional monitor.",
   ),
 };
 
 /** Converts meta attributes to the TOML keys that set them. */
-export const writeMeta = (meta: ResourceMeta): TomlTable =>
-  writeTable({ ...FAILURE_KEYS, ...META, ...CLONE_META }, meta) ?? {};
+export const encodeMetaAttributes = (meta: ResourceMeta): TomlTable =>
+  writeTable(
+    { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA, ...CLONE_META_SCHEMA },
+    meta,
+  ) ?? {};
 
 /** Returns true if any of the meta attributes applies only to clones. */
 export const hasCloneOnlyMeta = (meta: ResourceMeta): boolean =>
-  writeTable(CLONE_META, meta) !== undefined;
+  writeTable(CLONE_META_SCHEMA, meta) !== undefined;
 
 /** The keys of [[template]], which holds settings that several resources share. */
-export const TEMPLATE = {
-  name: required(
-    objectName,
+export const TEMPLATE_SCHEMA = {
+  name: requiredKey(
+    objectNameReader,
     'name = "web-server"',
     "The name that resources use in their template key.",
   ),
   ...SETTINGS,
-  operation: optional(
-    arrayOfTables(table(OPERATION, "[[template.operation]]")),
+  operation: optionalKey(
+    tableArrayReader(tableReader(OPERATION, "[[template.operation]]")),
     [],
     "Operation settings that the template's resources inherit.",
   ),
 };
 
 /** The keys of [[tag]], which gives constraints one name for several resources. */
-export const TAG = {
-  name: required(objectName, 'name = "front"', "The tag's name in constraints."),
-  members: required(
-    list(unitReference),
+export const TAG_SCHEMA = {
+  name: requiredKey(objectNameReader, 'name = "front"', "The tag's name in constraints."),
+  members: requiredKey(
+    listReader(unitReferenceReader),
     'members = ["web", "db"]',
     "The resources, groups and clones that the tag refers to.",
   ),
 };
 
-export type GroupDraft = Decoded<typeof GROUP>;
-export type CloneDraft = Decoded<typeof CLONE>;
-export type ResourceDraft = Decoded<typeof RESOURCE>;
-export type TemplateDraft = Decoded<typeof TEMPLATE>;
-export type OperationDraft = Decoded<typeof OPERATION>;
-export type DefaultsDraft = Decoded<typeof DEFAULTS>;
+export type GroupDraft = DecodedTable<typeof GROUP_SCHEMA>;
+export type CloneDraft = DecodedTable<typeof CLONE_SCHEMA>;
+export type ResourceDraft = DecodedTable<typeof RESOURCE_SCHEMA>;
+export type TemplateDraft = DecodedTable<typeof TEMPLATE_SCHEMA>;
+export type OperationDraft = DecodedTable<typeof OPERATION>;
+export type DefaultsDraft = DecodedTable<typeof DEFAULTS_SCHEMA>;

@@ -1,7 +1,7 @@
 /** Readers for scalar values: strings, booleans, integers, scores, choices and durations. */
 import { didYouMean } from "../../base/mod.ts";
 import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
-import { rejectValue, type ValueReader, withForm, withWriter } from "./decode.ts";
+import { rejectValue, type ValueReader, withFormat, withWriter } from "./decode.ts";
 import { equivalentValueOf } from "./foreign_names.ts";
 
 /**
@@ -9,12 +9,12 @@ import { equivalentValueOf } from "./foreign_names.ts";
  * @param is the description of the value in the help.
  * @param example a valid value for the help.
  */
-export function text(
+export function stringReader(
   refusal: (value: string) => string | null,
   is = "text",
   example?: string,
 ): ValueReader<string> {
-  return withForm((tree, reading) => {
+  return withFormat((tree, reading) => {
     if (tree.kind !== "string") {
       return rejectValue(
         tree,
@@ -27,7 +27,7 @@ export function text(
   }, { is, ...example === undefined ? {} : { example } });
 }
 
-export const boolean: ValueReader<boolean> = withForm(
+export const booleanReader: ValueReader<boolean> = withFormat(
   (tree, reading) =>
     tree.kind === "boolean"
       ? tree.value
@@ -35,9 +35,9 @@ export const boolean: ValueReader<boolean> = withForm(
   { is: "true or false", example: true },
 );
 
-export function wholeNumber(low: number, high: number): ValueReader<number> {
+export function integerReader(low: number, high: number): ValueReader<number> {
   const is = `whole number from ${low} to ${high}`;
-  return withForm(
+  return withFormat(
     (tree, reading) =>
       tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
         tree.value <= high
@@ -48,13 +48,13 @@ export function wholeNumber(low: number, high: number): ValueReader<number> {
 }
 
 /** Encodes a score for the file: a number, "INFINITY" or "-INFINITY". */
-export const writeScore = (score: Score): string | number =>
+export const encodeScore = (score: Score): string | number =>
   Math.abs(score) >= INFINITY ? formatScore(score) : score;
 
 /** Reads a score: an integer, or "INFINITY" as in Pacemaker. */
-export function score(low: number): ValueReader<Score> {
+export function scoreReader(low: number): ValueReader<Score> {
   const is = `whole number from ${low} to ${INFINITY}, or "INFINITY"`;
-  return withWriter(writeScore, (tree, reading) => {
+  return withWriter(encodeScore, (tree, reading) => {
     if (tree.kind === "string" && /^\+?INFINITY$/i.test(tree.value)) return INFINITY;
     if (tree.kind === "string" && low < 0 && /^-INFINITY$/i.test(tree.value)) return -INFINITY;
     const isScore = tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
@@ -64,12 +64,12 @@ export function score(low: number): ValueReader<Score> {
 }
 
 /** Reads one of `words`. A value in `unsupported` is rejected as not supported yet. */
-export function choice<const Word extends string>(
+export function choiceReader<const Word extends string>(
   words: readonly Word[],
   unsupported: readonly string[] = [],
 ): ValueReader<Word> {
   const allowed = words.map((candidate) => `"${candidate}"`).join(", ");
-  return withForm((tree, reading) => {
+  return withFormat((tree, reading) => {
     const found = tree.kind === "string" ? tree.value : tree.text;
     const word = words.find((candidate) => candidate === found);
     if (word !== undefined && tree.kind === "string") return word;
@@ -95,7 +95,7 @@ const USUAL_TIMES = ["5s", "1s"];
  * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h".
  * @param words keywords that are also accepted, with their values: `{ off: 0 }`.
  */
-export function time(
+export function durationReader(
   low: string,
   high: string,
   words: Readonly<Record<string, Millis>> = {},

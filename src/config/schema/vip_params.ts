@@ -2,7 +2,7 @@
 import { parseTime } from "./values.ts";
 import { didYouMean } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { explainUnusableAddress, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
+import { explainUnusableAddress, isIpv6, isLinkLocalIpv6, parseIpv4Cidr } from "./address.ts";
 import { parseRoutes } from "./vip_routes.ts";
 
 export interface VipParam {
@@ -23,7 +23,7 @@ export const VIP_PARAMS = {
       "or a list of addresses. The prefix length defaults to that of the interface. " +
       "Changing the list does not interrupt the addresses that remain in it.",
     explain: (text, { interface: name, interfaces }) => {
-      const words = addressWords(text);
+      const words = splitListParam(text);
       const wrong = words.map((word) => explainVip(word, (name ?? interfaces) !== undefined));
       const at = wrong.findIndex((reason) => reason !== null);
       if (words.length === 0) return EXAMPLES;
@@ -38,11 +38,11 @@ export const VIP_PARAMS = {
     help: 'The interface on each node, if the names differ: ["node1=eth0", "node2=ens192"]. ' +
       "A node that is not listed uses the interface parameter or its default.",
     explain: (text) => {
-      const words = addressWords(text);
+      const words = splitListParam(text);
       if (words.length === 0 || !words.every((word) => /^[^=]+=[^=/:]{1,15}$/.test(word))) {
         return 'it must be a list of NODE=INTERFACE, e.g. ["node1=eth0", "node2=ens192"]';
       }
-      return nodeInterfaces(text).size < words.length ? "it lists a node twice" : null;
+      return parseNodeInterfaces(text).size < words.length ? "it lists a node twice" : null;
     },
   },
   garp_refresh: {
@@ -94,7 +94,7 @@ export const VIP_PARAMS = {
       if (!/^[\w.-]+$/.test(text)) {
         return 'it must be only the part after the colon, e.g. "web" for eth0:web';
       }
-      const names = [name, ...nodeInterfaces(String(interfaces)).values()];
+      const names = [name, ...parseNodeInterfaces(String(interfaces)).values()];
       const length = Math.max(...names.map((each) => `${each}:${text}`.length));
       return length > MAX_LABEL
         ? `the full label (INTERFACE:LABEL) has ${length} characters, but Linux allows 15`
@@ -105,7 +105,7 @@ export const VIP_PARAMS = {
     help: "If true, the virtual IP (the first, in a list) becomes the source address of the " +
       "interface's default route. IPv4 only. Default: false.",
     explain: (text, { address = "" }) =>
-      text === "true" && addressWords(String(address)).every((word) => word.includes(":"))
+      text === "true" && splitListParam(String(address)).every((word) => word.includes(":"))
         ? "it requires an IPv4 address; the kernel selects IPv6 source addresses itself (RFC " +
           "6724)"
         : text === "true" || text === "false"
@@ -115,12 +115,13 @@ export const VIP_PARAMS = {
 } satisfies Readonly<Record<string, VipParam>>;
 
 /** Splits a list parameter into its items. A TOML list is stored as one space-separated string. */
-export const addressWords = (text: string): readonly string[] => text.split(/\s+/).filter(Boolean);
+export const splitListParam = (text: string): readonly string[] =>
+  text.split(/\s+/).filter(Boolean);
 
 /** Parses the `interfaces` parameter into interface names by node. */
-export const nodeInterfaces = (text: string): ReadonlyMap<string, string> =>
+export const parseNodeInterfaces = (text: string): ReadonlyMap<string, string> =>
   new Map(
-    addressWords(text).flatMap((word) => {
+    splitListParam(text).flatMap((word) => {
       const [node = "", name] = word.split("=");
       return name === undefined ? [] : [[node, name]];
     }),
@@ -134,7 +135,7 @@ export const vipInterface = (
   params: Readonly<Record<string, string>>,
   node: string,
 ): string | undefined =>
-  nodeInterfaces(params["interfaces"] ?? "").get(node) ?? params["interface"];
+  parseNodeInterfaces(params["interfaces"] ?? "").get(node) ?? params["interface"];
 
 /**
  * Parses the gratuitous ARP interval into milliseconds. Returns Infinity for "off", and null for an
@@ -164,7 +165,7 @@ const EXAMPLES =
 function explainVip(text: string, hasInterface: boolean): string | null {
   const [ipv6 = "", prefix, ...more] = text.split("/");
   if (isIpv6(ipv6)) return more.length > 0 ? EXAMPLES : explainIpv6Vip(ipv6, prefix, hasInterface);
-  const address = parseAddress(text);
+  const address = parseIpv4Cidr(text);
   if (address === null) return EXAMPLES;
   return address.prefix === 0
     ? "an IPv4 prefix length must be from 1 to 32"

@@ -1,4 +1,6 @@
-/** The `routes` parameter of `hb:vip`: routes in the syntax of `ip route add`, separated by commas. */
+/**
+ * The `routes` parameter of `hb:vip`: routes in the syntax of `ip route add`, separated by commas.
+ */
 import { hasHostBits, ok, refuse, type Result } from "../../base/mod.ts";
 import { parseNetwork } from "./address.ts";
 

@@ -10,17 +10,21 @@ import {
 } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import type { Sensitivity, TableSchema } from "../schema/decode.ts";
-import { FENCE, FENCING } from "../schema/fence_schema.ts";
-import { modelName } from "../schema/model_names.ts";
-import { NOTIFY } from "../schema/notify_schema.ts";
-import { ALERT, COMPAT, RUN } from "../schema/integration_schema.ts";
-import { RESOURCE } from "../schema/resource_schema.ts";
+import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA } from "../schema/fence_schema.ts";
+import { configFieldNameOf } from "../schema/model_names.ts";
+import { NOTIFY_SCRIPT_SCHEMA } from "../schema/notify_schema.ts";
 import {
-  type MarkedValue,
-  type MarkedValueRewriter,
-  privateParams,
-  redactor,
+  ALERT_SCHEMA,
+  HEARTBEAT_COMPAT_SCHEMA,
+  SUPERVISED_PROGRAM_SCHEMA,
+} from "../schema/integration_schema.ts";
+import { RESOURCE_SCHEMA } from "../schema/resource_schema.ts";
+import {
+  createRedactor,
+  privateParamNames,
   secretsIn,
+  type SensitiveValue,
+  type SensitiveValueRewriter,
 } from "./rules.ts";
 
 /**
@@ -33,9 +37,9 @@ export const redactConfig = (
   config: ClusterConfig,
   agents: AgentDescriptions = new Map(),
 ): ClusterConfig =>
-  rewriteMarked(config, (values, agent) => {
-    const privateNames = privateParams(agents, agent);
-    return redactor(secretsIn(values, privateNames), privateNames);
+  rewriteSensitiveValues(config, (values, agent) => {
+    const privateNames = privateParamNames(agents, agent);
+    return createRedactor(secretsIn(values, privateNames), privateNames);
   });
 
 /**
@@ -44,23 +48,26 @@ export const redactConfig = (
  */
 export function redactAgent(agent: AgentRef): AgentRef {
   if (agent.class !== "heartbeat") return agent;
-  const value: MarkedValue = { mark: "agent", name: "agent", words: agent.args };
-  return { ...agent, args: redactor(secretsIn([value], []), [])(value) };
+  const value: SensitiveValue = { mark: "agent", name: "agent", words: agent.args };
+  return { ...agent, args: createRedactor(secretsIn([value], []), [])(value) };
 }
 
 /**
  * Returns the function that rewrites the sensitive values of one object, such as a resource.
  * `agent` is the name of the object's agent, or empty if it has none.
  */
-type RewriteFor = (values: readonly MarkedValue[], agent: string) => MarkedValueRewriter;
+type RewriteFor = (values: readonly SensitiveValue[], agent: string) => SensitiveValueRewriter;
 
 /**
  * Returns a copy of the configuration in which every value that the schema marks as sensitive has
  * been rewritten.
  */
-export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): ClusterConfig {
+export function rewriteSensitiveValues(
+  config: ClusterConfig,
+  rewriteFor: RewriteFor,
+): ClusterConfig {
   const rewrite = <Table extends object>(schema: TableSchema, table: Table, agent = ""): Table => {
-    const values: MarkedValue[] = [];
+    const values: SensitiveValue[] = [];
     rewriteTable(schema, table, (value) => {
       values.push(value);
       return value.words;
@@ -69,31 +76,36 @@ export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): Cl
   };
   const rewriteDevice = (device: FenceDeviceConfig): FenceDeviceConfig => {
     const { agent } = device;
-    if (agent.kind !== "command") return rewrite(FENCE, device, "name" in agent ? agent.name : "");
-    const { command, ...rest } = rewrite(FENCE, { ...device, command: agent.command });
+    if (agent.kind !== "command") {
+      return rewrite(FENCE_DEVICE_SCHEMA, device, "name" in agent ? agent.name : "");
+    }
+    const { command, ...rest } = rewrite(FENCE_DEVICE_SCHEMA, {
+      ...device,
+      command: agent.command,
+    });
     return { ...rest, agent: { ...agent, command } };
   };
   const { resources, fencing, alerts, notifyScripts, runs, heartbeat } = config;
   return {
     ...config,
-    resources: resources.map((each) => rewrite(RESOURCE, each, formatAgentRef(each.agent))),
-    fencing: { ...rewrite(FENCING, fencing), devices: fencing.devices.map(rewriteDevice) },
-    alerts: alerts.map((each) => rewrite(ALERT, each)),
-    notifyScripts: notifyScripts.map((each) => rewrite(NOTIFY, each)),
-    runs: runs.map((each) => rewrite(RUN, each)),
-    heartbeat: heartbeat && rewrite(COMPAT, heartbeat),
+    resources: resources.map((each) => rewrite(RESOURCE_SCHEMA, each, formatAgentRef(each.agent))),
+    fencing: { ...rewrite(FENCING_SCHEMA, fencing), devices: fencing.devices.map(rewriteDevice) },
+    alerts: alerts.map((each) => rewrite(ALERT_SCHEMA, each)),
+    notifyScripts: notifyScripts.map((each) => rewrite(NOTIFY_SCRIPT_SCHEMA, each)),
+    runs: runs.map((each) => rewrite(SUPERVISED_PROGRAM_SCHEMA, each)),
+    heartbeat: heartbeat && rewrite(HEARTBEAT_COMPAT_SCHEMA, heartbeat),
   };
 }
 
 function rewriteTable<Table extends object>(
   schema: TableSchema,
   table: Table,
-  rewrite: MarkedValueRewriter,
+  rewrite: SensitiveValueRewriter,
 ): Table {
   const result = { ...table } as Record<string, unknown>;
   for (const [key, { mark, read: { form } }] of Object.entries(schema)) {
     if (mark === undefined && form?.keys === undefined) continue;
-    const name = modelName(key);
+    const name = configFieldNameOf(key);
     const value = result[name];
     if (value === undefined || value === null) continue;
     result[name] = mark === undefined
@@ -109,9 +121,9 @@ function rewriteValue(
   mark: Sensitivity,
   name: string,
   value: Value,
-  rewrite: MarkedValueRewriter,
+  rewrite: SensitiveValueRewriter,
 ): unknown {
-  if (typeof value === "string") return rewriteString(mark, name, value, rewrite);
+  if (typeof value === "string") return rewriteSensitiveString(mark, name, value, rewrite);
   if (Array.isArray(value)) return rewrite({ mark, name, words: value });
   if (mark === "agent" && name === "agent") {
     const agent = value as AgentRef;
@@ -121,7 +133,7 @@ function rewriteValue(
   return Object.fromEntries(
     Object.entries(value).map((
       [key, text],
-    ) => [key, rewriteString(mark, key, String(text), rewrite)]),
+    ) => [key, rewriteSensitiveString(mark, key, String(text), rewrite)]),
   );
 }
 
@@ -129,11 +141,11 @@ function rewriteValue(
  * Rewrites one sensitive string. If it is an agent reference, only the Heartbeat script's arguments
  * are rewritten, which follow the script name and are separated by `::`.
  */
-export function rewriteString(
+export function rewriteSensitiveString(
   mark: Sensitivity,
   name: string,
   text: string,
-  rewrite: MarkedValueRewriter,
+  rewrite: SensitiveValueRewriter,
 ): string {
   if (mark !== "agent") return rewrite({ mark, name, words: [text] }).join(" ");
   const [script, ...words] = text.split("::");

@@ -4,8 +4,8 @@
  */
 import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
-import { redactConfig, rewriteMarked } from "./redact_config.ts";
-import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
+import { redactConfig, rewriteSensitiveValues } from "./redact_config.ts";
+import { privateParamNames, secretsIn, type SensitiveValue } from "./rules.ts";
 
 /**
  * Matches the password X in `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X
@@ -14,8 +14,11 @@ import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
 const PASSWORD_ARGUMENT =
   /(?:\s-[pPaw] ?|\s(?:-u|--user)[ =]?[^\s:]*:|PWD=)["']?(?!\d+\b|[-/])([^\s"']+)/g;
 
-export const redactForReport = (config: ClusterConfig, agents: AgentDescriptions): ClusterConfig =>
-  rewriteMarked(redactConfig(config, agents), () => (value) => {
+export const redactForDiagnosticReport = (
+  config: ClusterConfig,
+  agents: AgentDescriptions,
+): ClusterConfig =>
+  rewriteSensitiveValues(redactConfig(config, agents), () => (value) => {
     const commands = commandsIn(value).map(withoutArguments);
     return value.mark === "command" ? commands.flat() : commands.map((words) => words.join(" "));
   });
@@ -24,17 +27,17 @@ export const redactForReport = (config: ClusterConfig, agents: AgentDescriptions
  * Returns the strings to redact from the logs in a diagnostic report: all secrets, and whole
  * command lines.
  */
-export function secretsForReport(
+export function secretsForDiagnosticReport(
   config: ClusterConfig,
   agents: AgentDescriptions,
 ): readonly string[] {
   const secrets: string[] = [];
-  rewriteMarked(config, (values, agent) => {
+  rewriteSensitiveValues(config, (values, agent) => {
     const lines = values.flatMap(commandsIn).filter(hasArguments).map((words) => words.join(" "));
     const passwords = lines.flatMap((line) => [...line.matchAll(PASSWORD_ARGUMENT)])
       .flatMap(([, password]) => password ?? []);
     secrets.push(
-      ...secretsIn(values, privateParams(agents, agent)),
+      ...secretsIn(values, privateParamNames(agents, agent)),
       ...[...lines.filter((line) => line.includes(" ")), ...passwords]
         .flatMap((secret) => secretsAmong({ secret })),
     );
@@ -47,7 +50,7 @@ export function secretsForReport(
  * Returns the possible command lines in a value, each split into words. Agents do not declare which
  * parameters are commands, so every parameter is treated as one.
  */
-const commandsIn = ({ mark, words }: MarkedValue): readonly (readonly string[])[] =>
+const commandsIn = ({ mark, words }: SensitiveValue): readonly (readonly string[])[] =>
   mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));
 
 const hasArguments = ([first = "", ...rest]: readonly string[]): boolean =>

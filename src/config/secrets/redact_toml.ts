@@ -1,27 +1,29 @@
 /** Redacts the source text of cluster.toml, which also has comments and templates. */
 import { assert, getOwn } from "../../base/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
-import { FILE_FORM } from "../schema/cluster_schema.ts";
+import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
 import type { TableSchema } from "../schema/decode.ts";
-import { type Span, spansOf } from "../toml/spans.ts";
+import { type TomlSpan, tomlSpansOf } from "../toml/spans.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import { rewriteString } from "./redact_config.ts";
+import { rewriteSensitiveString } from "./redact_config.ts";
 import { redactText } from "./redact_text.ts";
-import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts";
+import { createRedactor, privateParamNames, secretsIn, type SensitiveValue } from "./rules.ts";
 
 /** Redacts the file and preserves its line numbers. `text` must be a valid configuration. */
 export function redactToml(text: string, agents: AgentDescriptions): string {
-  const spans = spansOf(text);
+  const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
   // A resource may get its agent from a template, so treat a parameter as secret in every table if
   // any agent declares it private.
-  const privateNames = privateParams(agents);
+  const privateNames = privateParamNames(agents);
   const secrets = secretsIn(markedValues(spans), privateNames);
-  const redact = ({ path, value }: Span): string => {
+  const redact = ({ path, value }: TomlSpan): string => {
     if (path === null) return redactText(value, secrets);
     const key = markedKey(path);
-    return key ? rewriteString(key.mark, key.name, value, redactor(secrets, privateNames)) : value;
+    return key
+      ? rewriteSensitiveString(key.mark, key.name, value, createRedactor(secrets, privateNames))
+      : value;
   };
   let [result, position] = ["", 0];
   for (const span of spans) {
@@ -40,7 +42,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
  * Collects the values of the keys that the schema marks as sensitive. The items of a list are
  * grouped into one value.
  */
-function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
+function markedValues(spans: readonly TomlSpan[]): readonly SensitiveValue[] {
   const byKey = Map.groupBy(
     spans,
     ({ path }) => JSON.stringify(typeof path?.at(-1) === "number" ? path.slice(0, -1) : path),
@@ -53,9 +55,9 @@ function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
   });
 }
 
-function markedKey(path: TomlPath): Omit<MarkedValue, "words"> | null {
+function markedKey(path: TomlPath): Omit<SensitiveValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
-  let schema: TableSchema | undefined = FILE_FORM.keys;
+  let schema: TableSchema | undefined = CONFIG_FILE_FORMAT.keys;
   for (const name of names) {
     const field: TableSchema[string] | undefined = getOwn(schema ?? {}, name);
     if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };

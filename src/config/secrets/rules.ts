@@ -7,7 +7,7 @@ import type { AgentDescriptions } from "../host/agents.ts";
 import type { Sensitivity } from "../schema/decode.ts";
 
 /** The value of a key that the schema marks as sensitive, or one entry if that value is a table. */
-export interface MarkedValue {
+export interface SensitiveValue {
   readonly mark: Sensitivity;
   /** The key, or the name of the table entry. */
   readonly name: string;
@@ -16,20 +16,20 @@ export interface MarkedValue {
 }
 
 /** A function that returns the replacement strings for a sensitive value. */
-export type MarkedValueRewriter = (value: MarkedValue) => readonly string[];
+export type SensitiveValueRewriter = (value: SensitiveValue) => readonly string[];
 
 /**
  * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
  * those of all agents.
  */
-export const privateParams = (agents: AgentDescriptions, agent?: string): readonly string[] =>
+export const privateParamNames = (agents: AgentDescriptions, agent?: string): readonly string[] =>
   (agent === undefined ? [...agents.values()] : [agents.get(agent)])
     .flatMap((metadata) => metadata?.ok ? metadata.value.parameters : [])
     .flatMap(({ name, secret }) => secret ? [name] : []);
 
 /** Returns the secrets in the values, longest first, because one may contain another. */
 export function secretsIn(
-  values: readonly MarkedValue[],
+  values: readonly SensitiveValue[],
   privateNames: readonly string[],
 ): readonly string[] {
   const secrets = values.flatMap(({ mark, name, words }) =>
@@ -43,8 +43,8 @@ export function secretsIn(
  * Returns a function that redacts a value according to its `Sensitivity`, and also redacts any
  * occurrence of `secrets`.
  */
-export const redactor =
-  (secrets: readonly string[], privateNames: readonly string[]): MarkedValueRewriter =>
+export const createRedactor =
+  (secrets: readonly string[], privateNames: readonly string[]): SensitiveValueRewriter =>
   ({ mark, name, words }) =>
     words.map((word) => {
       const isPrivate = mark === "params" && (isSecretName(name) || privateNames.includes(name));

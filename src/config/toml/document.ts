@@ -135,8 +135,8 @@ export function readTomlValue(text: string, path: TomlPath): TomlValue | undefin
   return missing.length === 0 ? value : undefined;
 }
 
-export const itemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
+export const arrayItemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
   isArray(value) ? value : [];
 
 export const readTables = (text: string, path: TomlPath): readonly TomlTable[] =>
-  itemsOf(readTomlValue(text, path)).filter(isTable);
+  arrayItemsOf(readTomlValue(text, path)).filter(isTable);

@@ -1,6 +1,6 @@
 /**
- * Edits of a TOML text that preserve its comments, order and spelling. Values are JavaScript values,
- * so their content never becomes TOML syntax.
+ * Edits of a TOML text that preserve its comments, order and spelling. Values are JavaScript
+ * values, so their content never becomes TOML syntax.
  *
  *     ["defaults", "stickiness"]              a key of [defaults]
  *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web
@@ -8,17 +8,17 @@
  */
 import { closestMatch, ok, refuse, type Result } from "../../base/mod.ts";
 import {
+  arrayItemsOf,
   definitionsUnder,
   isArray,
   isTable,
-  itemsOf,
   parseDocument,
   readTomlValue,
   type ResolvedPath,
   resolveTomlPath,
   type TomlDocument,
 } from "./document.ts";
-import { splice } from "./layout.ts";
+import { replaceTextRange } from "./layout.ts";
 import { addItem, addKey, nodeAt, removeDefinition } from "./structure.ts";
 import { type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
 import type { TomlPath } from "./tree.ts";
@@ -29,7 +29,7 @@ type Edit = (text: string) => Edited;
 /**
  * Combines text edits into one that applies them in order, and stops at the first edit that fails.
  */
-export const inSequence = (edits: readonly Edit[]): Edit => (text) =>
+export const composeEdits = (edits: readonly Edit[]): Edit => (text) =>
   edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
 
 const editAt =
@@ -61,7 +61,7 @@ export const setValue = (wanted: TomlPath, value: TomlValue): Edit =>
     const node = nodeAt(document, path);
     return node === undefined || node.type === "TOMLTable"
       ? refuse(`${wanted.join(".")} is a table, not a value`)
-      : ok(splice(text, ...node.range, tomlValue(value)));
+      : ok(replaceTextRange(text, ...node.range, tomlValue(value)));
   });
 
 function create(
@@ -93,7 +93,7 @@ export function explainUnknownName(kind: string, name: string, names: readonly s
 }
 
 const updateTable = (path: TomlPath, old: TomlTable, table: TomlTable): Edit =>
-  inSequence([
+  composeEdits([
     ...Object.entries(table).map(([key, value]) => setValue([...path, key], value)),
     ...Object.keys(old).filter((key) => !Object.hasOwn(table, key)).map((key) =>
       unsetValue([...path, key])
@@ -120,7 +120,7 @@ function updateArray(path: TomlPath, old: readonly TomlValue[], items: readonly 
     else if (equal < 0) edits.push(setValue([...path, index], item));
     rest = rest.slice(kept + 1);
   }
-  return inSequence([...edits, ...rest.map(() => unsetValue([...path, items.length]))]);
+  return composeEdits([...edits, ...rest.map(() => unsetValue([...path, items.length]))]);
 }
 
 /** Removes a key, a table or an array element, if it exists. */
@@ -146,7 +146,7 @@ export const insertItem = (wanted: TomlPath, item: TomlValue, index: number = In
 
 export const removeItems =
   (path: TomlPath, matches: (item: TomlValue) => boolean): Edit => (text) =>
-    inSequence(
-      itemsOf(readTomlValue(text, path))
+    composeEdits(
+      arrayItemsOf(readTomlValue(text, path))
         .flatMap((item, index) => matches(item) ? [unsetValue([...path, index])] : []).reverse(),
     )(text);

@@ -13,7 +13,12 @@ type Container = AST.TOMLArray | AST.TOMLInlineTable;
  * Replaces a range of the text. Line breaks in the inserted text are converted to the file's line
  * ending.
  */
-export function splice(text: string, start: number, end: number, added: string = ""): string {
+export function replaceTextRange(
+  text: string,
+  start: number,
+  end: number,
+  added: string = "",
+): string {
   const ending = /\r?\n/.exec(text)?.[0] ?? "\n";
   return text.slice(0, start) + added.replaceAll("\n", ending) + text.slice(end);
 }
@@ -37,7 +42,7 @@ const beginsLine = (text: string, at: number): boolean =>
  * @param at the offset of the start of a line, or of the end of the text.
  */
 export const insertLines = (text: string, at: number, lines: string): string =>
-  splice(text, at, at, `${at === 0 || text[at - 1] === "\n" ? "" : "\n"}${lines}\n`);
+  replaceTextRange(text, at, at, `${at === 0 || text[at - 1] === "\n" ? "" : "\n"}${lines}\n`);
 
 export const insertLineAfter = (text: string, { range }: AST.TOMLNode, line: string): string =>
   insertLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
@@ -70,11 +75,11 @@ export function removeSection(text: string, table: AST.TOMLTable): string {
   const [start, end] = sectionRange(text, table);
   const leavesTwoBlanks = lineAt(text, start - 1) === "" &&
     (end === text.length || lineAt(text, end) === "");
-  return splice(text, leavesTwoBlanks ? lineStart(text, start - 1) : start, end);
+  return replaceTextRange(text, leavesTwoBlanks ? lineStart(text, start - 1) : start, end);
 }
 
 export const removeLines = (text: string, { range }: AST.TOMLNode): string =>
-  splice(text, lineStart(text, range[0]), nextLine(text, range[1]));
+  replaceTextRange(text, lineStart(text, range[0]), nextLine(text, range[1]));
 
 const membersOf = (container: Container): readonly AST.TOMLNode[] =>
   container.type === "TOMLArray" ? container.elements : container.body;
@@ -103,29 +108,29 @@ export function insertMember(
   const [open, close] = container.range;
   if (last === undefined) {
     return container.type === "TOMLArray"
-      ? splice(text, open + 1, open + 1, member)
-      : splice(text, open, close, `{ ${member} }`);
+      ? replaceTextRange(text, open + 1, open + 1, member)
+      : replaceTextRange(text, open, close, `{ ${member} }`);
   }
   if (next !== undefined) {
     const [at] = next.range;
     const gap = hasOwnLines(text, next) ? `\n${indentAt(text, at)}` : " ";
-    return splice(text, at, at, `${member},${gap}`);
+    return replaceTextRange(text, at, at, `${member},${gap}`);
   }
   const [end, comma] = [last.range[1], commaAfter(text, last)];
-  if (!hasOwnLines(text, last)) return splice(text, end, end, `, ${member}`);
+  if (!hasOwnLines(text, last)) return replaceTextRange(text, end, end, `, ${member}`);
   return comma !== null && comma < nextLine(text, end)
     ? insertLineAfter(text, last, `${member},`)
-    : splice(insertLineAfter(text, last, member), end, end, ",");
+    : replaceTextRange(insertLineAfter(text, last, member), end, end, ",");
 }
 
 export function removeMember(text: string, container: Container, member: AST.TOMLNode): string {
   const previous = membersOf(container).at(-2);
   if (previous === undefined && container.type === "TOMLInlineTable") {
-    return splice(text, ...container.range, "{}");
+    return replaceTextRange(text, ...container.range, "{}");
   }
   const [start, end] = member.range;
   const comma = commaAfter(text, member);
-  const rest = comma === null ? text : splice(text, comma, comma + 1);
+  const rest = comma === null ? text : replaceTextRange(text, comma, comma + 1);
   if (hasOwnLines(rest, member)) return removeLines(rest, member);
   // If the last member is removed, a comma before it on an earlier line can stay: only arrays span
   // lines, and they allow a trailing comma.

@@ -1,7 +1,7 @@
 /** Wraps the TOML parser so that it returns syntax errors instead of throwing them. */
 import { type AST, ParseError, parseTOML } from "toml-eslint-parser";
 
-export interface SyntaxFault {
+export interface TomlSyntaxError {
   readonly line: number;
   readonly column: number;
   /** The parser's error message. */
@@ -10,7 +10,7 @@ export interface SyntaxFault {
 
 type Attempt =
   | { readonly program: AST.TOMLProgram }
-  | { readonly fault: SyntaxFault };
+  | { readonly fault: TomlSyntaxError };
 
 export function tryParseToml(source: string): Attempt {
   try {
@@ -31,7 +31,7 @@ export function tryParseToml(source: string): Attempt {
  * Converts a parser error. The parser reports a missing value or bracket on a later line, so this
  * corrects the position.
  */
-function faultOf({ lineNumber, column, message }: ParseError, source: string): SyntaxFault {
+function faultOf({ lineNumber, column, message }: ParseError, source: string): TomlSyntaxError {
   const before = source.split("\n").slice(0, lineNumber - 1);
   const last = before.findLastIndex((line) => !/^\s*(#.*)?$/.test(line));
   const ended = before[last] ?? "";
@@ -46,14 +46,14 @@ function faultOf({ lineNumber, column, message }: ParseError, source: string): S
 }
 
 /** Returns true if the error is a duplicate key or table. */
-export const isDuplicateKeyFault = (fault: SyntaxFault): boolean =>
+export const isDuplicateKeyError = (fault: TomlSyntaxError): boolean =>
   fault.reason.startsWith("Defining a key multiple times");
 
 /**
  * Returns true if the line causes the same error when parsed alone, so that parsing can continue
  * without it.
  */
-export function isConfinedToLine(fault: SyntaxFault, line: string): boolean {
+export function isConfinedToLine(fault: TomlSyntaxError, line: string): boolean {
   const alone = tryParseToml(line);
   return "fault" in alone && alone.fault.reason === fault.reason &&
     alone.fault.column === fault.column;

@@ -3,7 +3,7 @@ import { definitionsOf } from "./document.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlPath } from "./tree.ts";
 
-export interface Span {
+export interface TomlSpan {
   /** The keys and array indices that lead to the value. Null for a comment. */
   readonly path: TomlPath | null;
   /** The decoded value, or the comment including its `#`. */
@@ -12,7 +12,7 @@ export interface Span {
 }
 
 /** Returns the spans in source order, or null if the text is not valid TOML. */
-export function spansOf(text: string): readonly Span[] | null {
+export function tomlSpansOf(text: string): readonly TomlSpan[] | null {
   // A space in place of the byte order mark preserves the offsets.
   const parsed = tryParseToml(text.replace(/^\uFEFF/, " "));
   if ("fault" in parsed) return null;

@@ -3,8 +3,13 @@
  * skipped, and the rest is parsed.
  */
 import type { ProblemList } from "./problem.ts";
-import { explainRepeatedKey, explainSyntax } from "./syntax_explanation.ts";
-import { isConfinedToLine, isDuplicateKeyFault, type SyntaxFault, tryParseToml } from "./parser.ts";
+import { explainRepeatedKey, explainSyntaxError } from "./syntax_explanation.ts";
+import {
+  isConfinedToLine,
+  isDuplicateKeyError,
+  type TomlSyntaxError,
+  tryParseToml,
+} from "./parser.ts";
 import { scanTomlOutline } from "./outline.ts";
 import { buildTomlTree, type TableTree } from "./tree.ts";
 
@@ -65,7 +70,7 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
       return root;
     }
     const { fault } = attempt;
-    problems.error({ line: fault.line, column: fault.column }, explainSyntax(fault, lines));
+    problems.error({ line: fault.line, column: fault.column }, explainSyntaxError(fault, lines));
     if (!setAside(fault, lines, unreadable)) return null;
   }
   return null;
@@ -75,10 +80,10 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
  * Replaces a line that has a syntax error, so that the rest of the file can be parsed. Returns
  * false if the error extends beyond that line.
  */
-function setAside(fault: SyntaxFault, lines: string[], unreadable: Set<number>): boolean {
+function setAside(fault: TomlSyntaxError, lines: string[], unreadable: Set<number>): boolean {
   const line = lines[fault.line - 1] ?? "";
   const isHeader = /^\s*\[/.test(line);
-  if (isDuplicateKeyFault(fault) && "program" in tryParseToml(line)) {
+  if (isDuplicateKeyError(fault) && "program" in tryParseToml(line)) {
     lines[fault.line - 1] = isHeader ? `[["${SET_ASIDE}"]]` : "";
     return true;
   }

@@ -3,18 +3,23 @@ import { isSecretName } from "../../model/mod.ts";
 import {
   buildTomlTree,
   keyPartsOf,
-  locateIn,
+  sourcePositionOf,
   type TableTree,
   type TomlPath,
   type TomlTree,
   truncateForMessage,
 } from "./tree.ts";
-import { isConfinedToLine, isDuplicateKeyFault, type SyntaxFault, tryParseToml } from "./parser.ts";
+import {
+  isConfinedToLine,
+  isDuplicateKeyError,
+  type TomlSyntaxError,
+  tryParseToml,
+} from "./parser.ts";
 
 /** Returns the error message for `fault`, which the parser found in `lines`. */
-export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): string {
+export function explainSyntaxError(fault: TomlSyntaxError, lines: readonly string[]): string {
   const line = (lines[fault.line - 1] ?? "").trimEnd();
-  if (isDuplicateKeyFault(fault)) return explainDuplicate(fault, lines);
+  if (isDuplicateKeyError(fault)) return explainDuplicate(fault, lines);
   const thing = line === "" ? "to the end" : quoted(line);
   const mistake = isConfinedToLine(fault, line) && !mayHaveSecret(line)
     ? explainMistake(line.trim())
@@ -129,7 +134,7 @@ const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[]
 /**
  * Explains a duplicate key or table, and names the line of the first definition if it can be found.
  */
-function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string {
+function explainDuplicate(fault: TomlSyntaxError, lines: readonly string[]): string {
   const line = lines[fault.line - 1] ?? "";
   const before = lines.slice(0, fault.line - 1).join("\n");
   const first = firstOf(line, before);
@@ -168,7 +173,7 @@ function firstOf(line: string, before: string): number | null {
   const path = statement.type === "TOMLTable"
     ? inLastItems(root, keyPartsOf(statement.key))
     : [...around, ...keyPartsOf(statement.key)];
-  return locateIn(root, path).line;
+  return sourcePositionOf(root, path).line;
 }
 
 /**
@@ -195,7 +200,7 @@ function inLastItems(root: TableTree, names: readonly string[]): TomlPath {
 const MAX_LOOKBACK_LINES = 2000;
 
 /** Returns the line of a `[`, `{` or `"""` that was still unterminated at the error, or null. */
-function openedBefore(fault: SyntaxFault, lines: readonly string[]): number | null {
+function openedBefore(fault: TomlSyntaxError, lines: readonly string[]): number | null {
   for (let line = fault.line - 1; line >= Math.max(1, fault.line - MAX_LOOKBACK_LINES); line--) {
     const text = (lines[line - 1] ?? "").trim();
     if (text === "" || text.startsWith("#")) continue;

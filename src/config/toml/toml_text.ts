@@ -9,7 +9,7 @@ export interface TomlTable {
 }
 
 /** Serializes a whole file. A nested table, such as `params`, is written inline. */
-export function tomlFile(tables: TomlTable): string {
+export function formatTomlFile(tables: TomlTable): string {
   const inline = (_: string, key: string, pairs: string): string =>
     `\n${key} = {${pairs.slice(1).replaceAll("\n", ",")}}`;
   // Inline the deepest tables first, such as `resource.check.headers`.

@@ -65,7 +65,7 @@ export function buildTomlTree(
  * Returns the position of the value at `path` or, if it is absent, of its nearest existing
  * ancestor.
  */
-export function locateIn(root: TableTree, path: TomlPath): FilePosition {
+export function sourcePositionOf(root: TableTree, path: TomlPath): FilePosition {
   let here: TomlTree = root;
   for (const step of path) {
     const next = childOf(here, step);

@@ -4,24 +4,28 @@
  */
 import {
   type AgentHost,
-  checkAttributeName,
-  checkParamsProblem,
-  checkTimeout,
+  attributeNameOfCheckAgent,
+  checkAgentCommandTimeout,
+  checkAgentParamsProblem,
   invocationOf,
   type Operation,
   type Outcome,
   trackedFileWeight,
 } from "../../engine/executor/mod.ts";
 import {
-  type CheckCount,
   type CheckResult,
   type CheckStatus,
   countCheckResult,
   type ResourceConfig,
+  type RiseFallCounter,
 } from "../../model/mod.ts";
 import { runCheck } from "../checks/probe/run_check.ts";
-import { checkFile, fileFault, initializeFile } from "../checks/probe/tracked_file.ts";
-import { within } from "../../host/system/time_limit.ts";
+import {
+  checkTrackedFile,
+  initializeTrackedFile,
+  trackedFileFault,
+} from "../checks/probe/tracked_file.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const OCF = { success: 0, unimplemented: 3, notInstalled: 5, notConfigured: 6, notRunning: 7 };
 
@@ -40,7 +44,7 @@ export async function runAttributeCheck(
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
-  const name = checkAttributeName(resource);
+  const name = attributeNameOfCheckAgent(resource);
   if (action === "stop") {
     await Deno.remove(path).catch(ignoreMissing);
     return { ...exited(OCF.success), attribute: { name, value: null } };
@@ -49,7 +53,11 @@ export async function runAttributeCheck(
     const validation = await validateAttributeCheck(resource);
     if (validation.status !== OCF.success) return validation;
     if (params["file"] && params["init_file"]) {
-      await initializeFile(params["file"], params["init_file"], params["overwrite"] === "true");
+      await initializeTrackedFile(
+        params["file"],
+        params["init_file"],
+        params["overwrite"] === "true",
+      );
     }
   } else if (action !== "probe" && action !== "monitor") return exited(OCF.unimplemented);
 
@@ -96,7 +104,7 @@ function statusOf(
 export async function validateAttributeCheck(
   { params }: ResourceConfig,
 ): Promise<Outcome & { kind: "exited" }> {
-  const problem = checkParamsProblem(params);
+  const problem = checkAgentParamsProblem(params);
   if (problem !== null) return exited(OCF.notConfigured, problem);
   const { user } = params;
   const lookup = user ? await lookUpUser(user) : null;
@@ -130,10 +138,14 @@ async function attempt(
   signal: AbortSignal,
 ): Promise<{ readonly result: CheckResult; readonly score?: number }> {
   const { params } = operation.resource;
-  const timeout = checkTimeout(operation);
+  const timeout = checkAgentCommandTimeout(operation);
   if (params["file"]) {
-    return await within(timeout, checkFile(params["file"], trackedFileWeight(params)), signal) ??
-      fileFault("reading the file timed out");
+    return await awaitWithTimeout(
+      timeout,
+      checkTrackedFile(params["file"], trackedFileWeight(params)),
+      signal,
+    ) ??
+      trackedFileFault("reading the file timed out");
   }
   // The command is passed in the environment, because a `pgrep -f` check would otherwise match the
   // shell's own arguments.
@@ -151,7 +163,7 @@ async function attempt(
  * Reads the check's state file, whose format earlier hb versions share. The file is in /run, so a
  * synchronous read does not block.
  */
-function readState(path: string): CheckCount | null {
+function readState(path: string): RiseFallCounter | null {
   try {
     const [result, streak] = Deno.readTextFileSync(path).split(" ");
     return { healthy: result === "1", streak: Number(streak) || 0 };
@@ -160,7 +172,7 @@ function readState(path: string): CheckCount | null {
   }
 }
 
-function writeState(path: string, { healthy, streak }: CheckCount): void {
+function writeState(path: string, { healthy, streak }: RiseFallCounter): void {
   Deno.writeTextFileSync(`${path}~`, `${Number(healthy)} ${streak}\n`);
   Deno.renameSync(`${path}~`, path);
 }

@@ -7,12 +7,12 @@
  */
 import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { Child } from "../../host/process/child.ts";
+import type { SpawnedChild } from "../../host/process/child.ts";
 import { killGroup } from "../../host/process/kill.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
-interface Note {
+interface AgentProcessRecord {
   readonly pid: number;
   readonly startedAt: string;
   readonly until: Instant;
@@ -27,7 +27,11 @@ export class LeftoverAgents {
   constructor(private readonly directory: string) {}
 
   /** Records an agent's process, so that the next daemon can wait for it. */
-  note(resource: ResourceId, { pid, startedAt }: Omit<Child, "ended">, until: Instant): void {
+  note(
+    resource: ResourceId,
+    { pid, startedAt }: Omit<SpawnedChild, "ended">,
+    until: Instant,
+  ): void {
     if (startedAt === null) return;
     try {
       Deno.writeTextFileSync(this.#pathOf(resource), `${pid} ${startedAt} ${until}`);
@@ -58,7 +62,7 @@ export class LeftoverAgents {
     this.forget(resource);
   }
 
-  #read(resource: ResourceId): Note | null {
+  #read(resource: ResourceId): AgentProcessRecord | null {
     const text = readTextSync(this.#pathOf(resource));
     if (!text.ok) return null;
     const [pid = "", startedAt = "", until = ""] = text.value.trim().split(" ");

@@ -1,9 +1,10 @@
 /**
- * Collects the agents' traits: from OCF meta-data, systemd's unit properties and the text of scripts.
+ * Collects the agents' traits: from OCF meta-data, systemd's unit properties and the text of
+ * scripts.
  *
- * The traits contain the default timeouts, and a host is busiest when it boots. So a slow query must
- * neither shorten timeouts nor hold up the node. It continues in the background, while the agent has
- * its last saved traits or long provisional timeouts. Failed queries are repeated.
+ * The traits contain the default timeouts, and a host is busiest when it boots. So a slow query
+ * must neither shorten timeouts nor hold up the node. It continues in the background, while the
+ * agent has its last saved traits or long provisional timeouts. Failed queries are repeated.
  */
 import {
   type AgentHost,
@@ -27,9 +28,9 @@ import {
   runsInProcess,
 } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
-import { within } from "../../host/system/time_limit.ts";
-import { runInquiry } from "./run_agent.ts";
-import { areSameTraits, readSavedTraits, saveTraits } from "./saved_traits.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { queryAgent } from "./run_agent.ts";
+import { areSameAgentTraits, readSavedAgentTraits, saveAgentTraits } from "./saved_traits.ts";
 
 /**
  * The maximum number of concurrent queries. It is low because agents are shell scripts and the host
@@ -89,7 +90,7 @@ export class AgentCatalog {
     const external = resources.filter(({ agent }) => !runsInProcess(agent));
     const distinct = [...new Map(external.map((each) => [nameOf(each), each])).values()];
     const pending = new Set(distinct);
-    await within(this.timing.wait, this.#queryAll(pending, host));
+    await awaitWithTimeout(this.timing.wait, this.#queryAll(pending, host));
     const problem = `no response within ${formatMillis(this.timing.wait)}`;
     for (const resource of pending) {
       if (hasMetadata(resource.agent)) this.#fallBack(nameOf(resource), problem, true);
@@ -106,7 +107,7 @@ export class AgentCatalog {
   }
 
   async #restore(): Promise<void> {
-    for (const [name, traits] of await readSavedTraits(this.stateDirectory)) {
+    for (const [name, traits] of await readSavedAgentTraits(this.stateDirectory)) {
       this.#saved.set(name, traits);
       this.#traits.set(name, traits);
     }
@@ -144,7 +145,7 @@ export class AgentCatalog {
 
   async #query(resource: ResourceConfig, host: AgentHost): Promise<void> {
     const name = nameOf(resource);
-    const outcome = await runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
+    const outcome = await queryAgent(resource, "meta-data", host, METADATA_TIMEOUT);
     if (this.#isClosed) return;
     if (outcome === null) return this.#use(name, await readScript(resource, host));
     const metadata = metadataFromOutcome(resource.agent, outcome);
@@ -177,16 +178,16 @@ export class AgentCatalog {
   }
 
   #use(name: string, traits: AgentTraits): void {
-    if (areSameTraits(this.#traits.get(name), traits)) return;
+    if (areSameAgentTraits(this.#traits.get(name), traits)) return;
     this.#traits.set(name, traits);
     if (!this.#isLoading) this.changed(new Map(this.#traits));
   }
 
   #save(name: string, traits: AgentTraits): void {
-    if (areSameTraits(this.#saved.get(name), traits)) return;
+    if (areSameAgentTraits(this.#saved.get(name), traits)) return;
     this.#saved.set(name, traits);
     this.#disk = Promise.resolve(this.#disk)
-      .then(() => saveTraits(this.stateDirectory, this.#saved))
+      .then(() => saveAgentTraits(this.stateDirectory, this.#saved))
       .catch(({ message }: Error) => this.warn(`Cannot save agent meta-data: ${message}`));
   }
 }

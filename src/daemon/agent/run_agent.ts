@@ -4,7 +4,7 @@ import {
   type AgentInquiry,
   AgentLog,
   type AgentLogMessage,
-  CHECK_METADATA,
+  CHECK_AGENT_METADATA_XML,
   inquiryInvocationOf,
   interpretOutcome,
   invocationOf,
@@ -26,7 +26,7 @@ import {
   secretsAmong,
   since,
 } from "../../model/mod.ts";
-import type { Child } from "../../host/process/child.ts";
+import type { SpawnedChild } from "../../host/process/child.ts";
 import {
   type ProcessOptions,
   retryTransientSpawn,
@@ -40,8 +40,8 @@ import { LeftoverAgents } from "./leftovers.ts";
 import { killMarkedProcesses, newRunMark } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { StartSequence } from "./start_sequence.ts";
-import { batchVip, runVip } from "../vip/vip.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
 
 export class AgentRunner {
@@ -112,7 +112,9 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
-    if (isVirtualIp(operation.resource.agent)) batchVip(operation, signal, this.host.node);
+    if (isVirtualIp(operation.resource.agent)) {
+      queueVipAddressChanges(operation, signal, this.host.node);
+    }
     // A built-in agent has no processes to track.
     const outcome = runsInProcess(operation.resource.agent)
       ? await this.#runQueued(operation, { signal })
@@ -142,7 +144,7 @@ export class AgentRunner {
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newRunMark() } : {};
     const changes = CHANGES_STATE.has(action);
-    const spawned = (child: Child) =>
+    const spawned = (child: SpawnedChild) =>
       changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
     const outcome = await this.#runQueued(this.#starts.begin(operation), {
       signal,
@@ -213,7 +215,7 @@ async function runOnce(
   if (isVirtualIp(operation.resource.agent)) {
     return await runBuiltIn(
       operation,
-      (one, signal) => runVip(one, signal, host.node),
+      (one, signal) => runVipAction(one, signal, host.node),
       options.signal,
     );
   }
@@ -245,7 +247,7 @@ async function runOnce(
  * standard output is kept, up to 1 MiB.
  * @returns null if the agent's class does not support the query.
  */
-export async function runInquiry(
+export async function queryAgent(
   resource: ResourceConfig,
   inquiry: AgentInquiry,
   host: AgentHost,
@@ -253,7 +255,7 @@ export async function runInquiry(
 ): Promise<Outcome | null> {
   if (isCheckAgent(resource.agent)) {
     return inquiry === "meta-data"
-      ? { kind: "exited", status: 0, output: CHECK_METADATA, notes: [] }
+      ? { kind: "exited", status: 0, output: CHECK_AGENT_METADATA_XML, notes: [] }
       : await validateAttributeCheck(resource);
   }
   const invocation = inquiryInvocationOf(resource, inquiry, host);
@@ -285,7 +287,7 @@ async function runBuiltIn(
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
     .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));
-  const outcome = await within(operation.timeout, running, signal);
+  const outcome = await awaitWithTimeout(operation.timeout, running, signal);
   if (outcome !== null) return outcome;
   controller.abort();
   return { kind: "timedOut", after: bootNow() - start, output: "" };

@@ -1,7 +1,7 @@
 /** The agents' last valid meta-data, kept in the state directory across restarts and reboots. */
 import * as v from "valibot";
 import type { AgentTraits, AgentTraitsMap } from "../../engine/executor/mod.ts";
-import { TIMED_ACTIONS } from "../../model/mod.ts";
+import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
@@ -9,8 +9,8 @@ const FILE = "agents.json";
 
 const NAMES = v.array(v.string());
 
-const TRAITS = v.object({
-  timeouts: v.record(v.picklist(TIMED_ACTIONS), v.pipe(v.number(), v.minValue(1))),
+const TRAITS_SCHEMA = v.object({
+  timeouts: v.record(v.picklist(ACTIONS_WITH_TIMEOUT), v.pipe(v.number(), v.minValue(1))),
   reload: v.nullable(v.object({
     action: v.picklist(["reload", "reload-agent"]),
     parameters: v.pipe(NAMES, v.transform((names) => new Set(names))),
@@ -20,23 +20,23 @@ const TRAITS = v.object({
   signalsReadiness: v.exactOptional(v.boolean()),
 });
 
-const CONTENT = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS));
+const FILE_SCHEMA = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS_SCHEMA));
 
 /**
  * Reads the saved agent meta-data. Returns an empty map if the file is missing or damaged, which is
  * harmless because the agents are queried anyway.
  */
-export async function readSavedTraits(directory: string): Promise<AgentTraitsMap> {
+export async function readSavedAgentTraits(directory: string): Promise<AgentTraitsMap> {
   const text = await readText(`${directory}/${FILE}`);
-  const parsed = v.safeParse(CONTENT, text.ok ? text.value : "{}");
+  const parsed = v.safeParse(FILE_SCHEMA, text.ok ? text.value : "{}");
   return new Map(parsed.success ? Object.entries(parsed.output) as [string, AgentTraits][] : []);
 }
 
 /** Saves the agents' meta-data in the state directory. @throws the file system's error. */
-export const saveTraits = (directory: string, agents: AgentTraitsMap): Promise<void> =>
+export const saveAgentTraits = (directory: string, agents: AgentTraitsMap): Promise<void> =>
   writeDurably(directory, FILE, serialize(Object.fromEntries(agents)));
 
-export const areSameTraits = (one: AgentTraits | undefined, other: AgentTraits): boolean =>
+export const areSameAgentTraits = (one: AgentTraits | undefined, other: AgentTraits): boolean =>
   serialize(one) === serialize(other);
 
 const serialize = (data: unknown): string =>

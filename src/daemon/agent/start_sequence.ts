@@ -6,7 +6,7 @@
  * Restarting such a unit would restart the running services that require it. So a start adopts a
  * unit that became active during the current sequence of starts on this node, such as a takeover.
  */
-import type { InterpretedResult, Operation } from "../../engine/executor/mod.ts";
+import type { InterpretedAgentResult, Operation } from "../../engine/executor/mod.ts";
 import type { Millis, ResourceId } from "../../model/mod.ts";
 
 /**
@@ -45,7 +45,7 @@ export class StartSequence {
       : operation;
   }
 
-  end({ id, action, resource }: Operation, verdict: InterpretedResult["verdict"]): void {
+  end({ id, action, resource }: Operation, verdict: InterpretedAgentResult["verdict"]): void {
     if (this.#starting.delete(id)) this.#expiresAt = this.now() + MAX_PAUSE;
     if (action !== "probe" && action !== "stop") return;
     if (verdict === "stopped" || verdict === "done") this.#stopped.add(resource.id);

@@ -10,15 +10,17 @@
  * link, so only that script has to move if /run is mounted `noexec`.
  */
 import { createHash } from "node:crypto";
-import { AGENT_TOOLS } from "../../interop/tools/mod.ts";
-import { ok, refuse, type Result, shellWord } from "../../base/mod.ts";
+import { TOOL_NAMES_FOR_AGENTS } from "../../interop/tools/mod.ts";
+import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { TOOL_CLIENT_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
-/** The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools. */
+/**
+ * The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools.
+ */
 const SYSTEM_PROGRAMS: readonly string[] = [
   "sm-notify",
   "clvmd",
@@ -58,7 +60,7 @@ export function makeAgentTools(
   const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
   const client = installClient(script, [directory, fallback]);
   const target = client.ok ? client.value : Deno.execPath();
-  for (const tool of AGENT_TOOLS) link(target, `${directory}/${tool}`);
+  for (const tool of TOOL_NAMES_FOR_AGENTS) link(target, `${directory}/${tool}`);
   for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
   return client.ok ? [] : [
     `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +
@@ -149,7 +151,7 @@ export async function testAgentTools(directory: string): Promise<string | null> 
 }
 
 const inShell = (): string =>
-  `#!/bin/sh\nexec ${ownCommand().map(shellWord).join(" ")} tool "\${0##*/}" "$@"\n`;
+  `#!/bin/sh\nexec ${ownCommand().map(quoteShellArgument).join(" ")} tool "\${0##*/}" "$@"\n`;
 
 /** Returns the Perl client script. `http/tool_endpoint.ts` describes its protocol. */
 const inPerl = (socket: string): string =>

@@ -22,7 +22,7 @@ const NAME = "zz-hb.conf";
 export class UnitOverrides {
   #units: readonly string[] = [];
 
-  constructor(private readonly complain: (problem: string) => void) {}
+  constructor(private readonly logError: (problem: string) => void) {}
 
   /**
    * Writes drop-ins for the units of these resources, and removes those of units that are no longer
@@ -44,7 +44,7 @@ export class UnitOverrides {
     ];
     if (!changes.includes(true)) return;
     const { status, output } = await runTool(["systemctl", "daemon-reload"]);
-    if (status !== 0) this.complain(`Cannot reload the systemd configuration: ${output}`);
+    if (status !== 0) this.logError(`Cannot reload the systemd configuration: ${output}`);
   }
 
   /**
@@ -67,7 +67,7 @@ export class UnitOverrides {
       Deno.chmodSync(path, 0o644);
       return true;
     } catch (error) {
-      this.complain(`Cannot update the systemd override for ${unit}: ${(error as Error).message}`);
+      this.logError(`Cannot update the systemd override for ${unit}: ${(error as Error).message}`);
       return false;
     }
   }

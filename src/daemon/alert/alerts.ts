@@ -3,10 +3,10 @@
  * queue and receives its events in order. A target that hangs or fails delays neither other targets
  * nor the engine.
  */
-import { type AlertConfig, type Instant, SENDMAIL } from "../../model/mod.ts";
+import { type AlertConfig, type Instant, SENDMAIL_PATH } from "../../model/mod.ts";
 import { type Alert, formatAlertMail, webhookBody } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
-import { describeFailure, runProgram } from "../../host/process/program.ts";
+import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
@@ -44,9 +44,9 @@ export class Alerts {
   readonly #webhooks: Webhooks;
   #sequence = 0;
 
-  /** @param complain receives delivery errors, each only once until a delivery succeeds again. */
+  /** @param logError receives delivery errors, each only once until a delivery succeeds again. */
   constructor(
-    private readonly complain: (text: string) => void,
+    private readonly logError: (text: string) => void,
     private readonly options: AlertsOptions = {},
   ) {
     this.#webhooks = new Webhooks(options);
@@ -95,7 +95,7 @@ export class Alerts {
     const complain = (why: string) => {
       if (queue.output.has(why)) return;
       queue.output.add(why);
-      this.complain(`Cannot deliver alert ${alert.name}: ${why}`);
+      this.logError(`Cannot deliver alert ${alert.name}: ${why}`);
     };
     if (queue.waiting.filter((kind) => kind === queued.kind).length >= MAX_WAITING) {
       return complain(`its queue is full (${MAX_WAITING} ${queued.kind} events)`);
@@ -114,7 +114,7 @@ export class Alerts {
     const { command, webhook, mail, timeout } = alert;
     if (webhook !== null) return this.#webhooks.post(alert, webhookBody(queued), queued.at);
     if (mail !== null) {
-      const { sendmail = SENDMAIL } = this.options;
+      const { sendmail = SENDMAIL_PATH } = this.options;
       return run([sendmail, "-t", "-i"], {}, timeout, formatAlertMail(queued, mail));
     }
     const facts = { kind: queued.kind, ...queued.facts, recipient: queued.recipient };
@@ -142,5 +142,5 @@ async function run(
     timeout,
     ...input === undefined ? {} : { input },
   });
-  return describeFailure(outcome, `timed out after ${timeout / 1000} s`);
+  return describeProgramFailure(outcome, `timed out after ${timeout / 1000} s`);
 }

@@ -3,7 +3,7 @@ import { getOrInsertComputed } from "../../base/mod.ts";
 import { type AlertConfig, type Instant, type Millis, redact, since } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
 import { createHttpClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
 
@@ -43,7 +43,7 @@ export class Webhooks {
       const pause = pauses[nth];
       const isOld = since(happened, bootNow()) > OLD_AFTER;
       if (pause === undefined || isOld || this.#end.signal.aborted) return refusal.why;
-      await within(pause, new Promise(() => {}), this.#end.signal);
+      await awaitWithTimeout(pause, new Promise(() => {}), this.#end.signal);
     }
   }
 

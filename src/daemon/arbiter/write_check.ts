@@ -1,4 +1,6 @@
-/** Checks periodically that etcd would grant its vote, because an idle cluster only reads from it. */
+/**
+ * Checks periodically that etcd would grant its vote, because an idle cluster only reads from it.
+ */
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import { type ArbiterWriteCheck, describeUnwritableArbiter } from "../../views/status/mod.ts";
 import { EtcdStore } from "./etcd.ts";
@@ -13,7 +15,7 @@ const RETRY_AFTER: Millis = 5000;
 
 const FAILURES_REPORTED = 2;
 
-export class WriteChecker {
+export class ArbiterWriteChecker {
   #store: EtcdStore | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #result: ArbiterWriteCheck | null = null;

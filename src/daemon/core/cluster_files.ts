@@ -5,13 +5,13 @@ import {
   liveChangeProblem,
   parseConfig,
   type ParsedConfig,
-  parseKeys,
+  parseKeysFile,
   type Problem,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type ClusterConfig, type ClusterKeys, type NodeName, nodeName } from "../../model/mod.ts";
 import { readPreviousRun } from "../state/state.ts";
-import { type DaemonOptions, daemonPathsOf, mayHaveResources } from "./paths.ts";
+import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
 import { type FileMark, fileMarkOf } from "../../host/file/stat.ts";
 import { hostFacts, hostname } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -59,13 +59,13 @@ export async function readClusterFiles(
  * must start. So it uses the saved configuration if cluster.toml is invalid, or has a change that a
  * running cluster cannot apply.
  */
-export async function readFilesForStart(
+export async function readClusterFilesAtStartup(
   options: DaemonOptions,
 ): Promise<Result<ClusterFiles, readonly string[]>> {
   const { config: path, node } = options;
   const paths = daemonPathsOf(options);
   const files = await readClusterFiles(path, node, "start");
-  if (!mayHaveResources(paths)) return files;
+  if (!mayHaveRunningResources(paths)) return files;
   const { configText } = await readPreviousRun(paths.state, paths.copies);
   if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
@@ -118,7 +118,7 @@ const errorsOf = (problems: readonly Problem[]): readonly string[] =>
   problems.filter(({ severity }) => severity === "error").map(formatProblem);
 
 /** Returns null if this host could reload the text as its cluster.toml, else the problem. */
-export async function validateText(
+export async function validateConfigText(
   text: string,
   { config: path, node }: DaemonOptions,
 ): Promise<string | null> {
@@ -143,6 +143,6 @@ function fatalHostProblems(
 async function readKeys(path: string): Promise<Result<ClusterKeys, readonly string[]>> {
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
-  const { keys, problems } = parseKeys(text.value, path);
+  const { keys, problems } = parseKeysFile(text.value, path);
   return keys === null ? refuse(problems.map(formatProblem)) : ok(keys);
 }

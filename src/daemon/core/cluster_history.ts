@@ -1,6 +1,6 @@
 /** The event histories of all nodes, for `hb why`, `hb history` and the status page. */
 import { refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, type NodeName, nodesLacking } from "../../model/mod.ts";
+import { type ClusterConfig, type NodeName, nodesLackingFeature } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import {
   buildTimeline,
@@ -9,7 +9,7 @@ import {
   type PeerHistory,
   type Timeline,
 } from "../../views/status/mod.ts";
-import { MAX_PEER_HISTORY, PeerEvents, type PeerEventsHost } from "./peer_events.ts";
+import { MAX_PEER_HISTORY_BYTES, type PeerEventsHost, PeerEventTransfers } from "./peer_events.ts";
 
 /**
  * The total size in bytes of the histories that the daemon parses for the status page: about 500
@@ -23,10 +23,10 @@ export interface ClusterHistoryHost extends PeerEventsHost {
 }
 
 export class ClusterHistory implements EventHistorySource {
-  readonly transfers: PeerEvents;
+  readonly transfers: PeerEventTransfers;
 
   constructor(private readonly stateDirectory: string, private readonly host: ClusterHistoryHost) {
-    this.transfers = new PeerEvents(host);
+    this.transfers = new PeerEventTransfers(host);
   }
 
   async own(bytes?: number): Promise<LocalEventHistory> {
@@ -35,7 +35,10 @@ export class ClusterHistory implements EventHistorySource {
     return { node, peers, stateDirectory: this.stateDirectory, ...await this.host.tail(bytes) };
   }
 
-  async ofPeer(node: NodeName, bytes = MAX_PEER_HISTORY): Promise<Result<PeerHistory, string>> {
+  async ofPeer(
+    node: NodeName,
+    bytes = MAX_PEER_HISTORY_BYTES,
+  ): Promise<Result<PeerHistory, string>> {
     const peer = this.host.snapshot().nodes.find(({ name }) => name === node);
     const why = eventTransferProblem(peer, this.host.config());
     return why === null ? await this.transfers.fetch(node, bytes) : refuse(why);
@@ -59,7 +62,7 @@ export function eventTransferProblem(
   if (peer === undefined || peer.because === "self") return "it is not a peer of this node";
   if (peer.because !== "heard") return "it is offline or unreachable";
   if (heartbeat) return "the Heartbeat 3 protocol cannot transfer them";
-  if (nodesLacking("peerEvents", [peer]).length > 0) return "it runs an older hb";
+  if (nodesLackingFeature("peerEvents", [peer]).length > 0) return "it runs an older hb";
   const hasNetworkLink = links.some(({ name, kind }) =>
     kind !== "serial" && peer.links.some(({ link, up }) => up && link === name)
   );

@@ -22,18 +22,18 @@ import {
 import {
   addEventRoutes,
   addRevisionRoutes,
-  controlApp,
+  createControlApp,
+  createStatusApp,
   CURRENT_STATUS_PATH,
-  liveUpdate,
-  statusApp,
+  renderLiveUpdate,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentCatalog } from "../agent/metadata.ts";
 import { ExternalCheckMonitor } from "../checks/external/monitor.ts";
-import { onUncaught } from "../../host/system/own_process.ts";
-import type { Signals } from "../../host/system/signals.ts";
+import { handleUncaughtErrors } from "../../host/system/own_process.ts";
+import type { DaemonSignals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
-import { type ClusterFiles, validateText } from "./cluster_files.ts";
+import { type ClusterFiles, validateConfigText } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
@@ -46,38 +46,38 @@ import { NodeHistory } from "./node_history.ts";
 import { ClusterHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverMonitor } from "./failover_monitor.ts";
-import { runFileTask } from "./file_task.ts";
+import { runConfigFileTask } from "./file_task.ts";
 import { IncidentCache } from "../http/incident_cache.ts";
-import { LiveFeed } from "../http/live_feed.ts";
+import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import { logSubjectOf, MassEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
-import { ConfigTexts, NOT_RESUMED } from "../state/saved_config.ts";
+import { ConfigSourceTexts, SAVED_CONFIG_UNUSABLE_WARNING } from "../state/saved_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
-import { Notifier } from "../notify/notifier.ts";
+import { NotifyScriptDispatcher } from "../notify/notifier.ts";
 import { makeEngine } from "./make_engine.ts";
 import { Reloader } from "./reloader.ts";
-import { awaitWrites, checkRestart, checkUpgrade } from "./restart.ts";
-import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
-import { hostPower, panic } from "../fence/panic.ts";
+import { awaitWrites, checkInPlaceUpgrade, checkSystemdRestart } from "./restart.ts";
+import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
+import { realHostPower, selfFenceHost } from "../fence/panic.ts";
 import { prefetchProgram } from "../../host/system/realtime.ts";
 import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
 import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
-import type { StateOpened, StateStore } from "../state/state.ts";
+import type { OpenedStateDirectory, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
 import { withToolEndpoint } from "../http/tool_endpoint.ts";
-import { repairs } from "../vip/vip.ts";
+import { vipRepairs } from "../vip/vip.ts";
 import { changedHostName } from "./node_name.ts";
 import { RestartHintWriter } from "./restart_hint_writer.ts";
 import { DaemonServices } from "./services.ts";
-import { UnloadedFile } from "./unloaded_file.ts";
+import { UnloadedConfigWatcher } from "./unloaded_file.ts";
 
 /** The exit status after an internal error: EX_SOFTWARE of sysexits(3). */
 export const EXIT_INTERNAL_ERROR = 70;
@@ -90,7 +90,7 @@ export class Daemon {
   readonly #runner: AgentRunner;
   readonly #links: Links;
   readonly #services: DaemonServices;
-  readonly #notifier: Notifier;
+  readonly #notifier: NotifyScriptDispatcher;
   readonly #external: ExternalCheckMonitor | null;
   /** Null in a Heartbeat 3 cluster, which has no planner. */
   readonly #failover: FailoverMonitor | null;
@@ -101,12 +101,12 @@ export class Daemon {
   readonly #clusterHistory: ClusterHistory;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
-  readonly #unloadedFile: UnloadedFile;
+  readonly #unloadedFile: UnloadedConfigWatcher;
   readonly #events = new MassEventLog((level, text) => {
     this.#logger[level](text);
-    if (level !== "debug") notify("STATUS", text);
+    if (level !== "debug") notifySystemd("STATUS", text);
   });
-  readonly #texts = new ConfigTexts();
+  readonly #texts = new ConfigSourceTexts();
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
   /**
@@ -125,9 +125,9 @@ export class Daemon {
     private readonly options: DaemonOptions,
     private readonly paths: DaemonPaths,
     private files: ClusterFiles,
-    { store, generation, saved, config: kept }: StateOpened,
+    { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
-    private readonly signals: Signals,
+    private readonly signals: DaemonSignals,
     earlyHeartbeat: EarlyHeartbeat | null,
     heartbeat: Heartbeat3Identity | null,
   ) {
@@ -160,7 +160,7 @@ export class Daemon {
       absolutePath(options.config),
       (warning) => this.#logger.warning(warning),
     );
-    if (kept !== null && before === null) this.#logger.warning(NOT_RESUMED);
+    if (kept !== null && before === null) this.#logger.warning(SAVED_CONFIG_UNUSABLE_WARNING);
     this.#links = earlyHeartbeat?.links ?? new Links();
     this.#services = new DaemonServices(
       self,
@@ -170,13 +170,13 @@ export class Daemon {
       (level, text) => this.#logger[level](text),
       paths.runtime,
     );
-    this.#notifier = new Notifier(
+    this.#notifier = new NotifyScriptDispatcher(
       self,
       `${paths.runtime}/notify-states`,
       () => this.#driver.snapshot(),
       (level, text) => this.#logger[level](text),
     );
-    repairs.supervisor = {
+    vipRepairs.supervisor = {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
       hasOnlinePeer: () =>
         this.#driver.snapshot().nodes.some(({ name, standing }) =>
@@ -215,7 +215,7 @@ export class Daemon {
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files) => this.#load(files),
     });
-    this.#unloadedFile = new UnloadedFile(options.config, () => this.files.text);
+    this.#unloadedFile = new UnloadedConfigWatcher(options.config, () => this.files.text);
     const engine = makeEngine({
       resumed,
       text,
@@ -247,8 +247,8 @@ export class Daemon {
       keepsEntries: () => store.marker.mayExist,
       config: (effect) => this.#applyConfigEffect(effect),
       file: (task) =>
-        runFileTask(task, options.config, {
-          validate: (text) => validateText(text, options),
+        runConfigFileTask(task, options.config, {
+          validate: (text) => validateConfigText(text, options),
           reload: () => this.#reloader.apply(),
         }),
       revision: (revision, text) => this.#history.record(revision, text),
@@ -268,9 +268,9 @@ export class Daemon {
       onState: (link, state, why) => this.#driver.turn({ kind: "linkState", link, state, why }),
     });
     const incidents = new IncidentCache(() => this.#clusterHistory.recent());
-    const feed = new LiveFeed(() => liveUpdate(this.#document(), incidents.peek()));
+    const feed = new LiveStatusFeed(() => renderLiveUpdate(this.#document(), incidents.peek()));
     this.#endpoint = new StatusEndpoint(
-      statusApp(() => this.#document(), [], () => feed.open(), () => incidents.get()).fetch,
+      createStatusApp(() => this.#document(), [], () => feed.open(), () => incidents.get()).fetch,
       (problem) => this.#logger.error(problem),
     );
   }
@@ -296,7 +296,7 @@ export class Daemon {
   /** Starts the daemon. Returns null on success, or the reason why it cannot run. */
   async start(warnings: readonly string[]): Promise<string | null> {
     for (const warning of warnings) this.#logger.warning(warning);
-    const app = controlApp(
+    const app = createControlApp(
       () => this.#document(),
       (request, by) => this.#driver.request(request, by),
       {
@@ -320,7 +320,7 @@ export class Daemon {
     if (!control.ok) return control.problem;
     this.#control = control.value;
     this.#links.configure(this.#config.links, this.#self);
-    onUncaught((text) => this.#logger.warning(text), (error) => this.#crash(error));
+    handleUncaughtErrors((text) => this.#logger.warning(text), (error) => this.#crash(error));
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
@@ -336,7 +336,7 @@ export class Daemon {
     this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
-    notify("READY");
+    notifySystemd("READY");
     void this.signals.shutdown.then(() => this.#leave());
     this.signals.onReload(() => void this.#reloader.reload());
     void this.#restartHint.prepare(this.#config, this.files);
@@ -383,7 +383,7 @@ export class Daemon {
       loopTurnedAgo: this.#driver.turnedAgo(),
       deadtime: this.#config.deadtime,
       promises: this.#guarantees,
-      addressRepairs: Object.fromEntries(repairs.counts),
+      addressRepairs: Object.fromEntries(vipRepairs.counts),
       programs: this.#services.programs,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
@@ -402,8 +402,8 @@ export class Daemon {
   }
 
   async #leave(): Promise<void> {
-    notify("STOPPING");
-    const restart = await checkRestart(this.options, this.#config, this.#lease.read());
+    notifySystemd("STOPPING");
+    const restart = await checkSystemdRestart(this.options, this.#config, this.#lease.read());
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) Deno.exit(0);
@@ -429,7 +429,7 @@ export class Daemon {
   }
 
   async #upgrade(beforeExec: () => void): Promise<string | null> {
-    const update = await checkUpgrade(this.options, this.#config, this.#lease.read());
+    const update = await checkInPlaceUpgrade(this.options, this.#config, this.#lease.read());
     if (update === null) return null;
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }
@@ -454,10 +454,10 @@ export class Daemon {
    * contains the links and arbiters of the next configuration.
    */
   #applyConfigEffect(effect: Effect & { kind: "config" }): Promise<string | null> {
-    const { working, inForce } = effect;
+    const { working, active } = effect;
     this.#links.configure(working.links, this.#self);
     this.#services.arbiter.configure(working.arbiter);
-    if (inForce !== this.#config) this.#configure(inForce);
+    if (active !== this.#config) this.#configure(active);
     return this.#store.saveConfig(this.#texts.print(effect));
   }
 
@@ -486,9 +486,9 @@ export class Daemon {
   #panic(why: string): void {
     const complain = (problem: string) => this.#logger.error(problem);
     complain(`Self-fencing this host now: ${why}`);
-    panic(
+    selfFenceHost(
       this.#config.fencing.panic,
-      hostPower(fenceHost(this.#config.name, this.#self)),
+      realHostPower(fenceHost(this.#config.name, this.#self)),
       complain,
     );
   }

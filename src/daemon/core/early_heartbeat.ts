@@ -14,7 +14,7 @@
  * - the host rebooted, the previous daemon shut down cleanly, or a later one has started;
  * - hb's version, the node's name, the configuration or the keys differ.
  */
-import { type ClusterKey, firstKey, type Instant, nodeName } from "../../model/mod.ts";
+import { type ClusterKey, firstClusterKey, type Instant, nodeName } from "../../model/mod.ts";
 import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
@@ -117,7 +117,7 @@ const isSame = (mark: NonNullable<FileMark>): boolean =>
 
 function keyIn(path: string): ClusterKey | null {
   const text = readTextSync(path);
-  return text.ok ? firstKey(text.value) : null;
+  return text.ok ? firstClusterKey(text.value) : null;
 }
 
 const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbeat => ({

@@ -2,7 +2,7 @@
 import { hashOfText } from "../../config/mod.ts";
 import type { ConfigFileResult, ConfigFileTask } from "../../engine/node/mod.ts";
 import { tryChecks } from "../checks/probe/try_checks.ts";
-import { StagedFile } from "../../host/file/staged_file.ts";
+import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 /** Validates and reloads cluster.toml. Both methods return null on success, or else the problem. */
@@ -12,13 +12,13 @@ export interface ConfigLoader {
   reload(): Promise<string | null>;
 }
 
-export async function runFileTask(
+export async function runConfigFileTask(
   task: ConfigFileTask,
   path: string,
   loader: ConfigLoader,
 ): Promise<ConfigFileResult> {
   if (task.action === "discard") {
-    await new StagedFile(path).discard();
+    await new TwoPhaseFileReplacement(path).discard();
     return { problem: null, found: null };
   }
   const before = await readText(path);
@@ -47,7 +47,7 @@ async function write(
   before: string,
   loader: ConfigLoader,
 ): Promise<string | null> {
-  const file = new StagedFile(path);
+  const file = new TwoPhaseFileReplacement(path);
   const contains = async (text: string): Promise<boolean> => {
     const current = await readText(path);
     return current.ok && current.value === text;

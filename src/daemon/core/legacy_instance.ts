@@ -4,7 +4,7 @@
  * Nothing is moved, because running agents have files there and a downgrade needs them.
  * /var/lib/hb/instance records the owner.
  */
-import { writeTogether } from "../../host/file/durable_file.ts";
+import { writeFilesAtomically } from "../../host/file/durable_file.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { GENERATION_FILE } from "../state/own_directory.ts";
@@ -39,8 +39,11 @@ export async function withLegacyDirectories(
 
   // Imported lazily, because loading the configuration parser would delay the first heartbeat of
   // every restart.
-  const { likelyOwners } = await import("../state/state_owner.ts");
-  const owners = likelyOwners(state, [options.config, ...otherConfigs(options.config, state)]);
+  const { likelyConfigsOfStateDirectory } = await import("../state/state_owner.ts");
+  const owners = likelyConfigsOfStateDirectory(state, [
+    options.config,
+    ...otherConfigs(options.config, state),
+  ]);
   if (!owners.includes(options.config)) return options;
   if (owners.length > 1) {
     log(
@@ -50,7 +53,7 @@ export async function withLegacyDirectories(
     return options;
   }
   try {
-    await writeTogether(state, [{ name: OWNER, text: `${name}\n`, mode: 0o644 }], false);
+    await writeFilesAtomically(state, [{ name: OWNER, text: `${name}\n`, mode: 0o644 }], false);
     log(`Existing state found: hb@${name} continues to use ${state} and ${socket}`);
   } catch (error) {
     log(`Cannot save ${state}/${OWNER}: ${(error as Error).message}`);

@@ -13,13 +13,13 @@ import type { EventDescription, HistoryTail, StatusDocument } from "../../views/
 import { wallNow } from "../../host/system/clock.ts";
 import { ActivityLog } from "../log/activity_log.ts";
 import { EventLog } from "../log/event_log.ts";
-import { LastStatus } from "../state/last_status.ts";
+import { LastStatusFile } from "../state/last_status.ts";
 import type { DaemonPaths } from "./paths.ts";
 
 export class NodeHistory {
   readonly #events: EventLog;
   readonly #activity: ActivityLog;
-  readonly #last: LastStatus;
+  readonly #last: LastStatusFile;
   #parts: ReadonlyMap<string, ConfigPart>;
 
   constructor(
@@ -32,7 +32,7 @@ export class NodeHistory {
     this.#parts = configPartsByName(config);
     this.#events = new EventLog(state, self, warn);
     this.#activity = new ActivityLog(state);
-    this.#last = new LastStatus(runtime, document);
+    this.#last = new LastStatusFile(runtime, document);
   }
 
   /** Starts recording which nodes are active. */

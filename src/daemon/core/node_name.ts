@@ -1,17 +1,24 @@
 /**
- * Keeps a node's name while its resources may be running. NetworkManager can rename a host that has no
- * static name, and a daemon that restarts after a crash must still find itself in cluster.toml.
+ * Keeps a node's name while its resources may be running. NetworkManager can rename a host that has
+ * no static name, and a daemon that restarts after a crash must still find itself in cluster.toml.
  *
  * The name is kept for one boot only. A renamed copy of a node's disk must not join as that node.
  */
 import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { type DaemonOptions, type DaemonPaths, mayHaveResources, NODE_NAME_FILE } from "./paths.ts";
+import {
+  type DaemonOptions,
+  type DaemonPaths,
+  mayHaveRunningResources,
+  NODE_NAME_FILE,
+} from "./paths.ts";
 
 /** Fixes the node's name for the lifetime of this process, unless --node has set it. */
 export function withNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
   if (options.node !== undefined) return options;
-  const kept = mayHaveResources(paths) ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`) : null;
+  const kept = mayHaveRunningResources(paths)
+    ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`)
+    : null;
   return { ...options, node: (kept?.ok && kept.value) || hostname(), isNamedByHost: true };
 }
 
@@ -19,7 +26,7 @@ export function withNodeName(options: DaemonOptions, paths: DaemonPaths): Daemon
  * Saves the node's name in /run, and returns any warnings. Call it only for a name that
  * cluster.toml contains.
  */
-export function keepNodeName(
+export function saveNodeName(
   { node, isNamedByHost }: DaemonOptions,
   { runtime }: DaemonPaths,
 ): readonly string[] {

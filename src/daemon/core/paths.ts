@@ -63,7 +63,8 @@ export function daemonPathsOf(options: DaemonOptions): DaemonPaths {
  * True if resources may still be running: a daemon has started in this boot and has not shut down
  * cleanly.
  */
-export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(copies) !== null;
+export const mayHaveRunningResources = ({ copies }: DaemonPaths): boolean =>
+  statOf(copies) !== null;
 
 const directoryOf = (path: string): string => absolutePath(path).replace(/\/[^/]*$/, "");
 

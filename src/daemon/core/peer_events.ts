@@ -14,12 +14,12 @@ import {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
   type EventTransfer,
-  type GetEvents,
+  type GetEventsRequest,
 } from "../../engine/wire/mod.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 /** The maximum bytes of history in one transfer: about 1,000 events, or 25 datagrams. */
-export const MAX_PEER_HISTORY = 256 * 1024;
+export const MAX_PEER_HISTORY_BYTES = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
@@ -50,7 +50,7 @@ interface Reply {
   readonly clockOffset: Millis;
 }
 
-export class PeerEvents {
+export class PeerEventTransfers {
   /**
    * The compressed history that was last sent to each peer, kept for the requests of its remaining
    * chunks.
@@ -75,13 +75,13 @@ export class PeerEvents {
     return result;
   }
 
-  async #serve(to: NodeName, { id, bytes, offset }: GetEvents): Promise<void> {
+  async #serve(to: NodeName, { id, bytes, offset }: GetEventsRequest): Promise<void> {
     let served = this.#served.get(to);
     if (served?.id !== id) {
       // Ignore a request from the middle of an unknown transfer, because newly compressed data
       // would not match the chunks that the peer already has.
       if (offset > 0) return;
-      served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY)).then(pack) };
+      served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY_BYTES)).then(pack) };
       this.#served.set(to, served);
     }
     const { data, truncated } = await served.packed;
@@ -126,7 +126,7 @@ export class PeerEvents {
     return ok({ lines, truncated, clockOffset: isMeasurable ? Math.round(clockOffset) : 0 });
   }
 
-  async #request(node: NodeName, request: GetEvents): Promise<Reply | null> {
+  async #request(node: NodeName, request: GetEventsRequest): Promise<Reply | null> {
     const { promise, resolve } = Promise.withResolvers<Reply>();
     const start = performance.now();
     this.#awaited.set(node, (chunk) => {
@@ -137,7 +137,7 @@ export class PeerEvents {
     let reply: Reply | null = null;
     for (let attempt = 0; attempt < ATTEMPTS && reply === null; attempt += 1) {
       this.host.send(node, request);
-      reply = await within(RETRY_AFTER, promise);
+      reply = await awaitWithTimeout(RETRY_AFTER, promise);
     }
     this.#awaited.delete(node);
     return reply;
@@ -151,9 +151,9 @@ const pack = ({ lines, truncated }: HistoryTail): Packed => ({
 
 function unpack(data: string): readonly string[] | null {
   try {
-    // The sender applies `MAX_PEER_HISTORY` to UTF-16 code units, and each takes up to three bytes
-    // in UTF-8.
-    const options = { maxOutputLength: 3 * MAX_PEER_HISTORY };
+    // The sender applies `MAX_PEER_HISTORY_BYTES` to UTF-16 code units, and each takes up to three
+    // bytes in UTF-8.
+    const options = { maxOutputLength: 3 * MAX_PEER_HISTORY_BYTES };
     return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
   } catch {
     return null;

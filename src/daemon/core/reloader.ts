@@ -1,10 +1,10 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
-import { changedChecks } from "../../config/mod.ts";
+import { changedHealthChecks } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import { joinAbbreviated, type RejectedFile } from "../../views/status/mod.ts";
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import { notify } from "../log/systemd.ts";
+import { notifySystemd } from "../log/systemd.ts";
 import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
 import type { DaemonOptions } from "./paths.ts";
 import { ReloadRequests } from "./reload_requests.ts";
@@ -74,7 +74,7 @@ export class Reloader {
    * because one node cannot reject a file that the others load separately.
    */
   #warnOfUntriedChecks(before: ClusterConfig | null): void {
-    const changed = before && this.#loaded ? changedChecks(before, this.#loaded) : [];
+    const changed = before && this.#loaded ? changedHealthChecks(before, this.#loaded) : [];
     if (changed.length === 0) return;
     this.target.logger().warning(
       `Health check not tried: the reload changed the check of ${
@@ -91,12 +91,12 @@ export class Reloader {
 
   /** @returns null if the configuration was loaded, else the problem. */
   async #run({ mayUpgrade }: { readonly mayUpgrade: boolean }): Promise<string | null> {
-    notify("RELOADING");
+    notifySystemd("RELOADING");
     this.target.logger().reopen();
     if (mayUpgrade) await this.#upgrade();
     const problem = await this.#load();
     if (problem === null) this.#rejected.delete("configuration");
-    notify("READY");
+    notifySystemd("READY");
     return problem;
   }
 

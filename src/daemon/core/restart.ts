@@ -15,11 +15,11 @@ import {
   isSurvivorLease,
   type Millis,
 } from "../../model/mod.ts";
-import { ownProgram } from "../../host/system/own_process.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { ownExecutablePath } from "../../host/system/own_process.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { fileMarkOf } from "../../host/file/stat.ts";
 import { runTool } from "../../host/process/run_tool.ts";
-import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
+import { readClusterFiles, readClusterFilesAtStartup } from "./cluster_files.ts";
 import { absolutePath, type DaemonOptions } from "./paths.ts";
 
 /**
@@ -37,7 +37,7 @@ const MIN_WITH_WATCHDOG: Millis = 3000;
 /** Replacing the executable suspends heartbeats for 100 to 200 ms (measured). */
 const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
-const PROGRAM = ownProgram();
+const PROGRAM = ownExecutablePath();
 /** The executable's metadata at startup, for detecting an update. */
 const INITIAL_PROGRAM_MARK = JSON.stringify(fileMarkOf(PROGRAM));
 
@@ -60,7 +60,7 @@ const WRITES_WITHIN: Millis = 5000;
  * Returns null if systemd is not restarting this daemon. Otherwise `why` is the reason why the next
  * daemon cannot resume with the resources running, or null if it can.
  */
-export async function checkRestart(
+export async function checkSystemdRestart(
   options: DaemonOptions,
   config: ClusterConfig,
   lease: InheritedLease | null,
@@ -72,10 +72,10 @@ export async function checkRestart(
 }
 
 /**
- * Like `checkRestart`, but for an in-place upgrade. Returns null if the executable has not been
- * replaced.
+ * Like `checkSystemdRestart`, but for an in-place upgrade. Returns null if the executable has not
+ * been replaced.
  */
-export async function checkUpgrade(
+export async function checkInPlaceUpgrade(
   options: DaemonOptions,
   config: ClusterConfig,
   lease: InheritedLease | null,
@@ -91,7 +91,7 @@ export async function checkUpgrade(
  * @returns null, or the reason why this process must keep running.
  */
 export async function awaitWrites(writes: readonly Promise<void>[]): Promise<string | null> {
-  if (await within(WRITES_WITHIN, Promise.all(writes)) !== null) return null;
+  if (await awaitWithTimeout(WRITES_WITHIN, Promise.all(writes)) !== null) return null;
   return `a write to the state directory or log file did not finish in ${
     formatMillis(WRITES_WITHIN)
   }`;
@@ -129,7 +129,7 @@ async function whyNotResumed(
   // A change that a running cluster cannot apply takes effect only after a clean shutdown.
   const conflict = installed.ok ? liveChangeProblem(config, installed.value.config) : null;
   if (conflict !== null) return conflict;
-  const files = installed.ok ? installed : await readFilesForStart(options);
+  const files = installed.ok ? installed : await readClusterFilesAtStartup(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
   // Let the new executable check cluster.toml, because its version may not support every key. All

@@ -2,12 +2,12 @@
  * The daemon's entry point. It raises the priority and sends the early heartbeat, and only then
  * loads the rest of the program (`start_daemon.ts`), because loading takes longer than both.
  */
-import { type DaemonOptions, daemonPathsOf, mayHaveResources } from "./paths.ts";
+import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
 import { withNodeName } from "./node_name.ts";
 import { becomeRealtime, stayInMemory } from "../../host/system/realtime.ts";
-import { Signals } from "../../host/system/signals.ts";
+import { DaemonSignals } from "../../host/system/signals.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 
 const printLater = (text: string): void =>
@@ -18,7 +18,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
   // Raise the priority first, because a restarted daemon must send its heartbeat before `deadtime`
   // expires.
   const refusal = becomeRealtime();
-  const signals = new Signals();
+  const signals = new DaemonSignals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
   const located = await withLegacyDirectories(
     initialOptions,
@@ -28,17 +28,17 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
   );
   const paths = daemonPathsOf(located);
   const options = withNodeName(located, paths);
-  if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
+  if (options.cleanup !== undefined && !mayHaveRunningResources(paths)) return 0;
   if (options.cleanup === "local") {
-    const { stopAbandoned } = await import("./stop_abandoned.ts");
-    return await stopAbandoned(options, paths) ? 0 : 1;
+    const { stopAbandonedResources } = await import("./stop_abandoned.ts");
+    return await stopAbandonedResources(options, paths) ? 0 : 1;
   }
   if (options.cleanup === "handover") signals.requestShutdown();
   const crashLoop = new CrashLoopBackoff(paths.runtime);
   const delay = crashLoop.begin();
   if (delay !== null) {
-    const { backOff } = await import("./start_daemon.ts");
-    const status = await backOff(delay, { options, paths, crashLoop, signals });
+    const { delayStartAfterCrashes } = await import("./start_daemon.ts");
+    const status = await delayStartAfterCrashes(delay, { options, paths, crashLoop, signals });
     if (status !== null) return status;
   }
   const earlyHeartbeat = sendEarlyHeartbeat(options, paths);

@@ -15,29 +15,29 @@ import { Alerts } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { swapWarning } from "./swap.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
-import { WriteChecker } from "../arbiter/write_check.ts";
+import { ArbiterWriteChecker } from "../arbiter/write_check.ts";
 import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
-import { Pings } from "../ping/pings.ts";
+import { PingNodeMonitor } from "../ping/pings.ts";
 import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
 import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { closedLinkPorts } from "../../host/facts/closed_link_ports.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { hostFacts } from "../../host/facts/host.ts";
-import { PrivateRun } from "../checks/readiness/private_run.ts";
+import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
-import { virtualIps } from "../checks/readiness/verify.ts";
+import { resourceVirtualIps } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayScanner } from "../checks/strays/scanner.ts";
-import { AddressInterfaces } from "../vip/address_interfaces.ts";
-import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
+import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
+import { hostAddresses, reviewVirtualIps, vipRepairs } from "../vip/vip.ts";
 
 export class DaemonServices {
   readonly arbiter: ArbiterClient;
-  readonly arbiterWrites: WriteChecker;
+  readonly arbiterWrites: ArbiterWriteChecker;
   readonly watchdog: Watchdog;
-  readonly pings: Pings;
+  readonly pings: PingNodeMonitor;
   readonly virtualIpPings: VirtualIpPings;
   readonly readiness: ReadinessVerifier;
   readonly #sbd: SbdMonitor;
@@ -45,7 +45,7 @@ export class DaemonServices {
   readonly #units: UnitOverrides;
   readonly #strays: StrayScanner;
   readonly #programs: ProgramSupervisor;
-  readonly #addresses: AddressInterfaces;
+  readonly #addresses: VipInterfaceMonitor;
 
   /**
    * @param turn passes an input to the engine.
@@ -66,14 +66,14 @@ export class DaemonServices {
       config.arbiter,
       (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
     );
-    this.arbiterWrites = new WriteChecker(log);
+    this.arbiterWrites = new ArbiterWriteChecker(log);
     this.watchdog = new Watchdog({
       onState: (state) => turn({ kind: "watchdog", state }),
       onWarning: complain,
     });
     this.watchdog.configure(config.watchdog);
     this.#sbd = new SbdMonitor(self, (reports) => turn({ kind: "sbd", reports }));
-    this.pings = new Pings({
+    this.pings = new PingNodeMonitor({
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
     });
@@ -85,7 +85,7 @@ export class DaemonServices {
     this.readiness = new ReadinessVerifier(
       self,
       () => hostFacts(this.config.keysFile),
-      new PrivateRun(complain),
+      new PrivateRunDirectory(complain),
       turn,
     );
     this.#alerts = new Alerts(complain);
@@ -96,8 +96,8 @@ export class DaemonServices {
       complain,
     );
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
-    hostAddresses.configure(virtualIps(config.resources), config.links, self);
-    this.#addresses = new AddressInterfaces(self, hostAddresses, repairs, {
+    hostAddresses.configure(resourceVirtualIps(config.resources), config.links, self);
+    this.#addresses = new VipInterfaceMonitor(self, hostAddresses, vipRepairs, {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onConnectivity: (resource, connectivity) => {
@@ -151,7 +151,7 @@ export class DaemonServices {
    */
   configure(config: ClusterConfig): void {
     this.config = config;
-    hostAddresses.configure(virtualIps(config.resources), config.links, this.self);
+    hostAddresses.configure(resourceVirtualIps(config.resources), config.links, this.self);
     this.pings.configure(config.pings);
     this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);
@@ -170,7 +170,7 @@ export class DaemonServices {
 
   /** Call this whenever this host's interfaces may have changed. */
   review(interfaces: NetworkInterfaces): void {
-    reviewAddresses(interfaces);
+    reviewVirtualIps(interfaces);
     this.readiness.noteInterfaceChange();
     this.#addresses.review(interfaces, this.config);
   }

@@ -2,28 +2,28 @@
 import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
+import { type ClusterFiles, readClusterFilesAtStartup } from "./cluster_files.ts";
 import { Daemon, EXIT_INTERNAL_ERROR } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
-import { keepNodeName } from "./node_name.ts";
+import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
-import type { BackOff, CrashLoopBackoff } from "../state/crash_loop.ts";
-import { openState, type StateOpened } from "../state/state.ts";
-import type { Signals } from "../../host/system/signals.ts";
-import { within } from "../../host/system/time_limit.ts";
+import type { CrashLoopBackoff, CrashLoopDelay } from "../state/crash_loop.ts";
+import { type OpenedStateDirectory, openStateDirectory } from "../state/state.ts";
+import type { DaemonSignals } from "../../host/system/signals.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { printError } from "../log/log.ts";
-import { stopAbandoned } from "./stop_abandoned.ts";
+import { stopAbandonedResources } from "./stop_abandoned.ts";
 
 const BAD_CONFIGURATION = 78;
 const START_FAILED = 1;
 
-export interface StartContext {
+export interface DaemonStartContext {
   readonly options: DaemonOptions;
   readonly paths: DaemonPaths;
   readonly crashLoop: CrashLoopBackoff;
-  readonly signals: Signals;
+  readonly signals: DaemonSignals;
   /**
    * Set if this daemon already sent a heartbeat before it loaded the rest of its code, or else
    * null.
@@ -39,17 +39,18 @@ interface StartFailure {
 }
 
 /**
- * Delays a start after repeated crashes. The peers may take over meanwhile, so the resources stop first.
+ * Delays a start after repeated crashes. The peers may take over meanwhile, so the resources stop
+ * first.
  * @returns the exit status if a shutdown was requested, else null.
  */
-export async function backOff(
-  { wait, text }: BackOff,
-  { options, paths, crashLoop, signals }: Omit<StartContext, "earlyHeartbeat" | "refusals">,
+export async function delayStartAfterCrashes(
+  { wait, text }: CrashLoopDelay,
+  { options, paths, crashLoop, signals }: Omit<DaemonStartContext, "earlyHeartbeat" | "refusals">,
 ): Promise<number | null> {
   printError(text);
   const [isStopped, isShutDown] = await Promise.all([
-    stopAbandoned(options, paths),
-    within(wait, signals.shutdown),
+    stopAbandonedResources(options, paths),
+    awaitWithTimeout(wait, signals.shutdown),
   ]);
   if (!isShutDown) return null;
   crashLoop.forget();
@@ -57,15 +58,15 @@ export async function backOff(
 }
 
 /** Runs the daemon. @returns its exit status. */
-export async function startDaemon(context: StartContext): Promise<number> {
+export async function startDaemon(context: DaemonStartContext): Promise<number> {
   const { options, paths, earlyHeartbeat } = context;
   reapInheritedChildren();
-  const files = await readFilesForStart(options);
+  const files = await readClusterFilesAtStartup(options);
   if (!files.ok) {
     earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
   }
-  const state = await openState(paths.state, wallNow(), earlyHeartbeat, paths.copies);
+  const state = await openStateDirectory(paths.state, wallNow(), earlyHeartbeat, paths.copies);
   if (!state.ok) {
     return await refuseStart({ problems: [state.problem], status: START_FAILED }, context);
   }
@@ -76,9 +77,9 @@ export async function startDaemon(context: StartContext): Promise<number> {
 }
 
 async function launch(
-  { options, paths, crashLoop, signals, earlyHeartbeat, refusals }: StartContext,
+  { options, paths, crashLoop, signals, earlyHeartbeat, refusals }: DaemonStartContext,
   files: ClusterFiles,
-  state: StateOpened,
+  state: OpenedStateDirectory,
 ): Promise<Result<Daemon, StartFailure>> {
   const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
   const tools = makeAgentDirectories({ ...paths, socket: absolutePath(paths.socket) });
@@ -112,7 +113,7 @@ async function launch(
     ...state.problems,
     ...refusals,
     ...tools.value,
-    ...keepNodeName(options, paths),
+    ...saveNodeName(options, paths),
   ];
   const problem = await daemon.start(warnings);
   return problem === null ? ok(daemon) : fail(problem, START_FAILED);
@@ -120,11 +121,11 @@ async function launch(
 
 async function refuseStart(
   { problems, status }: StartFailure,
-  { options, paths, crashLoop }: StartContext,
+  { options, paths, crashLoop }: DaemonStartContext,
 ): Promise<number> {
   problems.forEach(printError);
   crashLoop.note(problems[0] ?? "");
-  await stopAbandoned(options, paths);
+  await stopAbandonedResources(options, paths);
   // After a configuration error, systemd does not restart the daemon (RestartPreventExitStatus).
   // Reset the crash count, so that the next manual start is not delayed.
   if (status === BAD_CONFIGURATION) crashLoop.forget();

@@ -1,6 +1,6 @@
 /**
- * Stops the resources of a daemon that exited uncleanly, if no new daemon can adopt them. This needs
- * no keys, no network, no valid cluster.toml and no writable disk.
+ * Stops the resources of a daemon that exited uncleanly, if no new daemon can adopt them. This
+ * needs no keys, no network, no valid cluster.toml and no writable disk.
  */
 import { parseConfig } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
@@ -15,7 +15,12 @@ import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import { type Logger, openLogger, printError } from "../log/log.ts";
 import { lockDirectory } from "../state/own_directory.ts";
 import { readPreviousRun, StateStore } from "../state/state.ts";
-import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
+import {
+  agentHost,
+  type DaemonOptions,
+  type DaemonPaths,
+  mayHaveRunningResources,
+} from "./paths.ts";
 
 /**
  * The wait for the agents' meta-data is short, because the peers are about to take over. If an
@@ -27,8 +32,11 @@ const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
  * Stops the resources that a crashed daemon left running. Does nothing while another daemon runs.
  * @returns false if managed resources may still be running.
  */
-export async function stopAbandoned(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
-  if (!mayHaveResources(paths)) return true;
+export async function stopAbandonedResources(
+  options: DaemonOptions,
+  paths: DaemonPaths,
+): Promise<boolean> {
+  if (!mayHaveRunningResources(paths)) return true;
   const lock = statOf(paths.state)?.isDirectory ? lockDirectory(paths.state) : null;
   if (lock?.ok === false) return cannotStop(`the state directory ${paths.state} is locked`);
   try {

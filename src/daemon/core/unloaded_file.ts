@@ -8,7 +8,7 @@ import { readText } from "../../host/file/text_file.ts";
  */
 const POLL_INTERVAL: Millis = 3000;
 
-export class UnloadedFile {
+export class UnloadedConfigWatcher {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   /**

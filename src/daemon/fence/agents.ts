@@ -15,8 +15,8 @@ import {
   fenceAgentEnv,
   type FenceCall,
   type FenceHost,
+  fencePlugOf,
   fenceProgramPaths,
-  plugOf,
 } from "./call.ts";
 
 const MAX_BYTES = 1024 * 1024;
@@ -43,7 +43,7 @@ const UNKNOWN_TRAITS: FenceTraits = {
 };
 
 /** Reads the meta-data of each agent once. */
-export class FenceAgents {
+export class FenceMetadataCache {
   readonly #known = new Map<string, FenceTraits>();
 
   constructor(private readonly host: FenceHost) {}
@@ -113,7 +113,7 @@ export function fenceAgentCall(
   const { device, target } = operation;
   const action = actionOf(name, operation.action, traits);
   if (!action.ok) return action;
-  const plugs = traits.plug.map((option) => [option, plugOf(operation)]);
+  const plugs = traits.plug.map((option) => [option, fencePlugOf(operation)]);
   const ofTarget = target === null ? {} : { nodename: target, ...Object.fromEntries(plugs) };
   const options = Object.entries<string>({
     ...ofTarget,

@@ -28,7 +28,7 @@ export interface FenceCall extends AgentInvocation {
  * Returns the name by which the fence device knows the target node, such as a plug number. Empty if
  * there is no target.
  */
-export const plugOf = ({ device, target }: FenceOperation): string =>
+export const fencePlugOf = ({ device, target }: FenceOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
 /** The environment of all agents. Nothing is inherited from the daemon. */

@@ -13,7 +13,7 @@ import { runProgram } from "../../host/process/program.ts";
 import { fenceAgentEnv, type FenceHost, fenceProgramPaths, fenceReasonLine } from "./call.ts";
 
 /** The calls that reset or power off a host. Each returns null, or the reason for its failure. */
-export interface HostPower {
+export interface HostPowerControl {
   sysrq(key: SysrqKey): string | null;
   reboot(how: number): string | null;
   command(command: readonly string[]): Promise<string | null>;
@@ -25,12 +25,12 @@ export type SysrqKey = "b" | "o";
 /**
  * Self-fences this host, and returns only if it is still running. `complain` receives each failure.
  */
-export function panic(
+export function selfFenceHost(
   action: PanicAction,
-  power: HostPower,
-  complain: (problem: string) => void,
+  power: HostPowerControl,
+  logError: (problem: string) => void,
 ): void {
-  const report = (problem: string | null) => problem === null || complain(problem);
+  const report = (problem: string | null) => problem === null || logError(problem);
   if (action !== "reboot" && action !== "off") return void power.command(action).then(report);
   // Try SysRq, then reboot(2). If the second call is reached, the host is still running, whatever
   // the first one returned.
@@ -57,7 +57,7 @@ const TRIGGER = "/proc/sysrq-trigger";
 const COMMAND_WITHIN: Millis = 300_000;
 
 /** The real calls, which do reset this host. Only the daemon may use them; tests use fakes. */
-export const hostPower = (host: FenceHost): HostPower => ({
+export const realHostPower = (host: FenceHost): HostPowerControl => ({
   sysrq: (key) => {
     try {
       Deno.writeTextFileSync(TRIGGER, key, { create: false });

@@ -12,8 +12,8 @@ import {
   fenceAgentEnv,
   type FenceCall,
   type FenceHost,
+  fencePlugOf,
   fenceProgramPaths,
-  plugOf,
 } from "./call.ts";
 
 const EXTERNAL = "external/";
@@ -42,13 +42,13 @@ export function fencePluginCall(
   const call = name.startsWith(EXTERNAL)
     ? {
       programs: pluginPaths(name.slice(EXTERNAL.length), host),
-      args: action === "monitor" ? ["status"] : [VERB[action], plugOf(operation)],
+      args: action === "monitor" ? ["status"] : [VERB[action], fencePlugOf(operation)],
     }
     : {
       programs: fenceProgramPaths("stonith", host),
       args: [
         ...["-t", name, "-E"],
-        ...action === "monitor" ? ["-S"] : ["-T", VERB[action], plugOf(operation)],
+        ...action === "monitor" ? ["-S"] : ["-T", VERB[action], fencePlugOf(operation)],
       ],
     };
   return ok({ ...call, env });

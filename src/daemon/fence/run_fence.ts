@@ -10,22 +10,22 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type FenceDeviceConfig,
   type FenceDeviceName,
-  isSbd,
+  isSbdDevice,
   type Millis,
   secretsAmong,
   since,
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { fenceAgentCall, FenceAgents } from "./agents.ts";
+import { fenceAgentCall, FenceMetadataCache } from "./agents.ts";
 import {
   fenceAgentEnv,
   type FenceCall,
   fenceFailure,
   type FenceHost,
   fenceOutcomeOf,
+  fencePlugOf,
   fenceProgramPaths,
-  plugOf,
 } from "./call.ts";
 import { fencePluginCall } from "./plugin_call.ts";
 
@@ -35,7 +35,7 @@ interface Monitor {
 }
 
 export class FenceRunner {
-  readonly #agents: FenceAgents;
+  readonly #agents: FenceMetadataCache;
   readonly #monitors = new Map<FenceDeviceName, Monitor>();
 
   /** @param finished called once for each operation, but never within `run`. */
@@ -43,7 +43,7 @@ export class FenceRunner {
     private readonly host: FenceHost,
     private readonly finished: (id: number, outcome: FenceOutcome, took: Millis) => void,
   ) {
-    this.#agents = new FenceAgents(host);
+    this.#agents = new FenceMetadataCache(host);
   }
 
   run(operation: FenceOperation): void {
@@ -57,7 +57,7 @@ export class FenceRunner {
   async #monitor(operation: FenceOperation): Promise<FenceOutcome> {
     const { name } = operation.device;
     const controller = new AbortController();
-    const ended = runFence(operation, this.host, this.#agents, controller.signal);
+    const ended = runFenceOperation(operation, this.host, this.#agents, controller.signal);
     this.#monitors.set(name, { controller, ended });
     const outcome = await ended;
     if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
@@ -70,7 +70,7 @@ export class FenceRunner {
     const monitor = this.#monitors.get(operation.device.name);
     monitor?.controller.abort();
     await monitor?.ended;
-    return await runFence(operation, this.host, this.#agents);
+    return await runFenceOperation(operation, this.host, this.#agents);
   }
 }
 
@@ -78,10 +78,10 @@ export class FenceRunner {
 const METADATA_SHARE = 0.25;
 
 /** Runs one operation to its end. Never rejects. */
-export async function runFence(
+export async function runFenceOperation(
   operation: FenceOperation,
   host: FenceHost,
-  agents = new FenceAgents(host),
+  agents = new FenceMetadataCache(host),
   signal?: AbortSignal,
 ): Promise<FenceOutcome> {
   const start = bootNow();
@@ -93,7 +93,9 @@ export async function runFence(
     input: call.value.input,
     signal,
   });
-  if (isSbd(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)) {
+  if (
+    isSbdDevice(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)
+  ) {
     // "Already OFF" means that fence_sbd found the poison pill of an interrupted call, and did not
     // wait for sbd's msgwait. The node may still run, so wait out the operation's timeout, which
     // exceeds msgwait.
@@ -113,7 +115,7 @@ const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
 async function callOf(
   operation: FenceOperation,
   host: FenceHost,
-  agents: FenceAgents,
+  agents: FenceMetadataCache,
   signal?: AbortSignal,
 ): Promise<Result<FenceCall, string>> {
   const { agent } = operation.device;
@@ -147,7 +149,7 @@ function commandCall(
   const { action, device, target } = operation;
   return ok({
     programs: fenceProgramPaths(program, host),
-    args: [...args, action, ...target === null ? [] : [plugOf(operation)]],
+    args: [...args, action, ...target === null ? [] : [fencePlugOf(operation)]],
     env: { ...device.params, ...fenceAgentEnv(host) },
   });
 }

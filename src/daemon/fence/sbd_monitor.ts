@@ -1,8 +1,8 @@
 /**
  * Reports the state of this host's sbd daemon.
  *
- * A daemon that has passed the check stays trusted while it has the watchdog open, even if its disks
- * fail. sbd then resets the host, and the peers must still be able to fence it and take over.
+ * A daemon that has passed the check stays trusted while it has the watchdog open, even if its
+ * disks fail. sbd then resets the host, and the peers must still be able to fence it and take over.
  */
 import {
   type FenceDeviceConfig,

@@ -7,8 +7,8 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { writeAll } from "../../host/file/durable_file.ts";
-import { within } from "../../host/system/time_limit.ts";
-import { ResponseReader } from "../../host/net/http_response.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { HttpResponseReader } from "../../host/net/http_response.ts";
 
 export interface ControlResponse {
   readonly status: number;
@@ -25,7 +25,7 @@ export interface ControlRequestError {
   readonly why: string;
 }
 
-const ANSWER_WITHIN: Millis = 10_000;
+const RESPONSE_TIMEOUT: Millis = 10_000;
 const MAX_ANSWER = 64 * 1024 * 1024;
 
 /** Sends one request with `body` as JSON. `limit` is the timeout for the complete response. */
@@ -34,13 +34,13 @@ export async function sendControlRequest(
   method: "GET" | "POST",
   path: string,
   body?: unknown,
-  limit: Millis = ANSWER_WITHIN,
+  limit: Millis = RESPONSE_TIMEOUT,
 ): Promise<Result<ControlResponse, ControlRequestError>> {
   const connected = await connect(socket);
   if (!connected.ok) return connected;
   const connection = connected.value;
   try {
-    const answer = await within(limit, exchange(connection, method, path, body));
+    const answer = await awaitWithTimeout(limit, exchange(connection, method, path, body));
     return answer === null ? broken(socket, `timed out after ${limit / 1000}s`) : ok(answer);
   } catch (error) {
     return broken(socket, (error as Error).message);
@@ -95,7 +95,7 @@ export async function parseHttpResponse(
 ): Promise<ControlResponse | null> {
   const buffer = new Uint8Array(64 * 1024);
   let received = 0;
-  const response = new ResponseReader(async () => {
+  const response = new HttpResponseReader(async () => {
     const count = await connection.read(buffer).catch((error) => {
       if (received === 0) throw error;
       return null;

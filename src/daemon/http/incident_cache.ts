@@ -1,12 +1,12 @@
 /**
- * The latest incident for the status page. It needs the peers' events, so it is refreshed only while
- * the page is viewed, and at a rate that does not depend on the number of clients.
+ * The latest incident for the status page. It needs the peers' events, so it is refreshed only
+ * while the page is viewed, and at a rate that does not depend on the number of clients.
  */
 import { describeBug } from "../../base/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import { type Incident, latestIncident, type Timeline } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const REFRESH_AFTER: Millis = 5000;
 /**
@@ -36,7 +36,7 @@ export class IncidentCache {
 
   async get(): Promise<Incident | null> {
     this.peek();
-    if (this.#refreshing !== null) await within(MAX_WAIT, this.#refreshing);
+    if (this.#refreshing !== null) await awaitWithTimeout(MAX_WAIT, this.#refreshing);
     return this.peek();
   }
 

@@ -35,7 +35,7 @@ interface FeedEvent {
   readonly bytes: Uint8Array;
 }
 
-export class LiveFeed {
+export class LiveStatusFeed {
   #status: (FeedEvent & { readonly text: string }) | null = null;
   #alive: FeedEvent | null = null;
   #serial = 0;

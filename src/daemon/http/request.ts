@@ -33,7 +33,7 @@ interface Head {
   readonly headers: Headers;
 }
 
-export class RequestReader {
+export class HttpRequestReader {
   /**
    * Fits the request line, the headers and the empty line after them. It grows only for a large
    * body, which is rare.

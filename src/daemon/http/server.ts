@@ -9,11 +9,11 @@ import { printable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { serializeRejection, serializeResponse } from "./response.ts";
 import { isEventStream, sendEventStream } from "./event_stream.ts";
-import { type ByteStream, RequestReader } from "./request.ts";
+import { type ByteStream, HttpRequestReader } from "./request.ts";
 import { Throttle } from "./throttle.ts";
 import { type ConnectionLimits, ConnectionTable, type OpenConnection } from "./connections.ts";
 import { writeAll } from "../../host/file/durable_file.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
 /** The sender of a request. */
@@ -96,7 +96,7 @@ export class HttpServer<Peer extends Connection> {
     this.#isOpen = false;
     this.options.listener.close();
     this.#connections.disconnectIdle();
-    if (this.#connections.count > 0) await within(CLOSE_WITHIN, this.#over.promise);
+    if (this.#connections.count > 0) await awaitWithTimeout(CLOSE_WITHIN, this.#over.promise);
     this.#connections.disconnectAll();
     await this.#accepting;
   }
@@ -133,9 +133,9 @@ export class HttpServer<Peer extends Connection> {
 
   async #serve(connection: Peer, client: OpenConnection, asker: HttpCaller): Promise<void> {
     const { handler, throttle, arrivesWithin = ARRIVES_WITHIN } = this.options;
-    const reader = new RequestReader(connection);
+    const reader = new HttpRequestReader(connection);
     for (;;) {
-      const read = await within(arrivesWithin, reader.next());
+      const read = await awaitWithTimeout(arrivesWithin, reader.next());
       if (read === null) return;
       this.#connections.markBusy(client);
       if (!read.ok) return await send(connection, serializeRejection(read.problem));
@@ -173,7 +173,7 @@ const answerOf = async (
 
 /** @throws if the client has disconnected or does not read. */
 async function send(connection: Connection, bytes: Uint8Array): Promise<void> {
-  const sent = await within(READ_WITHIN, writeAll(connection, bytes).then(() => true));
+  const sent = await awaitWithTimeout(READ_WITHIN, writeAll(connection, bytes).then(() => true));
   if (sent === null) throw new Error("the client is not reading the response");
 }
 

@@ -11,7 +11,7 @@ import { isHealthEndpoint } from "../../views/status/mod.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import type { HttpCaller, HttpHandler } from "./server.ts";
-import { explainKeyPair, type TlsKeyPair } from "./tls_listener.ts";
+import { type TlsKeyPair, tlsKeyPairProblem } from "./tls_listener.ts";
 
 export interface StatusAccess {
   readonly tls: TlsKeyPair | null;
@@ -34,7 +34,7 @@ function readPair(
   if (!cert.ok) return refuse(`${certificate}: ${cert.problem}`);
   if (!secret.ok) return refuse(`${key}: ${secret.problem}`);
   const pair = { cert: cert.value, key: secret.value };
-  const why = explainKeyPair(pair);
+  const why = tlsKeyPairProblem(pair);
   return why === null
     ? ok(pair)
     : refuse(`cannot use certificate ${certificate} with key ${key}: ${why}`);
@@ -63,7 +63,7 @@ function readToken(path: string): Result<string, string> {
  * Load balancers have no token, so the health endpoints also respond without one, but only with
  * `ok` or `no`. Load balancers need only the status code, and this body reveals no names.
  */
-export async function handleWithToken(
+export async function handleIfAuthorized(
   token: string | null,
   request: Request,
   asker: HttpCaller,

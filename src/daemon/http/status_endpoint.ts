@@ -2,9 +2,9 @@
 import { isInNetwork, type Network, parseNetwork } from "../../config/mod.ts";
 import { printable } from "../../base/mod.ts";
 import type { Millis, StatusConfig } from "../../model/mod.ts";
-import { isOwnHost } from "../../views/status/mod.ts";
+import { isAllowedHostHeader } from "../../views/status/mod.ts";
 import { type HttpHandler, HttpServer, UNKNOWN_CALLER } from "./server.ts";
-import { handleWithToken, readStatusAccess, type StatusAccess } from "./status_access.ts";
+import { handleIfAuthorized, readStatusAccess, type StatusAccess } from "./status_access.ts";
 import { Throttle } from "./throttle.ts";
 import { TlsConnection, TlsListener } from "./tls_listener.ts";
 
@@ -31,10 +31,10 @@ export class StatusEndpoint {
   #retry: ReturnType<typeof setTimeout> | undefined;
   #lastError = "";
 
-  /** @param complain receives the error if the port cannot be opened, once for each reason. */
+  /** @param logError receives the error if the port cannot be opened, once for each reason. */
   constructor(
     private readonly handler: HttpHandler,
-    private readonly complain: (problem: string) => void,
+    private readonly logError: (problem: string) => void,
   ) {}
 
   /**
@@ -96,7 +96,7 @@ export class StatusEndpoint {
         listener,
         handler: (request, asker) =>
           this.#refusal(request) ??
-            handleWithToken(this.#access?.token ?? null, request, asker, this.handler),
+            handleIfAuthorized(this.#access?.token ?? null, request, asker, this.handler),
         bounds: BOUNDS,
         throttle: new Throttle(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
@@ -114,7 +114,7 @@ export class StatusEndpoint {
   #explain(why: string, consequence: string): void {
     const { hostname, port } = this.#config.listen ?? {};
     if (why !== this.#lastError) {
-      this.complain(
+      this.logError(
         `Cannot serve the status endpoint on ${hostname}:${port}: ${why}; ${consequence}`,
       );
     }
@@ -127,7 +127,7 @@ export class StatusEndpoint {
   #refusal(request: Request): Response | null {
     const host = request.headers.get("host");
     // Browsers always send a host. Load balancers with HTTP/1.0 do not.
-    if (host === null || isOwnHost(host, this.#names)) return null;
+    if (host === null || isAllowedHostHeader(host, this.#names)) return null;
     const text =
       `Unknown host name ${printable(host)}: connect by IP address, or add the name to hosts ` +
       "in [status]\n";

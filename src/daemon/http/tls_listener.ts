@@ -8,7 +8,7 @@
  */
 import type { Millis } from "../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../../host/system/libc.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { type AcceptedSocket, AcceptedSockets, shutDownSocket } from "./accepted_sockets.ts";
 
 /** A certificate and its private key, in PEM format. */
@@ -90,7 +90,7 @@ export class TlsConnection {
   }
 
   async #closeGracefully(): Promise<void> {
-    await within(CLOSE_TIMEOUT, this.connection.closeWrite().catch(() => {}));
+    await awaitWithTimeout(CLOSE_TIMEOUT, this.connection.closeWrite().catch(() => {}));
     this.#end();
   }
 
@@ -101,7 +101,7 @@ export class TlsConnection {
 }
 
 /** Returns why the certificate and key are unusable, or null if they are usable. */
-export function explainKeyPair(pair: TlsKeyPair): string | null {
+export function tlsKeyPairProblem(pair: TlsKeyPair): string | null {
   try {
     Deno.listenTls({ hostname: "127.0.0.1", port: 0, ...pair }).close();
     return null;

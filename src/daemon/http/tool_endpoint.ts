@@ -8,8 +8,13 @@
  * The format is simple enough for a few lines of Perl (`agent/tools.ts`).
  */
 import * as v from "valibot";
-import { REFUSED_TOOL_CALL, type RefusedToolCall } from "../../engine/executor/mod.ts";
-import { AGENT_QUERY, isRefusal, REFUSAL_PATH, runTool } from "../../interop/tools/mod.ts";
+import { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "../../engine/executor/mod.ts";
+import {
+  AGENT_CALL_QUERY_STRING,
+  isRefusedToolCall,
+  runTool,
+  TOOL_REFUSAL_CONTROL_PATH,
+} from "../../interop/tools/mod.ts";
 import { ok, printable } from "../../base/mod.ts";
 import { resourceId } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -27,8 +32,8 @@ export const withToolEndpoint = (
   if (request.method !== "POST") return handler(request, asker);
   const { pathname, search } = new URL(request.url);
   if (pathname === PATH) return answerTool(request, asker, handler, document, refused);
-  if (pathname === REFUSAL_PATH) return acceptRefusal(request, refused);
-  return handler(request, search === AGENT_QUERY ? asAgent(asker) : asker);
+  if (pathname === TOOL_REFUSAL_CONTROL_PATH) return acceptRefusal(request, refused);
+  return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(asker) : asker);
 };
 
 /**
@@ -41,7 +46,7 @@ async function acceptRefusal(
   request: Request,
   refused: (call: RefusedToolCall) => void,
 ): Promise<Response> {
-  const call = v.safeParse(REFUSED_TOOL_CALL, await request.json().catch(() => null));
+  const call = v.safeParse(REFUSED_TOOL_CALL_SCHEMA, await request.json().catch(() => null));
   if (!call.success) return Response.json({ problem: "the report is malformed" }, { status: 400 });
   refused(call.output);
   return Response.json({ problem: null });
@@ -61,7 +66,7 @@ async function answerTool(
   const writerFor = (to: "1" | "2") => (line: string) => void outputLines.push(`${to}${line}\n`);
   const outcome = await runTool(name, args, {
     print: writerFor("1"),
-    complain: writerFor("2"),
+    printError: writerFor("2"),
     environment: (variable) => environment.get(variable) || undefined,
     status: () => Promise.resolve(ok(document())),
     config: null,
@@ -71,7 +76,7 @@ async function answerTool(
   const errors = outputLines.filter((line) => line.startsWith("2")).map((line) =>
     line.slice(1, -1)
   );
-  if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
+  if (instance !== "" && typeof outcome === "number" && isRefusedToolCall(outcome, errors)) {
     refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
   }
   // If the tool is implemented by an hb CLI command, respond with 404, so that the client script

@@ -1,5 +1,10 @@
 /** A UDP link on one interface: its socket, its destinations and its state. */
-import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
+import {
+  linkInterface,
+  LOOPBACK_INTERFACE,
+  type NetworkLinkConfig,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import {
   formatIpv6,
@@ -12,7 +17,7 @@ import { LinkCounters } from "./counters.ts";
 import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
 import type { LinkEvents, LinkTransport } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
-import { broadcastOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
+import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 
 /**
  * The maximum number of queued datagrams that `waiting` reads, more than any cluster sends in
@@ -134,7 +139,7 @@ export class NetworkLink implements LinkTransport {
    * because a socket bound to the configured interface could not use that address.
    */
   #interfaceIn(interfaces: NetworkInterfaces): NetworkInterface | undefined {
-    const loopback = interfaces.get(LOOPBACK);
+    const loopback = interfaces.get(LOOPBACK_INTERFACE);
     const own = this.#ownAddress;
     const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
     return isRouted ? loopback : interfaces.get(linkInterface(this.config, this.self));
@@ -150,7 +155,7 @@ export class NetworkLink implements LinkTransport {
     this.close();
     const { config } = this;
     if (at === undefined) return `interface ${linkInterface(config, this.self)} does not exist`;
-    const routedFrom = at.name === LOOPBACK ? this.#ownAddress ?? null : null;
+    const routedFrom = at.name === LOOPBACK_INTERFACE ? this.#ownAddress ?? null : null;
     const opened = LinkSocket.open(
       at,
       { port: config.port, isIpv6: this.#isIpv6, routedFrom },
@@ -175,7 +180,7 @@ export class NetworkLink implements LinkTransport {
     if (this.config.kind === "ucast") return whyNotOwn(this.#ownAddress, at);
     if (this.config.kind === "mcast" || first === undefined) return "";
     const broadcast = first.prefix <= 30
-      ? broadcastOf(first.address, first.prefix)
+      ? broadcastAddressOf(first.address, first.prefix)
       : LIMITED_BROADCAST;
     this.#everyone = ipv4SocketAddress(first.broadcast ?? broadcast, this.config.port);
     return "";

@@ -82,7 +82,7 @@ function framed(mark: number, packed: Uint8Array): Uint8Array {
 }
 
 /** Extracts datagrams from the bytes of a serial line. */
-export class FrameReader {
+export class SerialFrameReader {
   #bytes: number[] = [];
   #isEscaped = false;
   /** The fragments received so far, or null if no fragmented datagram is in progress. */

@@ -19,7 +19,7 @@ import {
 import { isEventTransfer } from "../../engine/wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
 import type { LinkEvents, LinkTransport, MessageKind } from "./transport.ts";
-import { encodeSerialFrames, FrameReader } from "./serial_frames.ts";
+import { encodeSerialFrames, SerialFrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 
 /**
@@ -39,7 +39,7 @@ const MIN_PIECE = 48;
 export class SerialLink implements LinkTransport {
   readonly counters = new LinkCounters();
   #line: SerialLine | null = null;
-  #reader = new FrameReader();
+  #reader = new SerialFrameReader();
   #why: string | null = null;
   #keepalive: Uint8Array | null = null;
   /** The pending short heartbeat. It refers to a full heartbeat, which must be sent first. */
@@ -75,7 +75,7 @@ export class SerialLink implements LinkTransport {
     if (this.#line !== null) return "";
     const { name, devices, baud } = this.config;
     const device = devices[this.self] ?? "";
-    this.#reader = new FrameReader();
+    this.#reader = new SerialFrameReader();
     const opened = SerialLine.open(device, baud, (bytes) => {
       for (const datagram of this.#datagramsIn(bytes)) this.events.onDatagram(name, datagram);
     }, () => {

@@ -12,15 +12,20 @@ import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts
 import type { NetworkInterface } from "../../host/net/interfaces.ts";
 import { ipv4Bytes, type SocketAddress } from "../../host/net/ip.ts";
 import {
-  ACCEPT_PACKET,
   attachFilter,
+  BPF_ACCEPT_PACKET,
+  BPF_DROP_PACKET,
+  BPF_IP_HEADER_OFFSET,
+  BPF_JUMP_IF_EQUAL,
+  BPF_LOAD_WORD,
   type BpfInstruction,
-  DROP_PACKET,
-  IN_IP_HEADER,
-  JUMP_IF_EQUAL,
-  LOAD_WORD,
 } from "../../host/net/socket_filter.ts";
-import { ownSockets, readQueuedDatagrams, sendOn, socketOption } from "../../host/net/socket.ts";
+import {
+  ownSockets,
+  readQueuedDatagrams,
+  sendSocketDatagram,
+  socketOption,
+} from "../../host/net/socket.ts";
 import {
   AF_INET,
   AF_INET6,
@@ -112,7 +117,7 @@ export class LinkSocket {
 
   /** Sends one datagram synchronously. Returns null on success. */
   send(bytes: Uint8Array, to: SocketAddress): SystemError | null {
-    return sendOn(this.fd, bytes, to);
+    return sendSocketDatagram(this.fd, bytes, to);
   }
 
   /** Returns the number of datagrams that the kernel dropped (SK_MEMINFO_DROPS). */
@@ -135,7 +140,7 @@ export class LinkSocket {
    * @param senders at most 200 addresses of the socket's family, or null to accept all hosts.
    */
   acceptOnlyFrom(senders: readonly string[] | null): SystemError | null {
-    return attachFilter(this.fd, senders === null ? [ACCEPT_PACKET] : sentBy(senders));
+    return attachFilter(this.fd, senders === null ? [BPF_ACCEPT_PACKET] : sentBy(senders));
   }
 
   async #receive(onDatagram: (bytes: Uint8Array, sender: string) => void): Promise<void> {
@@ -164,15 +169,15 @@ function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
   });
   const isIpv6 = senders.some((sender) => parseIpv4(sender) === null);
   return [
-    [LOAD_WORD, 0, 0, IN_IP_HEADER + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
+    [BPF_LOAD_WORD, 0, 0, BPF_IP_HEADER_OFFSET + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
     ...known.map((last, at): BpfInstruction => [
-      JUMP_IF_EQUAL,
+      BPF_JUMP_IF_EQUAL,
       known.length - at,
       0,
       new DataView(last.buffer).getUint32(0),
     ]),
-    DROP_PACKET,
-    ACCEPT_PACKET,
+    BPF_DROP_PACKET,
+    BPF_ACCEPT_PACKET,
   ];
 }
 

@@ -5,8 +5,12 @@
 import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { ACTIVITY, type ActivityHistory, recordActivity } from "../../views/status/mod.ts";
-import { replaceSync, writeDurably } from "../../host/file/durable_file.ts";
+import {
+  ACTIVITY_HISTORY_SCHEMA,
+  type ActivityHistory,
+  recordActivity,
+} from "../../views/status/mod.ts";
+import { replaceFileSync, writeDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 
@@ -58,7 +62,7 @@ export class ActivityLog {
 
   #saveLast(): void {
     try {
-      replaceSync(`${this.directory}/${NAME}`, JSON.stringify(this.#activity), 0o600);
+      replaceFileSync(`${this.directory}/${NAME}`, JSON.stringify(this.#activity), 0o600);
     } catch {
       return;
     }
@@ -69,7 +73,7 @@ export class ActivityLog {
 function read(path: string): ActivityHistory {
   const text = readTextSync(path, MAX_MIB);
   try {
-    const found = v.safeParse(ACTIVITY, text.ok ? JSON.parse(text.value) : []);
+    const found = v.safeParse(ACTIVITY_HISTORY_SCHEMA, text.ok ? JSON.parse(text.value) : []);
     return found.success ? found.output : [];
   } catch {
     return [];

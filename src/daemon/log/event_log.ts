@@ -10,13 +10,13 @@ import type { Event } from "../../engine/node/mod.ts";
 import {
   describeEvent,
   type HistoryTail,
+  mergeRecentHistoryLines,
   type RecordedEvent,
-  withRecentLines,
 } from "../../views/status/mod.ts";
 import { statOf } from "../../host/file/stat.ts";
-import { within } from "../../host/system/time_limit.ts";
-import { limitTail, readTail } from "./history_tail.ts";
-import { appendTo } from "./line_file.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { limitHistoryTail, readHistoryTail } from "./history_tail.ts";
+import { openLineAppender } from "./line_file.ts";
 import type { LineWriter } from "./line_writer.ts";
 
 /** The number of events that are kept in memory. */
@@ -54,7 +54,7 @@ export class EventLog {
     warn: (text: string) => void,
   ) {
     this.#path = `${directory}/history.jsonl`;
-    this.#file = appendTo(this.#path, "history", warn);
+    this.#file = openLineAppender(this.#path, "history", warn);
     this.#size = statOf(this.#path)?.size ?? 0;
     globalThis.addEventListener("unload", () => this.#file.flushAtExit());
   }
@@ -86,9 +86,13 @@ export class EventLog {
 
   /** The most recent part of the history, also if the disk is full or hung. */
   async tail(bytes = MAX_TAIL): Promise<HistoryTail> {
-    this.#reading ??= readTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
-    const { lines = [], truncated = true } = await within(READ_TIMEOUT, this.#reading) ?? {};
-    return limitTail({ lines: withRecentLines(lines, this.#lines), truncated }, bytes);
+    this.#reading ??= readHistoryTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
+    const { lines = [], truncated = true } = await awaitWithTimeout(READ_TIMEOUT, this.#reading) ??
+      {};
+    return limitHistoryTail(
+      { lines: mergeRecentHistoryLines(lines, this.#lines), truncated },
+      bytes,
+    );
   }
 
   #write(line: string): void {

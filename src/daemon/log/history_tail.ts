@@ -7,7 +7,7 @@ const NEWLINE = 0x0a;
  * Returns the complete lines within the last `bytes` of the history, which spans the file and its
  * rotated `.old` copy.
  */
-export async function readTail(path: string, bytes: number): Promise<HistoryTail> {
+export async function readHistoryTail(path: string, bytes: number): Promise<HistoryTail> {
   let lines: readonly string[] = [];
   let remaining = bytes;
   for (const file of [path, `${path}.old`]) {
@@ -30,7 +30,7 @@ export async function readTail(path: string, bytes: number): Promise<HistoryTail
 }
 
 /** Drops the oldest lines until the others fit into `bytes`. */
-export function limitTail({ lines, truncated }: HistoryTail, bytes: number): HistoryTail {
+export function limitHistoryTail({ lines, truncated }: HistoryTail, bytes: number): HistoryTail {
   let remaining = bytes;
   const dropped = lines.findLastIndex((line) => (remaining -= line.length + 1) < 0) + 1;
   return { lines: lines.slice(dropped), truncated: truncated || dropped > 0 };

@@ -5,7 +5,7 @@ import { formatLocalTime, type NodeName, type WallTime } from "../../model/mod.t
 export type LogLevel = "debug" | "info" | "warning" | "error";
 
 /** Severities as syslog numbers them. Source: RFC 5424, 6.2.1. */
-export const SEVERITIES: Readonly<Record<LogLevel, number>> = {
+export const SYSLOG_SEVERITIES: Readonly<Record<LogLevel, number>> = {
   error: 3,
   warning: 4,
   info: 6,
@@ -19,8 +19,9 @@ export function formatLogLine(
   level: LogLevel,
   text: string,
 ): string {
-  return `${formatLocalTime(wall)} ${node} ${level}: ${oneLine(text)}`;
+  return `${formatLocalTime(wall)} ${node} ${level}: ${joinIntoOneLine(text)}`;
 }
 
 /** Joins lines with ` | `, so that an agent's output cannot look like further events. */
-export const oneLine = (text: string): string => printable(text.trim().replace(/[\r\n]+/g, " | "));
+export const joinIntoOneLine = (text: string): string =>
+  printable(text.trim().replace(/[\r\n]+/g, " | "));

@@ -9,7 +9,11 @@ const FILE_MODE = 0o640;
  * Returns a writer that appends lines to the file. `what` names the file in warnings, for example
  * `log`.
  */
-export function appendTo(path: string, what: string, warn: (text: string) => void): LineWriter {
+export function openLineAppender(
+  path: string,
+  what: string,
+  warn: (text: string) => void,
+): LineWriter {
   const options = { append: true, create: true, mode: FILE_MODE };
   return new LineWriter({
     async open() {

@@ -23,7 +23,7 @@ export interface LineTarget {
  * cannot observe the write's completion without the event loop. A slower disk counts as hung, and
  * its lines are lost.
  */
-export const LAST_WRITE_MS = 250;
+export const FINAL_FLUSH_WAIT_MS = 250;
 
 /** The maximum number of queued lines. Further lines are dropped. */
 const MAX_WAITING = 10_000;
@@ -68,10 +68,12 @@ export class LineWriter {
     this.#beforeOpening = first;
   }
 
-  /** Writes all waiting lines on this thread. It may block, so call it only when the process exits. */
+  /**
+   * Writes all waiting lines on this thread. It may block, so call it only when the process exits.
+   */
   flushAtExit(): void {
     const bytes = this.#take();
-    if (this.#isWriting) sleepSync(LAST_WRITE_MS);
+    if (this.#isWriting) sleepSync(FINAL_FLUSH_WAIT_MS);
     if (bytes.length === 0) return;
     try {
       this.target.writeNow(bytes);

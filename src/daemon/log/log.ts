@@ -8,9 +8,9 @@ import { printable } from "../../base/mod.ts";
 import type { LogConfig, NodeName, WallTime } from "../../model/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type Bytes, libc, POLLOUT } from "../../host/system/libc.ts";
-import { appendTo } from "./line_file.ts";
-import { LAST_WRITE_MS, LineWriter } from "./line_writer.ts";
-import { formatLogLine, type LogLevel, oneLine, SEVERITIES } from "./line.ts";
+import { openLineAppender } from "./line_file.ts";
+import { FINAL_FLUSH_WAIT_MS, LineWriter } from "./line_writer.ts";
+import { formatLogLine, joinIntoOneLine, type LogLevel, SYSLOG_SEVERITIES } from "./line.ts";
 import { sendToSyslog } from "./syslog.ts";
 
 export interface Logger {
@@ -30,7 +30,7 @@ export interface Logger {
 export function openLogger(config: LogConfig, node: NodeName): Logger {
   const writeLine = consoleWriter(STANDARD_ERROR, node);
   const warn = (text: string) => writeLine(wallNow(), "warning", text);
-  const file = config.file === undefined ? null : appendTo(config.file, "log", warn);
+  const file = config.file === undefined ? null : openLineAppender(config.file, "log", warn);
   const sinks: Record<string, Sink> = { console: toSink(writeLine) };
   if (file !== null) sinks.file = toSink(timestampedWriter(file, node));
   if (config.facility !== undefined) sinks.syslog = toSink(toSyslog(config.facility, warn));
@@ -86,7 +86,7 @@ const timestampedWriter = (writer: LineWriter, node: NodeName): WriteLine => (wa
  */
 function consoleWriter(console: LineWriter, node: NodeName): WriteLine {
   if (!isJournal()) return timestampedWriter(console, node);
-  return (_, level, text) => console.write(`<${SEVERITIES[level]}>${oneLine(text)}`);
+  return (_, level, text) => console.write(`<${SYSLOG_SEVERITIES[level]}>${joinIntoOneLine(text)}`);
 }
 
 /**
@@ -114,7 +114,7 @@ const STANDARD_ERROR = new LineWriter({
     const pollfd = new Uint8Array(new Int32Array([2, POLLOUT]).buffer);
     for (let at = 0; at < bytes.length; at += PIPE_BUF) {
       // A stalled reader must not prevent the exit: systemd is waiting to restart the daemon.
-      if (libc().poll(pollfd, 1n, LAST_WRITE_MS) === 0) return;
+      if (libc().poll(pollfd, 1n, FINAL_FLUSH_WAIT_MS) === 0) return;
       const chunk = bytes.subarray(at, at + PIPE_BUF);
       libc().write(2, chunk as Bytes, BigInt(chunk.length));
     }

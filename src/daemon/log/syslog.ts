@@ -1,7 +1,7 @@
 /** Sends lines to the host's syslog (syslog(3)) without blocking. */
 import { getOwn } from "../../base/mod.ts";
 import type { WallTime } from "../../model/mod.ts";
-import { type LogLevel, oneLine, SEVERITIES } from "./line.ts";
+import { joinIntoOneLine, type LogLevel, SYSLOG_SEVERITIES } from "./line.ts";
 import { sendToUnixSocket } from "../../host/net/socket.ts";
 
 /** The facility codes of RFC 5424, 6.2.1. The omitted codes are not meant for applications. */
@@ -44,8 +44,8 @@ export function sendToSyslog(
   text: string,
   socket = "/dev/log",
 ): string | null {
-  const priority = (getOwn(FACILITIES, facility) ?? 3) * 8 + SEVERITIES[level];
-  const line = `<${priority}>${formatSyslogTime(wall)} hb[${Deno.pid}]: ${oneLine(text)}`;
+  const priority = (getOwn(FACILITIES, facility) ?? 3) * 8 + SYSLOG_SEVERITIES[level];
+  const line = `<${priority}>${formatSyslogTime(wall)} hb[${Deno.pid}]: ${joinIntoOneLine(text)}`;
   return sendToUnixSocket(socket, line.slice(0, MAX_TEXT))?.text ?? null;
 }
 

@@ -1,5 +1,5 @@
 /** Messages to systemd (sd_notify(3)), and its watchdog. */
-import { oneLine } from "./line.ts";
+import { joinIntoOneLine } from "./line.ts";
 import { sendToUnixSocket } from "../../host/net/socket.ts";
 import type { Millis } from "../../model/mod.ts";
 
@@ -9,9 +9,9 @@ type Field = "READY" | "RELOADING" | "STOPPING" | "WATCHDOG" | "STATUS";
  * Sends one field to systemd, if systemd started this process. `text` is joined into one line,
  * because systemd would read a second line as another field, such as MAINPID=.
  */
-export function notify(field: Field, text = "1"): void {
+export function notifySystemd(field: Field, text = "1"): void {
   const path = Deno.env.get("NOTIFY_SOCKET");
-  if (path) sendToUnixSocket(path, `${field}=${oneLine(text)}`);
+  if (path) sendToUnixSocket(path, `${field}=${joinIntoOneLine(text)}`);
 }
 
 /**
@@ -22,7 +22,7 @@ export function feedSystemdWatchdog(isAlive: () => boolean): void {
   const interval = watchInterval(Deno.env.get("WATCHDOG_USEC"), Deno.env.get("WATCHDOG_PID"));
   if (interval === null) return;
   setInterval(() => {
-    if (isAlive()) notify("WATCHDOG");
+    if (isAlive()) notifySystemd("WATCHDOG");
   }, interval);
 }
 

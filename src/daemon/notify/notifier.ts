@@ -16,14 +16,14 @@ import {
   type NotifyState,
 } from "../../model/mod.ts";
 import {
-  notifyObserver,
-  type NotifyProgress,
+  createNotifyStateObserver,
+  type LastNotifyState,
   notifyTransitions,
   type Snapshot,
 } from "../../engine/node/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type NotifyLog, ScriptQueue } from "./script_queue.ts";
+import { type NotifyLog, NotifyScriptQueue } from "./script_queue.ts";
 
 /**
  * The resource states are also polled this often, because node attributes can change them without
@@ -36,9 +36,9 @@ const POLL_INTERVAL: Millis = 1000;
  */
 const EVENT_DELAY: Millis = 20;
 
-export class Notifier {
-  readonly #queue: ScriptQueue;
-  readonly #states = new Map<string, NotifyProgress>();
+export class NotifyScriptDispatcher {
+  readonly #queue: NotifyScriptQueue;
+  readonly #states = new Map<string, LastNotifyState>();
   readonly #scores = new Map<string, number>();
   /**
    * Unmanaged resources that are active here. They get no STOP script at shutdown, because they
@@ -57,7 +57,7 @@ export class Notifier {
     private readonly snapshot: () => Snapshot,
     private readonly log: NotifyLog,
   ) {
-    this.#queue = new ScriptQueue(log, () => this.#save());
+    this.#queue = new NotifyScriptQueue(log, () => this.#save());
     const saved = readTextSync(stateFile);
     for (const line of saved.ok ? saved.value.split("\n") : []) {
       const [resource = "", word] = line.split(" ");
@@ -116,7 +116,7 @@ export class Notifier {
   #update(): void {
     this.#pending = undefined;
     const snapshot = this.snapshot();
-    const observe = notifyObserver(snapshot, this.#locations, wallNow() / 1000);
+    const observe = createNotifyStateObserver(snapshot, this.#locations, wallNow() / 1000);
     let changed = false;
     for (const resource of this.#scripts.keys()) {
       const part = this.#parts.get(resource);
@@ -135,7 +135,7 @@ export class Notifier {
     if (changed) this.#save();
   }
 
-  #enter(resource: string, state: NotifyProgress): void {
+  #enter(resource: string, state: LastNotifyState): void {
     this.#states.set(resource, state);
     if (state === "INIT") return;
     for (const script of this.#scripts.get(resource) ?? []) {

@@ -1,9 +1,13 @@
 /** Runs notify scripts: sequentially for each resource, and for a few resources concurrently. */
 import { type Millis, type NotifyScript, type NotifyState, secretsAmong } from "../../model/mod.ts";
-import { within } from "../../host/system/time_limit.ts";
-import { EXEC_AS_USER } from "../../host/process/as_user.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { EXEC_AS_USER_SCRIPT } from "../../host/process/as_user.ts";
 import { newRunMark } from "../../host/process/kill.ts";
-import { describeFailure, retryTransientSpawn, runProgram } from "../../host/process/program.ts";
+import {
+  describeProgramFailure,
+  retryTransientSpawn,
+  runProgram,
+} from "../../host/process/program.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
 export type NotifyLog = (level: "info" | "warning", text: string) => void;
@@ -18,7 +22,7 @@ const MAX_CONCURRENT = 8;
 const MAX_QUEUED = 100;
 const SHUTDOWN_WAIT: Millis = 5000;
 
-export class ScriptQueue {
+export class NotifyScriptQueue {
   /**
    * The waiting script calls of each resource. A resource stays in the map until its last script
    * has finished.
@@ -49,7 +53,9 @@ export class ScriptQueue {
 
   async close(): Promise<void> {
     this.#isClosing = true;
-    if (this.#queued.size === 0 || await within(SHUTDOWN_WAIT, this.#drained.promise)) return;
+    if (this.#queued.size === 0 || await awaitWithTimeout(SHUTDOWN_WAIT, this.#drained.promise)) {
+      return;
+    }
     const resources = [...this.#queued.keys()].join(", ");
     this.log("warning", `Notify scripts unfinished at shutdown: ${resources}`);
   }
@@ -90,12 +96,12 @@ async function runScript({ script, command }: Call): Promise<string | null> {
   const { user, group, timeout } = script;
   const invocation = {
     programs: ["/bin/sh"] as const,
-    args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER}`, "notify", ...command],
+    args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER_SCRIPT}`, "notify", ...command],
     env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = secretsAmong({ words: command.join(" ") });
   // `sparedMark` keeps a timeout from killing a daemon that the script has started.
   const options = { timeout, secrets, sparedMark: newRunMark() };
   const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
-  return describeFailure(outcome, `killed after ${timeout / 1000} s`);
+  return describeProgramFailure(outcome, `killed after ${timeout / 1000} s`);
 }

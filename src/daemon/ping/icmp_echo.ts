@@ -5,12 +5,12 @@ import type { Bytes } from "../../host/system/libc.ts";
 export type IpVersion = 4 | 6;
 
 /** The payload of an echo. The random token distinguishes pings whose identifiers collide. */
-export interface Echo {
+export interface IcmpEcho {
   readonly sequence: number;
   readonly token: Bytes;
 }
 
-export const ECHO_REPLY: Readonly<Record<IpVersion, number>> = { 4: 0, 6: 129 };
+export const ICMP_ECHO_REPLY_TYPES: Readonly<Record<IpVersion, number>> = { 4: 0, 6: 129 };
 const ECHO_REQUEST: Readonly<Record<IpVersion, number>> = { 4: 8, 6: 128 };
 const HEADER = 8;
 
@@ -18,7 +18,7 @@ const HEADER = 8;
  * Builds an ICMP echo request. For ICMPv6 the kernel adds the checksum, because it covers the IP
  * addresses.
  */
-export function echoRequest(version: IpVersion, identifier: number, echo: Echo): Bytes {
+export function buildEchoRequest(version: IpVersion, identifier: number, echo: IcmpEcho): Bytes {
   const bytes = new Uint8Array(HEADER + echo.token.length);
   const view = new DataView(bytes.buffer);
   view.setUint8(0, ECHO_REQUEST[version]);
@@ -30,8 +30,10 @@ export function echoRequest(version: IpVersion, identifier: number, echo: Echo):
 }
 
 /** Parses bytes that begin with an ICMP header. Returns null unless they are an echo reply. */
-export function readEchoReply(version: IpVersion, bytes: Bytes): Echo | null {
-  if (bytes.length < HEADER || bytes[0] !== ECHO_REPLY[version] || bytes[1] !== 0) return null;
+export function readEchoReply(version: IpVersion, bytes: Bytes): IcmpEcho | null {
+  if (bytes.length < HEADER || bytes[0] !== ICMP_ECHO_REPLY_TYPES[version] || bytes[1] !== 0) {
+    return null;
+  }
   const sequence = new DataView(bytes.buffer, bytes.byteOffset).getUint16(6);
   return { sequence, token: bytes.slice(HEADER) };
 }

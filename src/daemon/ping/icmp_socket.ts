@@ -6,7 +6,13 @@
  * ping socket (icmp(7), net.ipv4.ping_group_range), whose identifier the kernel chooses.
  */
 import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts";
-import { type Echo, ECHO_REPLY, echoRequest, type IpVersion, readEchoReply } from "./icmp_echo.ts";
+import {
+  buildEchoRequest,
+  ICMP_ECHO_REPLY_TYPES,
+  type IcmpEcho,
+  type IpVersion,
+  readEchoReply,
+} from "./icmp_echo.ts";
 import {
   AF_INET,
   AF_INET6,
@@ -16,18 +22,18 @@ import {
   SOCK_RAW,
   type SystemError,
 } from "../../host/system/libc.ts";
-import { openSocket, readQueuedDatagrams, sendOn } from "../../host/net/socket.ts";
+import { openSocket, readQueuedDatagrams, sendSocketDatagram } from "../../host/net/socket.ts";
 import {
-  ACCEPT_PACKET,
   attachFilter,
+  BPF_ACCEPT_PACKET,
+  BPF_DROP_PACKET,
+  BPF_JUMP_IF_EQUAL,
+  BPF_LOAD_BYTE,
+  BPF_LOAD_BYTE_AT_X,
+  BPF_LOAD_HALF,
+  BPF_LOAD_HALF_AT_X,
+  BPF_LOAD_IPV4_HEADER_LENGTH,
   type BpfInstruction,
-  DROP_PACKET,
-  JUMP_IF_EQUAL,
-  LOAD_BYTE,
-  LOAD_BYTE_AT_X,
-  LOAD_HALF,
-  LOAD_HALF_AT_X,
-  X_IS_IPV4_HEADER_LENGTH,
 } from "../../host/net/socket_filter.ts";
 import { ipv4SocketAddress, ipv6SocketAddress, type SocketAddress } from "../../host/net/ip.ts";
 
@@ -65,12 +71,12 @@ export class IcmpSocket {
   }
 
   /** Sends an echo request. Returns null on success. */
-  send(echo: Echo, to: SocketAddress): SystemError | null {
-    return sendOn(this.fd, echoRequest(this.version, this.identifier, echo), to);
+  send(echo: IcmpEcho, to: SocketAddress): SystemError | null {
+    return sendSocketDatagram(this.fd, buildEchoRequest(this.version, this.identifier, echo), to);
   }
 
   /** Returns the replies that have arrived since the last call. */
-  receive(): readonly Echo[] {
+  receive(): readonly IcmpEcho[] {
     return readQueuedDatagrams(this.fd, REPLY).flatMap((bytes) => {
       const begin = this.#hasHeader ? 4 * ((bytes[0] ?? 0) & 15) : 0;
       return readEchoReply(this.version, bytes.subarray(begin)) ?? [];
@@ -88,16 +94,16 @@ export class IcmpSocket {
  */
 function repliesTo(version: IpVersion, identifier: number): readonly BpfInstruction[] {
   const [first, byte, half]: [BpfInstruction[], number, number] = version === 4
-    ? [[[X_IS_IPV4_HEADER_LENGTH, 0, 0, 0]], LOAD_BYTE_AT_X, LOAD_HALF_AT_X]
-    : [[], LOAD_BYTE, LOAD_HALF];
+    ? [[[BPF_LOAD_IPV4_HEADER_LENGTH, 0, 0, 0]], BPF_LOAD_BYTE_AT_X, BPF_LOAD_HALF_AT_X]
+    : [[], BPF_LOAD_BYTE, BPF_LOAD_HALF];
   return [
     ...first,
     [byte, 0, 0, 0],
-    [JUMP_IF_EQUAL, 0, 3, ECHO_REPLY[version]],
+    [BPF_JUMP_IF_EQUAL, 0, 3, ICMP_ECHO_REPLY_TYPES[version]],
     [half, 0, 0, 4],
-    [JUMP_IF_EQUAL, 0, 1, identifier],
-    ACCEPT_PACKET,
-    DROP_PACKET,
+    [BPF_JUMP_IF_EQUAL, 0, 1, identifier],
+    BPF_ACCEPT_PACKET,
+    BPF_DROP_PACKET,
   ];
 }
 
@@ -111,7 +117,7 @@ export interface PingAddress {
  * Parses an IP address, which may have a zone as in `fe80::1%eth0`. Returns null if it is invalid
  * or the interface does not exist.
  */
-export function pingAddress(text: string): PingAddress | null {
+export function parsePingAddress(text: string): PingAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return { version: 4, to: ipv4SocketAddress(ipv4, 0) };
   const [address = "", zone] = text.split("%");

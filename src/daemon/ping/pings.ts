@@ -13,7 +13,7 @@ import {
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { IpVersion } from "./icmp_echo.ts";
-import { IcmpSocket, pingAddress } from "./icmp_socket.ts";
+import { IcmpSocket, parsePingAddress } from "./icmp_socket.ts";
 import type { Bytes, SystemError } from "../../host/system/libc.ts";
 
 export interface PingEvents {
@@ -36,7 +36,7 @@ interface PendingEcho {
 
 const SEQUENCES = 0x10000;
 
-export class Pings {
+export class PingNodeMonitor {
   readonly #token: Bytes = crypto.getRandomValues(new Uint8Array(16));
   readonly #identifier = crypto.getRandomValues(new Uint16Array(1))[0] ?? 0;
   readonly #sockets = new Map<IpVersion, IcmpSocket>();
@@ -95,7 +95,7 @@ export class Pings {
 
   /** Sends one echo request. Returns null on success, or the error. */
   #send(config: Target, text: string): string | null {
-    const address = pingAddress(text);
+    const address = parsePingAddress(text);
     if (address === null) return "invalid IP address or unknown interface";
     const socket = this.#open(address.version);
     if (!(socket instanceof IcmpSocket)) {

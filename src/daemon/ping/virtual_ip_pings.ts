@@ -13,7 +13,7 @@ import {
   readVipParams,
   type VipParams,
 } from "../vip/params.ts";
-import { Pings } from "./pings.ts";
+import { PingNodeMonitor } from "./pings.ts";
 
 /**
  * The maximum number of addresses to ping. One reply is enough, and each request for an unused
@@ -22,7 +22,7 @@ import { Pings } from "./pings.ts";
 const MAX_ADDRESSES = 16;
 
 export class VirtualIpPings {
-  readonly #pings: Pings;
+  readonly #pings: PingNodeMonitor;
   #problem: string | null = null;
 
   constructor(
@@ -30,7 +30,7 @@ export class VirtualIpPings {
     onAnswer: (address: string) => void,
     private readonly warn: (problem: string) => void,
   ) {
-    this.#pings = new Pings({ onAnswer, onProblem: (problem) => this.#warn(problem) });
+    this.#pings = new PingNodeMonitor({ onAnswer, onProblem: (problem) => this.#warn(problem) });
   }
 
   ask(resources: readonly ResourceConfig[]): void {

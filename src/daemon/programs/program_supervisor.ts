@@ -2,7 +2,7 @@
 import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { killLeftoverProgram, type ProgramLog, SupervisedProgram } from "./supervised_program.ts";
 
 /** The timeout of `close`. It exceeds the grace period between SIGTERM and SIGKILL. */
@@ -54,7 +54,7 @@ export class ProgramSupervisor {
   async close(): Promise<void> {
     this.#isOver = true;
     const all = [...this.#running.map((program) => program.stop()), ...this.#free.values()];
-    await within(CLOSES_WITHIN, Promise.all(all));
+    await awaitWithTimeout(CLOSES_WITHIN, Promise.all(all));
   }
 
   #begin(run: SupervisedProgramConfig): SupervisedProgram {

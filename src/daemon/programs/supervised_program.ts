@@ -17,11 +17,11 @@ import {
 } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { within } from "../../host/system/time_limit.ts";
-import { type Child, startChild } from "../../host/process/child.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { type SpawnedChild, startChild } from "../../host/process/child.ts";
 import { execProblem } from "../../host/process/exec_problem.ts";
 import { killGroup, killMarkedProcesses, RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
-import { EXEC_AS_USER, NO_USER } from "../../host/process/as_user.ts";
+import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../host/process/as_user.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
@@ -51,7 +51,7 @@ const AS_USER = `umask 022
 cd /
 read -r score </proc/self/oom_score_adj
 case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
-${EXEC_AS_USER}`;
+${EXEC_AS_USER_SCRIPT}`;
 
 export type ProgramLog = (level: "info" | "warning", text: string) => void;
 
@@ -112,7 +112,7 @@ export class SupervisedProgram {
         "warning",
         `[[run]] program ${name} exited: ${why.text}; restarting in ${pause / 1000} s`,
       );
-      await within(pause, new Promise(() => {}), signal);
+      await awaitWithTimeout(pause, new Promise(() => {}), signal);
     }
   }
 
@@ -148,7 +148,7 @@ export class SupervisedProgram {
   }
 
   /** Returns the exit status, after the program's descendants have been killed too. */
-  async #ending({ pid, ended }: Child): Promise<number> {
+  async #ending({ pid, ended }: SpawnedChild): Promise<number> {
     const { signal } = this.#end;
     const { promise: unwanted, resolve } = Promise.withResolvers<null>();
     const stop = (): void => resolve(null);
@@ -156,7 +156,7 @@ export class SupervisedProgram {
     if (signal.aborted) stop();
     if (await Promise.race([ended, unwanted]) === null) {
       killGroup(pid, "SIGTERM");
-      await within(ENDS_WITHIN, ended);
+      await awaitWithTimeout(ENDS_WITHIN, ended);
     }
     signal.removeEventListener("abort", stop);
     killGroup(pid);
@@ -180,7 +180,7 @@ async function explain(
 ): Promise<Ending> {
   const text = `exit status ${status}`;
   if (status === NO_RESPAWN_STATUS) return { text, isFinal: true };
-  if (status === NO_USER && (await runTool(["id", "--", user])).status !== 0) {
+  if (status === EXIT_NO_SUCH_USER && (await runTool(["id", "--", user])).status !== 0) {
     return { text: `user ${user} does not exist`, isFinal: false };
   }
   const known = status === 126 || status === 127 ? await execProblem(program, path) : null;
@@ -191,7 +191,7 @@ async function explain(
  * Saves the program's PID and start time in a file. If that fails, the next daemon can find the
  * program only by the marker variable in its environment.
  */
-function writeNote(path: string, { pid, startedAt }: Child): void {
+function writeNote(path: string, { pid, startedAt }: SpawnedChild): void {
   try {
     Deno.writeTextFileSync(path, `${pid} ${startedAt}`);
   } catch {

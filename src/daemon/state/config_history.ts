@@ -8,13 +8,17 @@
  */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type Infer, REVISION, type Revision } from "../../model/mod.ts";
+import { type Infer, type Revision, REVISION_SCHEMA } from "../../model/mod.ts";
 import type { RevisionListEntry, RevisionListing, RevisionSource } from "../../views/status/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { listDirectoryNames, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 
-const STORED = v.object({ format: v.literal(1), revision: REVISION, text: v.string() });
-type Stored = Infer<typeof STORED>;
+const STORED_REVISION_SCHEMA = v.object({
+  format: v.literal(1),
+  revision: REVISION_SCHEMA,
+  text: v.string(),
+});
+type Stored = Infer<typeof STORED_REVISION_SCHEMA>;
 
 const MAX_MIB = 16;
 
@@ -139,7 +143,10 @@ export class ConfigHistory implements RevisionSource {
     const path = this.#pathOf(id);
     const json = await readText(path, MAX_MIB);
     if (!json.ok) return refuse(`${path}: ${json.problem}`);
-    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), STORED), json.value);
+    const parsed = v.safeParse(
+      v.pipe(v.string(), v.parseJson(), STORED_REVISION_SCHEMA),
+      json.value,
+    );
     return parsed.success ? ok(parsed.output) : refuse(`${path}: the file is corrupt`);
   }
 

@@ -9,7 +9,7 @@
 import * as v from "valibot";
 import { type Infer, type Instant, type Millis, narrowSchema, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { notify } from "../log/systemd.ts";
+import { notifySystemd } from "../log/systemd.ts";
 
 /**
  * A daemon that exits sooner than this after its start counts towards a crash loop. The limit is
@@ -28,7 +28,7 @@ const MAX_IMMEDIATE_RESTARTS = 5;
 const MAX_WAIT: Millis = 30_000;
 
 /** The record that each run of the daemon leaves for the next one. */
-const LAST_RUN = v.object({
+const LAST_RUN_SCHEMA = v.object({
   /** When the run began, after any delay. */
   begun: narrowSchema<Instant>(v.pipe(v.number(), v.finite())),
   /** The number of consecutive runs before this one that ended soon after they began. */
@@ -36,7 +36,7 @@ const LAST_RUN = v.object({
   /** Why the run ended, or null if it recorded no reason. */
   why: v.nullable(v.string()),
 });
-export interface LastRun extends Infer<typeof LAST_RUN> {}
+export interface LastDaemonRun extends Infer<typeof LAST_RUN_SCHEMA> {}
 
 export interface StartDelay {
   readonly count: number;
@@ -47,7 +47,7 @@ export interface StartDelay {
  * Returns how long a daemon that starts `now` must wait, and how many consecutive runs, up to
  * `last`, ended soon after they began.
  */
-export function startDelayAfter(last: LastRun | null, now: Instant): StartDelay {
+export function startDelayAfter(last: LastDaemonRun | null, now: Instant): StartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
   // If the last run began more than `MAX_WAIT` in the future, its record is from another boot. A
@@ -63,7 +63,7 @@ export function startDelayAfter(last: LastRun | null, now: Instant): StartDelay 
   return { count, wait };
 }
 
-export interface BackOff {
+export interface CrashLoopDelay {
   readonly wait: Millis;
   /** The explanation for the log. */
   readonly text: string;
@@ -73,14 +73,14 @@ export class CrashLoopBackoff {
   readonly #path: string;
   /** Exits are counted only under systemd, because nothing else restarts the daemon. */
   readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;
-  #own: LastRun | null = null;
+  #own: LastDaemonRun | null = null;
 
   constructor(directory: string) {
     this.#path = `${directory}/last-life`;
   }
 
   /** Records this start. Returns the delay that it must observe, or null if there is none. */
-  begin(): BackOff | null {
+  begin(): CrashLoopDelay | null {
     if (!this.#isCounting) return null;
     const last = this.#read();
     const now = bootNow();
@@ -92,7 +92,7 @@ export class CrashLoopBackoff {
     const text =
       `Crash loop: delaying startup by ${seconds}s after ${count} early exits. Last exit: ` +
       `${why}`;
-    notify("STATUS", text);
+    notifySystemd("STATUS", text);
     return { wait, text };
   }
 
@@ -100,7 +100,7 @@ export class CrashLoopBackoff {
   note(why: string): void {
     if (this.#own === null) return;
     this.#write({ ...this.#own, why });
-    notify("STATUS", why);
+    notifySystemd("STATUS", why);
   }
 
   /**
@@ -116,9 +116,9 @@ export class CrashLoopBackoff {
     }
   }
 
-  #read(): LastRun | null {
+  #read(): LastDaemonRun | null {
     try {
-      const read = v.safeParse(LAST_RUN, JSON.parse(Deno.readTextFileSync(this.#path)));
+      const read = v.safeParse(LAST_RUN_SCHEMA, JSON.parse(Deno.readTextFileSync(this.#path)));
       return read.success ? read.output : null;
     } catch {
       return null;
@@ -128,7 +128,7 @@ export class CrashLoopBackoff {
   /**
    * Saves the record of this run. If the write fails, this run is not counted towards a crash loop.
    */
-  #write(run: LastRun): void {
+  #write(run: LastDaemonRun): void {
     this.#own = run;
     try {
       Deno.writeTextFileSync(this.#path, JSON.stringify(run), { mode: 0o600 });

@@ -11,7 +11,7 @@ import { statOf } from "../../host/file/stat.ts";
 
 const NAME = "entries-valid";
 
-export class EntriesMarker {
+export class NodeEntriesMarker {
   /**
    * True or false once this process has created or removed the marker file. Null while its
    * existence is unknown.

@@ -4,14 +4,14 @@
  */
 import { printableJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { replaceSync } from "../../host/file/durable_file.ts";
+import { replaceFileSync } from "../../host/file/durable_file.ts";
 
 const AFTER = 5000;
 
 /** With more resources the status is not saved, because writing it would delay the engine. */
 const MAX_RESOURCES = 1000;
 
-export class LastStatus {
+export class LastStatusFile {
   readonly #path: string;
   #timer: ReturnType<typeof setTimeout> | null = null;
 
@@ -34,7 +34,7 @@ export class LastStatus {
     const count = document.snapshot.units.reduce((sum, unit) => sum + unit.resources.length, 0);
     if (count > MAX_RESOURCES) return;
     try {
-      replaceSync(this.#path, printableJson(document), 0o644);
+      replaceFileSync(this.#path, printableJson(document), 0o644);
     } catch {
       // If the write fails, the previous status file remains, and its timestamp shows its age.
     }

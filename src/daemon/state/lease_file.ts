@@ -9,7 +9,7 @@
  * (`"never"` means no expiry). A file that this version cannot parse is ignored.
  */
 import * as v from "valibot";
-import { INHERITED_LEASE, type InheritedLease, neverReplacer } from "../../model/mod.ts";
+import { INHERITED_LEASE_SCHEMA, type InheritedLease, neverReplacer } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 export class LeaseFile {
@@ -60,7 +60,7 @@ const NONE = "none";
 
 function parse(text: string): InheritedLease | null {
   try {
-    const read = v.safeParse(INHERITED_LEASE, JSON.parse(text));
+    const read = v.safeParse(INHERITED_LEASE_SCHEMA, JSON.parse(text));
     return read.success ? read.output : null;
   } catch {
     return null;

@@ -8,40 +8,40 @@
  */
 import * as v from "valibot";
 import {
-  GENERATION,
+  GENERATION_SCHEMA,
   type Infer,
-  LINK_CONFIG,
-  NAME,
+  LINK_CONFIG_SCHEMA,
+  NAME_SCHEMA,
   nameSchema,
   type NodeName,
 } from "../../model/mod.ts";
-import { replaceSync } from "../../host/file/durable_file.ts";
-import { FILE_MARK } from "../../host/file/stat.ts";
+import { replaceFileSync } from "../../host/file/durable_file.ts";
+import { FILE_MARK_SCHEMA } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
-const RESTART_HINT = v.object({
+const RESTART_HINT_SCHEMA = v.object({
   /**
    * The hb version that wrote this file. Other versions ignore the file, because they may interpret
    * the configuration differently.
    */
   version: v.string(),
   /** The next daemon's generation, which is reserved in the state directory. */
-  generation: GENERATION,
+  generation: GENERATION_SCHEMA,
   /** The generation of the daemon that wrote this file. */
-  succeeds: GENERATION,
-  cluster: NAME,
+  succeeds: GENERATION_SCHEMA,
+  cluster: NAME_SCHEMA,
   self: nameSchema<NodeName>(),
-  configDigest: NAME,
-  links: v.array(LINK_CONFIG),
+  configDigest: NAME_SCHEMA,
+  links: v.array(LINK_CONFIG_SCHEMA),
   encrypt: v.optional(v.boolean(), false),
   /**
    * The metadata of cluster.toml and the keys file, with which the next daemon detects that they
    * have changed.
    */
-  config: FILE_MARK,
-  keys: FILE_MARK,
+  config: FILE_MARK_SCHEMA,
+  keys: FILE_MARK_SCHEMA,
 });
-export interface RestartHint extends Infer<typeof RESTART_HINT> {}
+export interface RestartHint extends Infer<typeof RESTART_HINT_SCHEMA> {}
 
 /**
  * Saves in /run the data with which the next daemon can send its first heartbeat immediately. A
@@ -49,7 +49,7 @@ export interface RestartHint extends Infer<typeof RESTART_HINT> {}
  */
 export function writeRestartHint(directory: string, hint: RestartHint): void {
   try {
-    replaceSync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
+    replaceFileSync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
   } catch {
     // Without this file, the next daemon merely sends its first heartbeat a little later.
   }
@@ -65,7 +65,7 @@ export function takeRestartHint(directory: string, version: string): RestartHint
   if (!text.ok) return null;
   try {
     Deno.removeSync(path);
-    const read = v.safeParse(RESTART_HINT, JSON.parse(text.value));
+    const read = v.safeParse(RESTART_HINT_SCHEMA, JSON.parse(text.value));
     return read.success && read.output.version === version ? read.output : null;
   } catch {
     return null;

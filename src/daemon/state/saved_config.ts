@@ -17,23 +17,23 @@ import {
 } from "../../model/mod.ts";
 import type { Effect, SavedConfigState } from "../../engine/node/mod.ts";
 
-const SAVED_CONFIG_TEXTS = v.object({
+const SAVED_CONFIG_TEXTS_SCHEMA = v.object({
   format: v.literal(1),
   number: wholeNumberUpTo(MAX_EPOCH),
   inForce: v.string(),
   next: v.nullable(v.string()),
 });
 
-export const NOT_RESUMED =
+export const SAVED_CONFIG_UNUSABLE_WARNING =
   "Cannot restore the saved configuration: this version of hb cannot parse it, or it does " +
   "not list this node. Using cluster.toml instead";
 
 /** The TOML text of the active configuration (`inForce`), and of the next one during a change. */
-export type SavedConfigTexts = Infer<typeof SAVED_CONFIG_TEXTS>;
+export type SavedConfigTexts = Infer<typeof SAVED_CONFIG_TEXTS_SCHEMA>;
 
 export function parseSavedConfigTexts(text: string): Result<SavedConfigTexts, string> {
   try {
-    const read = v.safeParse(SAVED_CONFIG_TEXTS, JSON.parse(text));
+    const read = v.safeParse(SAVED_CONFIG_TEXTS_SCHEMA, JSON.parse(text));
     return read.success ? ok(read.output) : refuse("it does not contain an active configuration");
   } catch {
     return refuse("it is corrupt");
@@ -41,7 +41,7 @@ export function parseSavedConfigTexts(text: string): Result<SavedConfigTexts, st
 }
 
 /** Maps each parsed configuration to its source text. */
-export class ConfigTexts {
+export class ConfigSourceTexts {
   readonly #texts = new WeakMap<ClusterConfig, string>();
 
   note(config: ClusterConfig, text: string): void {
@@ -60,7 +60,7 @@ export class ConfigTexts {
       next === null ? null : this.#parse(next, self),
     ];
     if (first === null || (next !== null && second === null)) return null;
-    return { inForce: first, number, next: second };
+    return { active: first, number, next: second };
   }
 
   #parse(text: string, self: NodeName): ClusterConfig | null {
@@ -70,11 +70,11 @@ export class ConfigTexts {
     return config;
   }
 
-  print({ inForce, number, next }: Effect & { kind: "config" }): string {
+  print({ active, number, next }: Effect & { kind: "config" }): string {
     const kept: SavedConfigTexts = {
       format: 1,
       number,
-      inForce: this.of(inForce),
+      inForce: this.of(active),
       next: next === null ? null : this.of(next),
     };
     return `${JSON.stringify(kept)}\n`;

@@ -16,8 +16,8 @@
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
-import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE_NUMBER } from "../../model/mod.ts";
-import { SAVED_STATE, type SavedState } from "../../engine/node/mod.ts";
+import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE_NUMBER_SCHEMA } from "../../model/mod.ts";
+import { SAVED_STATE_SCHEMA, type SavedState } from "../../engine/node/mod.ts";
 
 export const SAVED_STATE_FORMAT = 1;
 
@@ -43,7 +43,7 @@ const entriesUpTo = <Value>(
   Object.fromEntries(Object.entries(entries).filter(([, value]) => counterOf(value) <= max));
 
 /** Returns the file's format if it is newer than this version's, or else null. */
-export function newerFormat(text: string): number | null {
+export function newerStateFormatOf(text: string): number | null {
   const format = Number(/^\s*\{\s*"format"\s*:\s*(\d{1,6})\s*[,}]/.exec(text)?.[1] ?? 0);
   return format > SAVED_STATE_FORMAT ? format : null;
 }
@@ -56,7 +56,7 @@ export function readSavedState(text: string): Result<SavedState, string> {
   } catch (error) {
     return refuse((error as Error).message);
   }
-  const header = v.safeParse(HEADER, json);
+  const header = v.safeParse(HEADER_SCHEMA, json);
   if (!header.success) return refuse(explain(header.issues));
   const { format, readableFrom = format } = header.output;
   if (readableFrom > SAVED_STATE_FORMAT) {
@@ -65,14 +65,14 @@ export function readSavedState(text: string): Result<SavedState, string> {
         `to ${SAVED_STATE_FORMAT}`,
     );
   }
-  const read = v.safeParse(SAVED_STATE, json);
+  const read = v.safeParse(SAVED_STATE_SCHEMA, json);
   return read.success ? ok(read.output) : refuse(explain(read.issues));
 }
 
 const explain = ([issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string =>
   `${v.getDotPath(issue) ?? "top level"}: ${issue.message}`;
 
-const HEADER = v.object({
-  format: v.pipe(WHOLE_NUMBER, v.minValue(1)),
-  readableFrom: v.optional(v.pipe(WHOLE_NUMBER, v.minValue(1))),
+const HEADER_SCHEMA = v.object({
+  format: v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1)),
+  readableFrom: v.optional(v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1))),
 });

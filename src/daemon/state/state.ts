@@ -21,13 +21,13 @@ import type { Millis, WallTime } from "../../model/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
-import { EntriesMarker } from "./entries_marker.ts";
+import { NodeEntriesMarker } from "./entries_marker.ts";
 import { GENERATION_FILE, lockDirectory, readGeneration } from "./own_directory.ts";
-import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
+import { newerStateFormatOf, printSavedState, readSavedState } from "./saved_state.ts";
 import { parseSavedConfigTexts, type SavedConfigTexts } from "./saved_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 import { statOf } from "../../host/file/stat.ts";
-import { within } from "../../host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const STATE = "state.json";
 const CONFIG = "config.json";
@@ -41,7 +41,7 @@ const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
 const MAX_MIB = 64;
 
-export interface StateOpened {
+export interface OpenedStateDirectory {
   readonly store: StateStore;
   /** This daemon's generation, which is greater than all earlier ones of this node. */
   readonly generation: number;
@@ -66,14 +66,14 @@ export interface StateOpened {
  * lock and a reserved generation.
  * @param copies a directory in /run for copies of the state files, or null to keep none.
  */
-export async function openState(
+export async function openStateDirectory(
   directory: string,
   wall: WallTime,
   earlyHeartbeat: { readonly generation: number; readonly unlock: () => void } | null = null,
   copies: string | null = null,
-): Promise<Result<StateOpened, string>> {
+): Promise<Result<OpenedStateDirectory, string>> {
   const problems: string[] = [];
-  const marker = new EntriesMarker(directory);
+  const marker = new NodeEntriesMarker(directory);
   const readKept = async () => {
     const saved = marker.screen(await read(directory, STATE, readSavedState, problems));
     return {
@@ -106,8 +106,9 @@ export async function openState(
   const store = new StateStore(directory, generation, unlock.value, false, copies);
   const written = store.reserveGeneration().then((problem) => ({ problem }));
   const isRestart = copies !== null && statOf(copies) !== null;
-  const { problem } = await (isRestart ? within(RESTART_WRITE_LIMIT, written) : written) ??
-    { problem: `Slow state directory: ${directory}/${GENERATION_FILE} is still being written` };
+  const { problem } =
+    await (isRestart ? awaitWithTimeout(RESTART_WRITE_LIMIT, written) : written) ??
+      { problem: `Slow state directory: ${directory}/${GENERATION_FILE} is still being written` };
   if (problem !== null) {
     problems.push(`${problem}; continuing with generation ${generation}, derived from the clock`);
   }
@@ -134,7 +135,7 @@ export async function readPreviousRun(directory: string, copies: string): Promis
 }
 
 export class StateStore {
-  readonly marker: EntriesMarker;
+  readonly marker: NodeEntriesMarker;
   #generationSaved: boolean;
   /** The text that was last written to disk, or null if that is unknown. */
   #written: string | null = null;
@@ -155,7 +156,7 @@ export class StateStore {
     private readonly copies: string | null,
   ) {
     this.#generationSaved = isSaved;
-    this.marker = new EntriesMarker(directory);
+    this.marker = new NodeEntriesMarker(directory);
   }
 
   /**
@@ -309,7 +310,7 @@ async function read<Value>(
   const text = await readText(path, MAX_MIB);
   if (!text.ok && text.problem === NO_SUCH_FILE) return null;
   const value = text.ok ? parse(text.value) : text;
-  const newer = text.ok ? newerFormat(text.value) : null;
+  const newer = text.ok ? newerStateFormatOf(text.value) : null;
   if (value.ok) {
     if (newer !== null) problems.push(await keepNewer(path, newer));
     return value.value;

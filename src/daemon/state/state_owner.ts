@@ -8,7 +8,10 @@ import { parseSavedConfigTexts } from "./saved_config.ts";
  * Returns the configuration files that the state directory most likely belongs to: the first one
  * whose text equals the saved configuration, or else the most similar ones.
  */
-export function likelyOwners(state: string, paths: readonly string[]): readonly string[] {
+export function likelyConfigsOfStateDirectory(
+  state: string,
+  paths: readonly string[],
+): readonly string[] {
   const kept = parseSavedConfigTexts(textOf(`${state}/config.json`));
   const texts = kept.ok ? [kept.value.inForce, kept.value.next] : [];
   const identical = paths.find((path) => texts.includes(textOf(path)));

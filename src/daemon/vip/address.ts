@@ -18,7 +18,12 @@ import { formatIpv4 } from "../../host/net/ip.ts";
 import type { Bytes, SystemError } from "../../host/system/libc.ts";
 import { arpAnnouncement, arpProbe, ETH_P_ARP } from "./arp.ts";
 import { ETH_P_IPV6, neighbourAnnouncement, neighbourProbe } from "./neighbour_discovery.ts";
-import { formatMac, probeForDuplicate, type ProbeTiming, sendFrames } from "./packet_socket.ts";
+import {
+  formatMac,
+  probeForDuplicateAddress,
+  type ProbeTiming,
+  sendEthernetFrames,
+} from "./packet_socket.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
 export interface VipAddress {
@@ -95,7 +100,7 @@ export function vipAddress(
         ? arpProbe(address, index, mac)
         : neighbourProbe(address, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
-      return await probeForDuplicate(question, new Set(own), patience, signal);
+      return await probeForDuplicateAddress(question, new Set(own), patience, signal);
     },
     advertise: (isPresent = false) =>
       isPresent ? announce(address, place) : announceIfHeld(address, place.name),
@@ -128,7 +133,7 @@ function announce(
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
     ? [ETH_P_ARP, arpAnnouncement(address, mac)]
     : [ETH_P_IPV6, neighbourAnnouncement(address, mac, isForwarding(name))];
-  return sendFrames(index, protocol, frames) ?? "sent";
+  return sendEthernetFrames(index, protocol, frames) ?? "sent";
 }
 
 /**

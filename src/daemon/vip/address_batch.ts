@@ -11,16 +11,20 @@ import type { ResourceId } from "../../model/mod.ts";
 import type { SystemError } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { resetConnections } from "../../host/net/connections.ts";
-import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../../host/net/interface_messages.ts";
+import {
+  encodeAddressMessage,
+  RTM_DELADDR,
+  RTM_NEWADDR,
+} from "../../host/net/interface_messages.ts";
 import {
   type InterfaceAddress,
   type NetworkInterface,
   type NetworkInterfaces,
   readInterfaces,
-  secondariesOf,
+  secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import { netlinkChangeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
-import type { HostAddresses } from "./host_addresses.ts";
+import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, findVipInterface, newVipEntry, type VipParams } from "./params.ts";
 import type { VipRepairs } from "./repairs.ts";
 import { removeRoutes } from "./vip_routes.ts";
@@ -52,7 +56,7 @@ export class AddressBatch {
 
   constructor(
     private readonly repairs: Pick<VipRepairs, "forget" | "supervisor">,
-    private readonly host: HostAddresses,
+    private readonly host: HostAddressTracker,
   ) {}
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
@@ -91,7 +95,7 @@ export class AddressBatch {
       if (place === undefined) return [];
       if (change === "remove") this.repairs.forget(resource, vip);
       const addresses = change === "add" ? addable(vip, place, this.host) : removable(vip, place);
-      return addresses.map((address) => addressMessage(place.index, address));
+      return addresses.map((address) => encodeAddressMessage(place.index, address));
     });
     if (change === "add") {
       netlinkChangeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
@@ -133,7 +137,7 @@ export class AddressBatch {
 const addable = (
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddresses,
+  host: HostAddressTracker,
 ): readonly InterfaceAddress<IpAddress>[] =>
   place.up && addressEntriesOn(place, vip.address).length === 0 &&
     host.obstacle(vip, place) === null
@@ -150,5 +154,5 @@ const removable = (
   place: NetworkInterface,
 ): readonly InterfaceAddress<IpAddress>[] =>
   addressEntriesOn(place, vip.address).filter((address) =>
-    secondariesOf(place, address).length === 0
+    secondaryAddressesOf(place, address).length === 0
   );

@@ -1,18 +1,18 @@
 /**
  * Watches the interfaces that this node's virtual IPs use, or would use.
  *
- * A disabled interface fails the resource, and the failure is cleared when it is enabled again. Lost
- * connectivity is not a failure, and only makes the scheduler prefer a better node.
+ * A disabled interface fails the resource, and the failure is cleared when it is enabled again.
+ * Lost connectivity is not a failure, and only makes the scheduler prefer a better node.
  *
- * A switch failure affects all nodes and must move nothing. The active node therefore reports a loss
- * after the others, and a recovery before them.
+ * A switch failure affects all nodes and must move nothing. The active node therefore reports a
+ * loss after the others, and a recovery before them.
  */
 import {
   attributesReadBy,
   carrierAttribute,
   type ClusterConfig,
-  CONNECTIVITIES,
   type Connectivity,
+  CONNECTIVITY_LEVELS,
   type Instant,
   isAttachedToLink,
   isVirtualIp,
@@ -24,8 +24,8 @@ import {
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
-import { DefaultRoutes } from "./default_routes.ts";
-import type { HostAddresses } from "./host_addresses.ts";
+import { DefaultRouteMonitor } from "./default_routes.ts";
+import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, readVipParams, type VipParams } from "./params.ts";
 import type { VipRepairs } from "./repairs.ts";
 
@@ -64,14 +64,14 @@ interface Placed {
   readonly place: NetworkInterface;
 }
 
-export class AddressInterfaces {
+export class VipInterfaceMonitor {
   readonly #watched = new Map<ResourceId, Watched>();
-  readonly #routes = new DefaultRoutes(() => this.#repeatReview());
+  readonly #routes = new DefaultRouteMonitor(() => this.#repeatReview());
   #repeatReview: () => void = () => {};
 
   constructor(
     private readonly self: NodeName,
-    private readonly host: HostAddresses,
+    private readonly host: HostAddressTracker,
     private readonly repairs: Pick<VipRepairs, "isTracked">,
     private readonly events: InterfaceEvents,
   ) {}
@@ -115,7 +115,8 @@ export class AddressInterfaces {
     const isActive = placed.some(({ vip, place }) =>
       this.repairs.isTracked(id, vip) || addressEntriesOn(place, vip.address).length > 0
     );
-    const isLoss = CONNECTIVITIES.indexOf(current) > CONNECTIVITIES.indexOf(reported ?? "full");
+    const isLoss =
+      CONNECTIVITY_LEVELS.indexOf(current) > CONNECTIVITY_LEVELS.indexOf(reported ?? "full");
     const [last, previous] = watched.lostAt;
     const flaps = last !== undefined && previous !== undefined &&
       since(previous, last) < FLAP_WINDOW;

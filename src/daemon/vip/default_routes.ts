@@ -18,7 +18,7 @@ interface Route {
   readonly isLost: boolean;
 }
 
-export class DefaultRoutes {
+export class DefaultRouteMonitor {
   readonly #routes = new Map<Version, Route>();
   #interfaces: NetworkInterfaces = new Map();
   #timer: ReturnType<typeof setInterval> | undefined;

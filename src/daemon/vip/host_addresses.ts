@@ -32,9 +32,9 @@ import { type IpAddress, parseIp, sharePrefix } from "../../base/mod.ts";
  * Why an interface is not ready. "settling" means that the carrier has just returned, and the
  * interface may be about to get an address.
  */
-export type InterfaceObstacle = "noCarrier" | "noHostAddress" | "settling";
+export type InterfaceNotReadyReason = "noCarrier" | "noHostAddress" | "settling";
 
-export const OBSTACLE_TEXTS: Readonly<Record<InterfaceObstacle, string>> = {
+export const INTERFACE_NOT_READY_TEXTS: Readonly<Record<InterfaceNotReadyReason, string>> = {
   noCarrier: "has no carrier",
   noHostAddress: "has lost the host's own address",
   settling: "has only just regained its carrier",
@@ -52,7 +52,7 @@ interface LinkAddress extends HostAddress {
   readonly interface: string;
 }
 
-export class HostAddresses {
+export class HostAddressTracker {
   /**
    * All virtual IPs ever configured. The set never shrinks, because an address can outlive its
    * removal from the configuration.
@@ -140,7 +140,7 @@ export class HostAddresses {
    * Returns why the interface is not ready for the virtual IP, or null if the address may be added
    * now.
    */
-  obstacle(vip: VipParams, place: NetworkInterface): InterfaceObstacle | null {
+  obstacle(vip: VipParams, place: NetworkInterface): InterfaceNotReadyReason | null {
     if (!place.carrier) return "noCarrier";
     const present = relevance(vip, this.on(place));
     if (present < relevance(vip, this.#expectedOn(place.name))) return "noHostAddress";

@@ -3,24 +3,24 @@ import {
   addAddress,
   type NetworkInterface,
   removeAddress,
-  secondariesOf,
+  secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
-import type { HostAddresses } from "./host_addresses.ts";
+import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, newVipEntry, type VipParams } from "./params.ts";
 
 /**
  * True if the host's address was added after the virtual IP. The virtual IP is then the primary
  * address of the subnet, and the source of the host's connections.
  */
-export function precedesHost(
+export function vipDisplacesHostAddress(
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddresses,
+  host: HostAddressTracker,
 ): boolean {
   const secondaries = host.on(place).filter(({ isSecondary }) => isSecondary);
   return secondaries.length > 0 &&
     addressEntriesOn(place, vip.address).some((held) =>
-      secondariesOf(place, held).some((one) => secondaries.includes(one))
+      secondaryAddressesOf(place, held).some((one) => secondaries.includes(one))
     );
 }
 
@@ -29,10 +29,10 @@ export function precedesHost(
  * cluster link. The node then sends heartbeats and pings from the virtual IP but receives no
  * heartbeats, so it would neither stop its resources nor let a peer take them over.
  */
-export const masksIsolation = (
+export const vipMasksIsolation = (
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddresses,
+  host: HostAddressTracker,
 ): boolean => host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
 
 /** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
@@ -43,5 +43,5 @@ export const withdrawVip = (vip: VipParams, place: NetworkInterface): boolean =>
  * Removes the virtual IP and adds it again, so that it becomes a secondary address of its subnet.
  * Its connections survive.
  */
-export const makeSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
+export const makeVipSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
   withdrawVip(vip, place) && addAddress(place.index, newVipEntry(vip, place)).ok;

@@ -3,11 +3,11 @@ import { internetChecksum } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 import { type AddressProbe, formatMac } from "./packet_socket.ts";
 import {
-  ACCEPT_PACKET,
-  DROP_PACKET,
-  JUMP_IF_EQUAL,
-  LOAD_BYTE,
-  LOAD_HALF,
+  BPF_ACCEPT_PACKET,
+  BPF_DROP_PACKET,
+  BPF_JUMP_IF_EQUAL,
+  BPF_LOAD_BYTE,
+  BPF_LOAD_HALF,
 } from "../../host/net/socket_filter.ts";
 
 export const ETH_P_IPV6 = 0x86dd;
@@ -39,19 +39,19 @@ export const neighbourProbe = (address: Bytes, index: number, mac: Bytes): Addre
   index,
   protocol: ETH_P_IPV6,
   filter: [
-    [LOAD_HALF, 0, 0, 12],
-    [JUMP_IF_EQUAL, 0, 5, ETH_P_IPV6],
-    [LOAD_BYTE, 0, 0, ETHERNET + 6],
-    [JUMP_IF_EQUAL, 0, 3, ICMPV6],
-    [LOAD_BYTE, 0, 0, ICMP],
-    [JUMP_IF_EQUAL, 0, 1, ADVERTISEMENT],
-    ACCEPT_PACKET,
-    DROP_PACKET,
+    [BPF_LOAD_HALF, 0, 0, 12],
+    [BPF_JUMP_IF_EQUAL, 0, 5, ETH_P_IPV6],
+    [BPF_LOAD_BYTE, 0, 0, ETHERNET + 6],
+    [BPF_JUMP_IF_EQUAL, 0, 3, ICMPV6],
+    [BPF_LOAD_BYTE, 0, 0, ICMP],
+    [BPF_JUMP_IF_EQUAL, 0, 1, ADVERTISEMENT],
+    BPF_ACCEPT_PACKET,
+    BPF_DROP_PACKET,
   ],
   probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
   address,
   offset: ICMP + 8,
-  claimantIn: (received) => advertiserIn(received, address),
+  claimantIn: (received) => neighbourAdvertiserMac(received, address),
 });
 
 /** Builds an unsolicited neighbour advertisement to all nodes. Source: RFC 4861, 7.2.6. */
@@ -66,7 +66,7 @@ export function neighbourAnnouncement(
 }
 
 /** Returns the sender's MAC if this is a neighbour advertisement for `address`, or else null. */
-export function advertiserIn(received: Bytes, address: Bytes): string | null {
+export function neighbourAdvertiserMac(received: Bytes, address: Bytes): string | null {
   if (received.length < ICMP + 24 || received[ETHERNET + 6] !== ICMPV6) return null;
   if (received[ICMP] !== ADVERTISEMENT) return null;
   const target = received.subarray(ICMP + 8, ICMP + 24);

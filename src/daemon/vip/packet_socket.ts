@@ -12,7 +12,12 @@ import {
   SOL_SOCKET,
   type SystemError,
 } from "../../host/system/libc.ts";
-import { openSocket, readQueuedDatagrams, sendOn, socketOption } from "../../host/net/socket.ts";
+import {
+  openSocket,
+  readQueuedDatagrams,
+  sendSocketDatagram,
+  socketOption,
+} from "../../host/net/socket.ts";
 import { attachFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
 
 /** The number of duplicate address probes, and how long to wait for a reply to each. */
@@ -59,7 +64,7 @@ export interface AddressProbe {
  * replies.
  * @param own the MACs of this host.
  */
-export async function probeForDuplicate(
+export async function probeForDuplicateAddress(
   probe: AddressProbe,
   own: ReadonlySet<string>,
   { probes, wait }: ProbeTiming,
@@ -74,7 +79,7 @@ export async function probeForDuplicate(
   });
   try {
     for (let sent = 0; sent < probes && otherMac === null && !signal.aborted; sent++) {
-      const refusal = sendFrames(probe.index, probe.protocol, [probe.probe]);
+      const refusal = sendEthernetFrames(probe.index, probe.protocol, [probe.probe]);
       if (refusal !== null) return refuse(refusal);
       await new Promise((resolve) => setTimeout(resolve, wait));
       receiver.value.deliver();
@@ -153,7 +158,7 @@ class Receiver {
 let sender: number | null = null;
 
 /** Sends the frames. Returns null on success. */
-export function sendFrames(
+export function sendEthernetFrames(
   index: number,
   protocol: number,
   frames: readonly Bytes[],
@@ -166,7 +171,7 @@ export function sendFrames(
   }
   const to = linkAddress(index, protocol);
   let refusal: SystemError | null = null;
-  for (const frame of frames) refusal ??= sendOn(sender, frame, to);
+  for (const frame of frames) refusal ??= sendSocketDatagram(sender, frame, to);
   return refusal;
 }
 

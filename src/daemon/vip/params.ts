@@ -7,7 +7,7 @@ import {
   type VipRoute,
 } from "../../config/mod.ts";
 import {
-  broadcastOf,
+  broadcastAddressOf,
   type IpAddress,
   ok,
   parseCidr,
@@ -167,7 +167,7 @@ export function newVipEntry(
     return { address, prefix: params.prefix, broadcast: null, label: null, ...rest };
   }
   const prefix = params.prefix ?? networkPrefix(params, place) ?? 32;
-  const broadcast = prefix <= 30 ? broadcastOf(params.address, prefix) : null;
+  const broadcast = prefix <= 30 ? broadcastAddressOf(params.address, prefix) : null;
   const label = params.label === null ? null : `${place.name}:${params.label}`;
   return { address, prefix, broadcast, label, ...rest };
 }

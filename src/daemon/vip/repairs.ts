@@ -19,15 +19,24 @@ import {
   readInterfaces,
 } from "../../host/net/interfaces.ts";
 import { type VipAddress, vipAddress } from "./address.ts";
-import { type HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
-import { makeSecondary, masksIsolation, precedesHost, withdrawVip } from "./host_precedence.ts";
+import {
+  type HostAddressTracker,
+  INTERFACE_NOT_READY_TEXTS,
+  type InterfaceNotReadyReason,
+} from "./host_addresses.ts";
+import {
+  makeVipSecondary,
+  vipDisplacesHostAddress,
+  vipMasksIsolation,
+  withdrawVip,
+} from "./host_precedence.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
 /**
  * The daemon's callbacks for restoring removed virtual IPs. A process without them, such as a CLI
  * command, restores nothing.
  */
-export interface RepairSupervisor {
+export interface VipRepairSupervisor {
   /**
    * True if the engine allows this node to add the resource's virtual IPs now. The answer is valid
    * only until the caller yields to the event loop.
@@ -65,10 +74,10 @@ interface Repair {
    * Resolves when the current attempt to restore the address ends: to the reason if the interface
    * is not ready, or else to null.
    */
-  attempt: PromiseWithResolvers<InterfaceObstacle | null>;
+  attempt: PromiseWithResolvers<InterfaceNotReadyReason | null>;
   conflictCheck: "due" | "running" | "passed";
   /** The last logged reason why the interface is not ready. */
-  logged: InterfaceObstacle | null;
+  logged: InterfaceNotReadyReason | null;
 }
 
 const MAX_REPAIRS = 10;
@@ -81,7 +90,7 @@ const WINDOW: Millis = 60_000;
 const SLICE: Millis = 10;
 
 export class VipRepairs {
-  supervisor: RepairSupervisor | null = null;
+  supervisor: VipRepairSupervisor | null = null;
   /**
    * For each resource that has run in this process, how often one of its addresses was restored.
    */
@@ -94,7 +103,7 @@ export class VipRepairs {
   readonly #due = new Set<Tracked>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(private readonly steps: StartSteps, private readonly host: HostAddresses) {}
+  constructor(private readonly steps: StartSteps, private readonly host: HostAddressTracker) {}
 
   /** Records that the address is on this interface, or has just been added to it. */
   track(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
@@ -141,9 +150,9 @@ export class VipRepairs {
       const { resource, vip } = tracked;
       const place = placeWith(vip, interfaces);
       if (place === null) void this.#begin(tracked);
-      else if (precedesHost(vip, place, host)) {
+      else if (vipDisplacesHostAddress(vip, place, host)) {
         if (supervisor.mayClaim(resource)) this.#reorder(tracked, place, interfaces);
-      } else if (masksIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())) {
+      } else if (vipMasksIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())) {
         if (supervisor.mayClaim(resource) && withdrawVip(vip, place)) tracked.absence = "withdrawn";
       }
     }
@@ -157,7 +166,7 @@ export class VipRepairs {
     resource: ResourceId,
     vip: VipParams,
     interfaces: NetworkInterfaces,
-  ): Promise<InterfaceObstacle | null> | null {
+  ): Promise<InterfaceNotReadyReason | null> | null {
     const tracked = this.#tracked.get(keyOf(resource, vip));
     if (tracked === undefined || this.supervisor === null) return null;
     return placeWith(tracked.vip, interfaces) === null ? this.#begin(tracked) : null;
@@ -168,7 +177,7 @@ export class VipRepairs {
     place: NetworkInterface,
     interfaces: NetworkInterfaces,
   ): void {
-    const isDone = makeSecondary(vip, place);
+    const isDone = makeVipSecondary(vip, place);
     if (isDone) this.steps.announce(resource, vip, vipAddress(vip, place, interfaces));
     const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
     const text = `${
@@ -177,7 +186,7 @@ export class VipRepairs {
     this.supervisor?.log(`${topic}: ${text}`, { topic, resource });
   }
 
-  #begin(tracked: Tracked): Promise<InterfaceObstacle | null> {
+  #begin(tracked: Tracked): Promise<InterfaceNotReadyReason | null> {
     const repair: Repair = this.#pending.get(tracked) ??
       { attempt: Promise.withResolvers(), conflictCheck: firstCheck(tracked), logged: null };
     this.#pending.set(tracked, repair);
@@ -237,7 +246,7 @@ export class VipRepairs {
     this.#finish(tracked);
   }
 
-  #wait(tracked: Tracked, repair: Repair, obstacle: InterfaceObstacle): void {
+  #wait(tracked: Tracked, repair: Repair, obstacle: InterfaceNotReadyReason): void {
     const { resource, vip } = tracked;
     repair.attempt.resolve(obstacle);
     repair.attempt = Promise.withResolvers();
@@ -249,7 +258,7 @@ export class VipRepairs {
     if (obstacle === "settling") this.#due.add(tracked);
     if (repair.logged === obstacle) return;
     repair.logged = obstacle;
-    const why = `${vip.interface} ${OBSTACLE_TEXTS[obstacle]}`;
+    const why = `${vip.interface} ${INTERFACE_NOT_READY_TEXTS[obstacle]}`;
     this.supervisor?.log(
       `Virtual IP waiting: ${why}; hb adds ${
         formatVipAddress(vip)

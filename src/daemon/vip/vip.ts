@@ -15,7 +15,11 @@ import {
 } from "../../model/mod.ts";
 import { AddressBatch } from "./address_batch.ts";
 import { type AnnouncementRefresh, GratuitousArpSender } from "./gratuitous_arp.ts";
-import { HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
+import {
+  HostAddressTracker,
+  INTERFACE_NOT_READY_TEXTS,
+  type InterfaceNotReadyReason,
+} from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
 import {
@@ -23,7 +27,7 @@ import {
   type NetworkInterfaces,
   readInterfaces,
 } from "../../host/net/interfaces.ts";
-import { preferSource } from "../../host/net/routes.ts";
+import { setDefaultRouteSource } from "../../host/net/routes.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { isResourceExhaustion, type SystemError } from "../../host/system/libc.ts";
 import type { ProbeTiming } from "./packet_socket.ts";
@@ -79,9 +83,9 @@ const announcer = new GratuitousArpSender();
  */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
-export const hostAddresses: HostAddresses = new HostAddresses();
+export const hostAddresses: HostAddressTracker = new HostAddressTracker();
 
-export const repairs: VipRepairs = new VipRepairs({
+export const vipRepairs: VipRepairs = new VipRepairs({
   async checkConflict(address) {
     const other = await probeWithoutStall({ address, signal: new AbortController().signal });
     if (!other.ok) return describeProbeError(other.problem);
@@ -98,7 +102,8 @@ export const repairs: VipRepairs = new VipRepairs({
   },
 }, hostAddresses);
 
-const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim(resource) ?? false;
+const mayClaim = (resource: ResourceId): boolean =>
+  vipRepairs.supervisor?.mayClaim(resource) ?? false;
 
 const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
   interval: vip.refresh,
@@ -107,19 +112,19 @@ const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
 });
 
 /** Call this whenever the interfaces may have changed. */
-export function reviewAddresses(interfaces: NetworkInterfaces): void {
+export function reviewVirtualIps(interfaces: NetworkInterfaces): void {
   hostAddresses.observe(interfaces);
   announcer.review(interfaces);
-  repairs.review(interfaces);
+  vipRepairs.review(interfaces);
 }
 
-const batch = new AddressBatch(repairs, hostAddresses);
+const batch = new AddressBatch(vipRepairs, hostAddresses);
 
 /**
  * Queues the addition or removal of a starting or stopping resource's addresses, so that many share
- * one system call. The caller must then run `runVip` through the work queue.
+ * one system call. The caller must then run `runVipAction` through the work queue.
  */
-export function batchVip(
+export function queueVipAddressChanges(
   { action, resource, isLocal }: Operation,
   signal: AbortSignal,
   node: NodeName,
@@ -131,8 +136,11 @@ export function batchVip(
   else batch.remove(resource.id, vips.value, signal, isLocal);
 }
 
-/** Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing more. */
-export async function runVip(
+/**
+ * Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing
+ * more.
+ */
+export async function runVipAction(
   operation: Operation,
   signal: AbortSignal,
   node: NodeName,
@@ -221,7 +229,7 @@ async function runOne(
   // Record the address as a virtual IP here too, because a resource that is no longer configured
   // still gets a probe or a stop.
   hostAddresses.noteVirtual(vip.address);
-  if (action === "stop") repairs.forget(resource, vip);
+  if (action === "stop") vipRepairs.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
   if (!interfaces.ok) {
     const { text } = interfaces.problem;
@@ -230,7 +238,7 @@ async function runOne(
   // If another program has removed the address, wait for hb to restore it instead of reporting a
   // failure.
   const awaitsRepair = action === "monitor" || action === "announce";
-  const repair = awaitsRepair ? repairs.repair(resource, vip, interfaces.value) : null;
+  const repair = awaitsRepair ? vipRepairs.repair(resource, vip, interfaces.value) : null;
   if (repair !== null) {
     const obstacle = await repair;
     if (signal.aborted) return exited(OCF_ERR_GENERIC, "cancelled");
@@ -243,7 +251,9 @@ async function runOne(
   return await act(action, { address, vip, resource, signal });
 }
 
-/** Confirms the absence of an IPv6 address with the kernel, which does not report every addition. */
+/**
+ * Confirms the absence of an IPv6 address with the kernel, which does not report every addition.
+ */
 function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemError> {
   const interfaces = readInterfaces();
   if (!interfaces.ok || vip.version === 4) return interfaces;
@@ -301,7 +311,7 @@ function monitor(context: ActionContext): Exited {
     return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
   }
   announcer.found(address, refreshOf(context));
-  repairs.track(resource, vip, place);
+  vipRepairs.track(resource, vip, place);
   // Another program, such as NetworkManager, may have removed the routes.
   const problems = setRoutes(vip, address);
   if (announcer.hasRival(address)) probeInBackground(context);
@@ -344,13 +354,13 @@ async function start(context: ActionContext): Promise<Outcome> {
  */
 function deferStart(
   { resource, vip, address: { name, place } }: ActionContext,
-  obstacle: InterfaceObstacle,
+  obstacle: InterfaceNotReadyReason,
 ): Exited {
-  if (repairs.supervisor === null) {
-    const why = `interface ${place.name} ${OBSTACLE_TEXTS[obstacle]}`;
+  if (vipRepairs.supervisor === null) {
+    const why = `interface ${place.name} ${INTERFACE_NOT_READY_TEXTS[obstacle]}`;
     return exited(OCF_ERR_GENERIC, `Cannot start ${name}: ${why}`);
   }
-  repairs.defer(resource, vip, place);
+  vipRepairs.defer(resource, vip, place);
   return exited(OCF_SUCCESS);
 }
 
@@ -360,7 +370,7 @@ function deferStart(
  */
 function announceAndProbe(context: ActionContext): Exited {
   const announced = announceHeld(context);
-  repairs.track(context.resource, context.vip, context.address.place);
+  vipRepairs.track(context.resource, context.vip, context.address.place);
   announcer.forgetRival(context.address);
   if (context.vip.conflict === "warn") probeInBackground(context);
   return announced;
@@ -450,7 +460,7 @@ function setSourceAddress(
   { name, place }: VipAddress,
 ): readonly string[] {
   if (!isSource || typeof address !== "number") return [];
-  const done = preferSource(place.index, address);
+  const done = setDefaultRouteSource(place.index, address);
   if (done.ok && done.value) return [];
   const why = done.ok ? `no default route uses ${place.name}` : done.problem.text;
   return [`Cannot set ${name} as the source address: ${why}`];

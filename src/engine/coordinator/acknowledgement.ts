@@ -11,7 +11,7 @@ import {
 } from "../../model/mod.ts";
 import type { Leadership } from "./leadership.ts";
 
-export interface Partition {
+export interface PartitionView {
   readonly self: NodeName;
   readonly membership: Membership;
   readonly leadership: Leadership;
@@ -22,9 +22,9 @@ export interface Partition {
  * arbiter and the two-node rule add votes but store no data, so if quorum depends on them, every
  * connected node must be in `nodes`.
  */
-export function isQuorum(
+export function isAcknowledgementQuorum(
   nodes: readonly NodeName[],
-  { self, membership, leadership }: Partition,
+  { self, membership, leadership }: PartitionView,
   now: Instant,
 ): boolean {
   if (membership.shareOf(nodes) > 1 / 2) return true;
@@ -38,7 +38,7 @@ export function isQuorum(
 }
 
 /** Whether every possible quorum includes at least one of `nodes`. */
-export function meetsEveryQuorum(
+export function intersectsEveryQuorum(
   nodes: readonly NodeName[],
   membership: Membership,
   config: ClusterConfig,

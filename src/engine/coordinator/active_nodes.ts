@@ -27,7 +27,11 @@ import {
   isMultipleActive,
   type PlannedAction,
 } from "../scheduler/mod.ts";
-import { type ActiveCopy, chooseSplitBrainWinner, type SplitBrainWinner } from "./split_brain.ts";
+import {
+  chooseSplitBrainWinner,
+  type SplitBrainCandidate,
+  type SplitBrainWinner,
+} from "./split_brain.ts";
 
 /**
  * Tracks the node on which each single-instance resource was last seen active or ordered to start.
@@ -72,7 +76,8 @@ export class LastActiveNodes {
       const unconfirmed: NodeName[] = [];
       for (const node of nodes) {
         const report = node.resources?.[id];
-        // A failed probe, or a failure after a manual move, does not show that the resource ran here.
+        // A failed probe, or a failure after a manual move, does not show that the resource ran
+        // here.
         const active = (report?.state === "started" ||
           (report?.state === "failed" && report.lastFailure?.action !== "probe" &&
             !exempt.has(id))) &&
@@ -289,7 +294,7 @@ function activeCopyOn(
   name: NodeName,
   nodes: readonly ClusterNodeState[],
   { cutOffFor }: SplitBrainView,
-): ActiveCopy {
+): SplitBrainCandidate {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";
   const lacksStorage = node?.unfencing !== undefined;

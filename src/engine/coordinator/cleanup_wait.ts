@@ -17,7 +17,7 @@ import {
 } from "../../model/mod.ts";
 import { dueCleanups } from "../settings/mod.ts";
 
-export interface CleanupView {
+export interface CleanupWaitInput {
   readonly settings: Settings;
   /** The settings in the node's last report. */
   readonly settingsOf: (node: NodeName) => Settings;
@@ -42,7 +42,7 @@ export class CleanupWait {
 
   /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
   mustWait(
-    view: CleanupView,
+    view: CleanupWaitInput,
     nodes: readonly ClusterNodeState[],
     timeout: Millis,
     now: Instant,
@@ -70,7 +70,7 @@ const newCleanups = (
  */
 const outstandingOn = (
   { name, resources }: ClusterNodeState,
-  { settings, settingsOf }: CleanupView,
+  { settings, settingsOf }: CleanupWaitInput,
 ): readonly string[] =>
   newCleanups(settings, settingsOf(name), name).filter(({ resource }) =>
     Object.entries(resources ?? {}).some(([id, { failcount }]) =>

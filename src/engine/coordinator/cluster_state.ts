@@ -18,7 +18,7 @@ import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
  * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
  * state of its resources changes.
  */
-export type ObservedNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
+export type ObservedNodeState = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
 export interface ClusterStateSources {
   readonly config: ClusterConfig;
@@ -72,7 +72,7 @@ export const buildClusterState = (
 });
 
 export const withOutstandingOrders = (
-  nodes: readonly ObservedNode[],
+  nodes: readonly ObservedNodeState[],
   ordered: (node: NodeName) => ReadonlyMap<ResourceId, OrderAction>,
-): readonly (ObservedNode & ClusterNodeState)[] =>
+): readonly (ObservedNodeState & ClusterNodeState)[] =>
   nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

@@ -33,16 +33,16 @@ import {
   type PlannedAction,
   readinessKey,
 } from "../scheduler/mod.ts";
-import { exemptionOf, overridesIn } from "../settings/mod.ts";
+import { leaseExemptionOf, overridesIn } from "../settings/mod.ts";
 import { type ActionLimits, CloneNotifications, InFlightActions } from "../transition/mod.ts";
 import type { DispatchedAction } from "../wire/mod.ts";
 import { LastActiveNodes, SplitBrainResolver, UnitLocationTracker } from "./active_nodes.ts";
-import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
+import { CleanupWait, type CleanupWaitInput } from "./cleanup_wait.ts";
 import {
   buildClusterState,
   type ClusterStateSources,
   type CoordinatorMemory,
-  type ObservedNode,
+  type ObservedNodeState,
   withOutstandingOrders,
 } from "./cluster_state.ts";
 import {
@@ -51,17 +51,21 @@ import {
   type EndedGeneration,
 } from "./coordinator_fencing.ts";
 import { FailbackDelay } from "./failback_delay.ts";
-import { endImpossibleMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
+import {
+  endImpossibleMoves,
+  endRestartStopPhases,
+  updatePendingMoves,
+} from "./moves_and_restarts.ts";
 import { type PlanCacheKey, Planner, type PlanWithInput } from "./planner.ts";
-import { RemovedResources } from "./removed_resources.ts";
-import { awaitRenames } from "./renamed_resources.ts";
+import { RemovedResourceTracker } from "./removed_resources.ts";
+import { delayActionsForRenamedResources } from "./renamed_resources.ts";
 import { ResourceChangeTracker } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
 export interface CoordinatorView
-  extends ClusterStateSources, CleanupView, Omit<CoordinatorFencingView, "fencing"> {
+  extends ClusterStateSources, CleanupWaitInput, Omit<CoordinatorFencingView, "fencing"> {
   readonly units: readonly Unit[];
-  readonly nodes: readonly ObservedNode[];
+  readonly nodes: readonly ObservedNodeState[];
   readonly cutOffFor: (node: NodeName) => number | null;
   /** This node is shutting down. Blocked resources are then expected, and are not logged. */
   readonly leaving: boolean;
@@ -90,7 +94,7 @@ export class Coordinator {
   readonly #planner = new Planner();
   readonly #cleanups = new CleanupWait();
   readonly #failback = new FailbackDelay();
-  readonly #removed = new RemovedResources();
+  readonly #removed = new RemovedResourceTracker();
   readonly #seen = new ResourceChangeTracker();
   readonly fencing: CoordinatorFencing;
 
@@ -186,7 +190,7 @@ export class Coordinator {
       nodes,
       now,
     );
-    const asked = endRestarts(endImpossibleMoves(current, view, nodes), view, nodes);
+    const asked = endRestartStopPhases(endImpossibleMoves(current, view, nodes), view, nodes);
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
     const cacheKey = this.#cacheKeyOf(known);
@@ -208,7 +212,10 @@ export class Coordinator {
       (name) => reportsOf(nodes.find((node) => node.name === name)),
       (resource, name) => this.#orders.underWay(name).has(resource),
     );
-    const ordered = this.#removed.orderStops(awaitRenames(prepared, { ...view, nodes }), nodes);
+    const ordered = this.#removed.orderStops(
+      delayActionsForRenamedResources(prepared, { ...view, nodes }),
+      nodes,
+    );
     const begun = this.#orders.dispatch(ordered, limitsOf(view.config));
     this.#notices.begin(begun, transition);
     this.#lastActiveNodes.begin(begun);
@@ -228,7 +235,7 @@ export class Coordinator {
         ...this.#blockedEvents(blocked, view.leaving),
         ...begun.map(actionEvent),
       ],
-      settings: settleMoves(settings, transition, view, nodes),
+      settings: updatePendingMoves(settings, transition, view, nodes),
       ended,
     };
   }
@@ -285,7 +292,7 @@ export class Coordinator {
   ): void {
     if (!quorum) return this.#lastActiveNodes.clear();
     const exempt = new Set(nodes.flatMap(({ name }) => {
-      const exemption = exemptionOf(settings, name);
+      const exemption = leaseExemptionOf(settings, name);
       return exemption === "all"
         ? configuredInstancesOf(config).map(({ resource }) => resource.id)
         : exemption;

@@ -2,7 +2,7 @@
  * The DC's side of fencing: which nodes must be fenced, the progress of each, and the confirmed
  * results.
  */
-import { Fencer, type FencerNeed, type FencerView, provesOff } from "../fencing/mod.ts";
+import { Fencer, type FencerView, type NodeToFence, provesTargetFenced } from "../fencing/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -196,7 +196,7 @@ function withoutCompletedRequests(
         attempt.target === node && attempt.wall >= requestedAt * 1000 &&
         (attempt.action === action ||
           (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
-        provesOff(config.fencing, attempt)
+        provesTargetFenced(config.fencing, attempt)
       );
       return isDone ? clearFenceRequest(all, node, self) : all;
     },
@@ -213,7 +213,7 @@ const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
 function needsFrom(
   fences: readonly PlannedFencing[],
   view: CoordinatorFencingView,
-): readonly FencerNeed[] {
+): readonly NodeToFence[] {
   const mayFence = view.quorum || view.config.noQuorum === "ignore";
   const requests = fenceRequestsIn(view.settings, view.isGenerationAlive);
   const asked = new Set(requests.map(({ node }) => node));

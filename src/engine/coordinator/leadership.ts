@@ -5,7 +5,7 @@
  * Invariants: a DC follows itself, in an epoch of its current generation. Epochs only increase.
  */
 import {
-  Absences,
+  AbsentNodeTracker,
   hasQuorum,
   lastHeartbeat,
   liveEchoFor,
@@ -30,7 +30,7 @@ import { fenceConfirmationsIn } from "../settings/mod.ts";
 import type { Heartbeat, LeaderStatus, NodeGeneration, SenderPhase } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
 import { electCoordinator, type ElectionResult } from "./election.ts";
-import { MissingReports } from "./missing_reports.ts";
+import { MissingReportDetector } from "./missing_reports.ts";
 import type { PeerReports } from "./reports.ts";
 
 export interface QuorumState {
@@ -64,7 +64,7 @@ export class Leadership {
   lacksVote = false;
   #members: readonly NodeName[] = [];
   /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
-  absences: Absences;
+  absences: AbsentNodeTracker;
   /**
    * The absent nodes (unreachable, with an expired lease) for which the DC has since received
    * current reports from a quorum. The DC therefore knows every change that was acknowledged while
@@ -73,7 +73,7 @@ export class Leadership {
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
   lacksRevision = false;
-  readonly missing: MissingReports;
+  readonly missing: MissingReportDetector;
 
   constructor(
     private readonly self: NodeName,
@@ -84,8 +84,8 @@ export class Leadership {
     private readonly reports: PeerReports,
     private readonly random: Random,
   ) {
-    this.absences = new Absences(membership);
-    this.missing = new MissingReports(self, membership, reports);
+    this.absences = new AbsentNodeTracker(membership);
+    this.missing = new MissingReportDetector(self, membership, reports);
   }
 
   /** The members of this node's partition, as its DC lists them. Empty if there is no DC. */
@@ -219,7 +219,7 @@ export class Leadership {
         return [];
       case "claim":
         this.coordinating = new Coordinator(result.epoch, this.random.fork(), now);
-        this.absences = new Absences(this.membership);
+        this.absences = new AbsentNodeTracker(this.membership);
         this.#readSince = new Set();
         return this.#accept(result.epoch, this.self);
       case "follow":

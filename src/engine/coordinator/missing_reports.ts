@@ -8,7 +8,7 @@
  */
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
-import { PACKET_LIMIT } from "../wire/mod.ts";
+import { MAX_PACKET_BYTES } from "../wire/mod.ts";
 import type { PeerReports } from "./reports.ts";
 
 /**
@@ -27,7 +27,7 @@ interface Wait {
   readonly version: number | undefined;
 }
 
-export class MissingReports {
+export class MissingReportDetector {
   readonly #waits = new Map<NodeName, Wait>();
   #overdue: readonly NodeName[] = [];
 
@@ -63,7 +63,7 @@ export class MissingReports {
       .filter(([, wait]) => since(wait.since, now) >= Math.max(deadtime, MINIMUM_WAIT))
       .map(([name]) => name);
     return this.#overdue.filter((node) => !before.includes(node))
-      .map((node) => ({ kind: "reportsMissing", node, mtu: PACKET_LIMIT }));
+      .map((node) => ({ kind: "reportsMissing", node, mtu: MAX_PACKET_BYTES }));
   }
 
   #waitFor(name: NodeName, now: Instant): Wait | null {
@@ -87,7 +87,7 @@ export class MissingReports {
       return senders.length === 0 ? [] : [
         `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
         `${senders.join(", ")}, which can block starts and failover. The network probably drops ` +
-        `large packets; check that the path MTU is at least ${PACKET_LIMIT}`,
+        `large packets; check that the path MTU is at least ${MAX_PACKET_BYTES}`,
       ];
     });
   }

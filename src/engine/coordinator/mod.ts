@@ -9,11 +9,11 @@
  * - A node ignores epochs older than the latest one that it accepted.
  * - Only a node itself writes its report, and the report is valid only for that generation.
  */
-export { isQuorum, meetsEveryQuorum } from "./acknowledgement.ts";
+export { intersectsEveryQuorum, isAcknowledgementQuorum } from "./acknowledgement.ts";
 export {
   buildClusterState,
   EMPTY_COORDINATOR_MEMORY,
-  type ObservedNode,
+  type ObservedNodeState,
   withOutstandingOrders,
 } from "./cluster_state.ts";
 export { Coordinator, type CoordinatorDecision, type CoordinatorView } from "./coordinator.ts";
@@ -22,4 +22,4 @@ export { electCoordinator, type ElectionView } from "./election.ts";
 export { followsCoordinator, Leadership } from "./leadership.ts";
 export { PingScores } from "./ping_scores.ts";
 export { PeerReports } from "./reports.ts";
-export { type ActiveCopy, chooseSplitBrainWinner } from "./split_brain.ts";
+export { chooseSplitBrainWinner, type SplitBrainCandidate } from "./split_brain.ts";

@@ -69,7 +69,7 @@ const gainsPromotedRole = (
  * No move ends while a related resource has pending actions. Capacity may soon be free, and a
  * colocated resource that has not followed yet would pull the unit back.
  */
-export const settleMoves = (
+export const updatePendingMoves = (
   settings: Settings,
   { placements, actions }: Transition,
   { units, self, config }: OperatorRequestView,
@@ -106,7 +106,7 @@ export const settleMoves = (
  * Ends the stop phase of each restart whose resources are inactive or no longer configured, and
  * requests a move back to the previous node.
  */
-export function endRestarts(
+export function endRestartStopPhases(
   settings: Settings,
   { self, config, units }: OperatorRequestView,
   nodes: readonly ClusterNodeState[],

@@ -1,9 +1,10 @@
 /**
  * The DC's handling of resources that were removed from the configuration.
  *
- * The scheduler stops such orphans concurrently, because their groups and constraints are gone. That
- * would unmount a file system under a running database, so the DC remembers their former order.
- * It also clears their runtime settings, which would otherwise apply to a new resource of that name.
+ * The scheduler stops such orphans concurrently, because their groups and constraints are gone.
+ * That would unmount a file system under a running database, so the DC remembers their former
+ * order. It also clears their runtime settings, which would otherwise apply to a new resource of
+ * that name.
  */
 import { baseResourceId, stopOrder } from "../executor/mod.ts";
 import {
@@ -24,7 +25,7 @@ interface View {
   readonly settings: Settings;
 }
 
-export class RemovedResources {
+export class RemovedResourceTracker {
   #config: ClusterConfig | null = null;
   #configured: ReadonlySet<string> = new Set();
   /** The resources, groups and clones whose removal this DC has seen. */

@@ -10,7 +10,7 @@ import { baseResourceId } from "../executor/mod.ts";
 import { type ClusterState, isMember, renameCandidatesOf } from "../../model/mod.ts";
 import { type PlannedAction, resourceStatusOn, type Transition } from "../scheduler/mod.ts";
 
-export function awaitRenames(
+export function delayActionsForRenamedResources(
   transition: Transition,
   { nodes, definitions }: Pick<ClusterState, "nodes" | "definitions">,
 ): Transition {

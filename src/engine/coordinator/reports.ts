@@ -1,8 +1,8 @@
 /** Stores the peers' reports, which it assembles from the deltas that they send. */
 import type { Peer } from "../membership/mod.ts";
 import {
+  EMPTY_FENCING_REPORT,
   type FencePending,
-  NO_FENCING_REPORT,
   type NodeName,
   type NodeReport,
   type ResourceId,
@@ -56,7 +56,7 @@ export class PeerReports {
       Object.entries({ ...before?.attributes, ...report.attributes })
         .filter((entry): entry is [string, string] => entry[1] !== null),
     );
-    const fencing = report.fencing ?? known?.fencing ?? NO_FENCING_REPORT;
+    const fencing = report.fencing ?? known?.fencing ?? EMPTY_FENCING_REPORT;
     const delays = report.delays ?? before?.delays;
     const readiness = report.readiness ?? before?.readiness;
     const whole = {

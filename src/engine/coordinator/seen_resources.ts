@@ -3,9 +3,9 @@
  * action has begun does not, because the last plan already accounts for that action.
  */
 import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../../model/mod.ts";
-import type { ObservedNode } from "./cluster_state.ts";
+import type { ObservedNodeState } from "./cluster_state.ts";
 
-interface Known extends Pick<ObservedNode, "version" | "resources"> {
+interface Known extends Pick<ObservedNodeState, "version" | "resources"> {
   readonly revision: number;
 }
 
@@ -16,7 +16,7 @@ export class ResourceChangeTracker {
    * A counter that increases whenever the node's resources change in a way that affects planning.
    */
   revisionOf(
-    { name, version, resources }: ObservedNode,
+    { name, version, resources }: ObservedNodeState,
     ordered: ReadonlyMap<ResourceId, OrderAction>,
   ): number {
     const known = this.#known.get(name);

@@ -2,7 +2,7 @@
 import { assert } from "../../base/mod.ts";
 import type { Millis, NodeName, ResourceReport, Unit } from "../../model/mod.ts";
 
-export interface ActiveCopy {
+export interface SplitBrainCandidate {
   readonly node: NodeName;
   /** The node has no access to shared storage, because it has not been unfenced. */
   readonly lacksStorage?: boolean;
@@ -37,7 +37,7 @@ export interface SplitBrainWinner {
  */
 export function chooseSplitBrainWinner(
   unit: Unit,
-  copies: readonly ActiveCopy[],
+  copies: readonly SplitBrainCandidate[],
 ): SplitBrainWinner {
   const together = overlapDurationOf(unit, copies);
   const judged = copies.map((copy) => ({
@@ -70,11 +70,11 @@ export function chooseSplitBrainWinner(
   return { node: first.node, rule, together };
 }
 
-function activeDurationOf(unit: Unit, { resources }: ActiveCopy): Millis {
+function activeDurationOf(unit: Unit, { resources }: SplitBrainCandidate): Millis {
   return Math.max(0, ...unit.members.map(({ id }) => resources[id]?.startedFor ?? 0));
 }
 
-function overlapDurationOf(unit: Unit, copies: readonly ActiveCopy[]): Millis {
+function overlapDurationOf(unit: Unit, copies: readonly SplitBrainCandidate[]): Millis {
   const [, second = 0] = copies.map((copy) => activeDurationOf(unit, copy)).sort((a, b) => b - a);
   return second;
 }

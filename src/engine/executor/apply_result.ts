@@ -16,7 +16,7 @@ import {
 import { noteCheckStatus } from "./monitoring/check_status.ts";
 import { configuredOnFail, failCountEvent, failcountOf, noteFailure } from "./failure/failures.ts";
 import {
-  type InterpretedResult,
+  type InterpretedAgentResult,
   interpretOutcome,
   isHardFailure,
   ocfStatusesOf,
@@ -36,10 +36,10 @@ import {
   noteStopped,
   type ResourceRecord,
 } from "./resource_record.ts";
-import { checkStopEvidence } from "./stop_evidence.ts";
+import { adjustResultOfUnavailableAgent } from "./stop_evidence.ts";
 import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
 
-export interface AppliedResult {
+export interface ResourceUpdate {
   readonly events: readonly Event[];
   /**
    * Whether the resource's report to the DC has changed. False for a monitor that repeats its
@@ -57,7 +57,7 @@ interface OperationContext {
 
 interface Result {
   readonly operation: Operation;
-  readonly meaning: InterpretedResult;
+  readonly meaning: InterpretedAgentResult;
   readonly entry: HistoryEntry;
   readonly ended: OperationContext;
   /** True if the agent could not be executed. */
@@ -65,7 +65,7 @@ interface Result {
 }
 
 /** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
-export function applyCancellation(record: ResourceRecord, action: AgentAction): AppliedResult {
+export function applyCancellation(record: ResourceRecord, action: AgentAction): ResourceUpdate {
   const changed = PARTIAL_IF_CANCELLED.has(action);
   if (changed) record.state = "failed";
   if (action === "promote") record.promoted = true;
@@ -85,7 +85,7 @@ export function applyOperationResult(
   operation: Operation,
   outcome: Outcome,
   ended: OperationContext,
-): AppliedResult {
+): ResourceUpdate {
   const { action, interval, role } = operation;
   const isProbeOrMonitor = action === "probe" || action === "monitor";
   const noResultReason = isProbeOrMonitor ? missingResultReason(record, operation, outcome) : null;
@@ -96,7 +96,7 @@ export function applyOperationResult(
   }
   const wasUnwatched = record.monitorProblem !== null;
   const reported = interpretOutcome(operation.resource.agent, action, outcome);
-  const proven = checkStopEvidence(record, action, outcome, reported);
+  const proven = adjustResultOfUnavailableAgent(record, action, outcome, reported);
   const meaning = checkCrash(
     record,
     operation,
@@ -164,7 +164,7 @@ function applyMissingResult(
   why: string,
   isLasting: boolean,
   { now }: OperationContext,
-): AppliedResult {
+): ResourceUpdate {
   const { action } = operation;
   const wasReported = record.monitorProblem !== null;
   record.monitorProblem = truncate(why, MAX_REASON_LENGTH);
@@ -185,9 +185,9 @@ function checkCrash(
   record: ResourceRecord,
   { action, resource }: Operation,
   outcome: Outcome,
-  meaning: InterpretedResult,
+  meaning: InterpretedAgentResult,
   { startFailureIsFatal, now }: OperationContext,
-): InterpretedResult {
+): InterpretedAgentResult {
   const crashed = action === "monitor" && resource.agent.class === "systemd" &&
     outcome.kind === "exited" && meaning.verdict !== "running" &&
     (crashedAtStart(outcome.output) || isCrashLoop(record, now));
@@ -224,8 +224,8 @@ const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${pro
 function checkRole(
   record: ResourceRecord,
   { action }: Operation,
-  meaning: InterpretedResult,
-): InterpretedResult {
+  meaning: InterpretedAgentResult,
+): InterpretedAgentResult {
   if (action !== "monitor" || meaning.verdict !== "running" || !isPromotable(record)) {
     return meaning;
   }
@@ -410,14 +410,14 @@ function recordAddressConflicts(record: ResourceRecord, outcome: Outcome): reado
   });
 }
 
-const resultKeyOf = ({ verdict, status, text }: InterpretedResult): string =>
+const resultKeyOf = ({ verdict, status, text }: InterpretedAgentResult): string =>
   `${verdict} ${status} ${text}`;
 
 /** Whether a recurring monitor has the same result as in its previous run. */
 const isRepeated = (
   record: ResourceRecord,
   operation: Operation,
-  meaning: InterpretedResult,
+  meaning: InterpretedAgentResult,
 ): boolean =>
   operation.action === "monitor" &&
   record.lastMonitorResults.get(monitorKeyOf(operation)) === resultKeyOf(meaning);

@@ -20,7 +20,7 @@ import {
 import { actionTimeoutOf } from "./agent/agent_traits.ts";
 import { hasOnlyPendingOperations, ResourceChanges } from "./changes.ts";
 import { baseResourceId } from "./clone_traits.ts";
-import { type AppliedResult, applyCancellation, applyOperationResult } from "./apply_result.ts";
+import { applyCancellation, applyOperationResult, type ResourceUpdate } from "./apply_result.ts";
 import {
   appliesNewDefinition,
   isCancelledBy,
@@ -46,14 +46,14 @@ import {
   isBlockedByFailedStop,
   isStaleOrder,
   isUnpromoted,
-  keepRemovedDefinition,
+  keepDefinitionOfRemovedResource,
   mayBeActive,
   newResourceRecord,
   noteStopped,
   pendingActionOf,
   type ResourceRecord,
 } from "./resource_record.ts";
-import type { ExecutorRules } from "./executor_rules.ts";
+import type { ExecutorSettings } from "./executor_rules.ts";
 import {
   resourceReportOf,
   restoreRecord,
@@ -63,7 +63,7 @@ import {
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
 import { nextLocalStopActions } from "./local_stop.ts";
-import { isFormerName, mayShareService } from "./renames.ts";
+import { mayShareService, wasRenamedTo } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
@@ -94,10 +94,10 @@ export class Executor {
   #saved = 0;
   /** The time of the last call of `tick` or `finished`. */
   #lastInput = instant(0);
-  #rules: ExecutorRules;
+  #rules: ExecutorSettings;
 
   constructor(
-    rules: ExecutorRules,
+    rules: ExecutorSettings,
     saved: SavedResources,
     private readonly digest: (resource: ResourceConfig) => string,
   ) {
@@ -124,7 +124,7 @@ export class Executor {
    * Applies a new configuration. New resources are probed, and removed ones are kept until they
    * stop.
    */
-  configure(rules: ExecutorRules, now: Instant): void {
+  configure(rules: ExecutorSettings, now: Instant): void {
     this.#rules = rules;
     const wanted = new Map(rules.instances.map((each) => [each[0].id, each]));
     for (const record of this.#records.values()) {
@@ -132,7 +132,7 @@ export class Executor {
       const [config, clone] = wanted.get(record.id) ?? [null, record.clone];
       record.config = config;
       record.clone = clone;
-      keepRemovedDefinition(record, before);
+      keepDefinitionOfRemovedResource(record, before);
       // Report a running resource again, because the new configuration may change the digest of its
       // definition and whether a reload can apply it.
       if (record.runningAs !== null) this.#changes.note(record);
@@ -432,7 +432,7 @@ export class Executor {
     const isRemoved = done.action === "stop" && record.config === null;
     if (!isAdopted && !isRemoved) return;
     for (const other of this.#records.values()) {
-      if (isAdopted && isFormerName(other, done.resource)) this.#dropFormerName(other, record.id);
+      if (isAdopted && wasRenamedTo(other, done.resource)) this.#dropFormerName(other, record.id);
       if (isRemoved && mayShareService(other, done.resource)) monitorImmediately(other, now);
     }
   }
@@ -455,8 +455,8 @@ export class Executor {
     if (events.length > 0) this.#saved += 1;
   }
 
-  #end(record: ResourceRecord, done: AgentAction, { events, changesReport }: AppliedResult): void {
-    keepRemovedDefinition(record, record.running?.operation.resource ?? null);
+  #end(record: ResourceRecord, done: AgentAction, { events, changesReport }: ResourceUpdate): void {
+    keepDefinitionOfRemovedResource(record, record.running?.operation.resource ?? null);
     if (record.running !== null) this.#byOperation.delete(record.running.operation.id);
     record.running = null;
     if (done === "start" || done === "stop") this.#paused.noteProbe(record);

@@ -9,7 +9,7 @@ import {
 import { type AgentTraitsMap, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
 import { type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
 
-export interface ExecutorRules {
+export interface ExecutorSettings {
   /**
    * Every resource that this node can run, each with the traits of its clone, or null if it is not
    * cloned.
@@ -27,11 +27,11 @@ export interface ExecutorRules {
  * Derives the executor's settings. A witness has no resources. @param agents null if their
  * meta-data is not known yet.
  */
-export const executorRules = (
+export const deriveExecutorSettings = (
   config: ClusterConfig,
   agents: AgentTraitsMap | null,
   self: NodeName,
-): ExecutorRules => ({
+): ExecutorSettings => ({
   instances: isWitness(config, self) ? [] : resourceInstancesOf(config),
   agents: agents ??
     new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),

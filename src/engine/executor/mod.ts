@@ -2,7 +2,7 @@
  * Resource agents: calling conventions, exit statuses, and the local executor.
  *
  *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretOutcome
- *     meta-data ─► parseMetadata ─► agentTraitsOf ─► actionTimeoutOf, isReloadable
+ *     meta-data ─► parseMetadata ─► agentTraitsOf ─► actionTimeoutOf, canReloadDefinition
  *
  *     order, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
  *
@@ -15,27 +15,27 @@
  * Invariants:
  * - A resource has one operation at a time.
  * - Only the local executor writes the report on this node's resources.
- * - Every output and exit status of an agent maps to an `InterpretedResult`.
+ * - Every output and exit status of an agent maps to an `InterpretedAgentResult`.
  *
  * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */
 export { AgentLog, type AgentLogMessage } from "./agent/agent_log.ts";
 export * from "./agent/agent_traits.ts";
-export { REFUSED_TOOL_CALL, type RefusedToolCall } from "./agent/refused_call.ts";
+export { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
 export { baseResourceId, type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
 export * from "./agent/invocation.ts";
 export { Executor } from "./executor.ts";
-export { type ExecutorRules, executorRules } from "./executor_rules.ts";
+export { deriveExecutorSettings, type ExecutorSettings } from "./executor_rules.ts";
 export * from "./agent/exit_status.ts";
 export * from "./agent/metadata.ts";
 export * from "./agent/metadata_query.ts";
 export * from "./operation.ts";
 export {
-  SAVED_RESOURCES,
+  SAVED_RESOURCES_SCHEMA,
   type SavedResource,
   type SavedResources,
-  UNMONITORED,
+  UNMONITORED_TAG,
 } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";

@@ -2,7 +2,7 @@
 import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../model/mod.ts";
 import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";
-import type { ExecutorRules } from "./executor_rules.ts";
+import type { ExecutorSettings } from "./executor_rules.ts";
 import { expectedRoleOf } from "./monitoring/monitors.ts";
 import { type Operation, standaloneOperation } from "./operation.ts";
 import type { RequestedAction } from "./requested_action.ts";
@@ -13,7 +13,7 @@ const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 export class OperationFactory {
   #lastId = 0;
 
-  constructor(private readonly rules: () => ExecutorRules) {}
+  constructor(private readonly rules: () => ExecutorSettings) {}
 
   /**
    * Builds the operation for a requested action. Call it before updating `record` for that action,

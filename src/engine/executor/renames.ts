@@ -6,7 +6,7 @@ import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_
  * Whether `record` is a removed resource whose service a probe has just found under the new name
  * `adopted`.
  */
-export function isFormerName(record: ResourceRecord, adopted: ResourceConfig): boolean {
+export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
   const busy = pendingActionOf(record);
   return config === null && runningAs !== null && isSameService(runningAs, adopted) &&

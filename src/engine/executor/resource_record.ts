@@ -176,7 +176,10 @@ export function definitionForAction(record: ResourceRecord, action: AgentAction)
 }
 
 /** Keeps the last definition of a removed resource, which is needed to stop it. */
-export function keepRemovedDefinition(record: ResourceRecord, last: ResourceConfig | null): void {
+export function keepDefinitionOfRemovedResource(
+  record: ResourceRecord,
+  last: ResourceConfig | null,
+): void {
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
 }
 

@@ -14,21 +14,21 @@ import {
   narrowSchema,
   operationFailuresSchema,
   recordByName,
-  RESOURCE_CONFIG,
+  RESOURCE_CONFIG_SCHEMA,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
-  SAVED_STRICTNESS,
+  SAVED_FIELD_SCHEMAS,
   since,
   truncate,
 } from "../../model/mod.ts";
-import { type AgentTraitsMap, isReloadable } from "./agent/agent_traits.ts";
+import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
 import { nextBackoff } from "./failure/backoff.ts";
-import { failcountOf, failingDefinition } from "./failure/failures.ts";
+import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
 import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /** The value of `ResourceReport.manualControl` for a started resource whose monitors are paused. */
-export const UNMONITORED = "unmonitored";
+export const UNMONITORED_TAG = "unmonitored";
 
 export function resourceReportOf(
   record: ResourceRecord,
@@ -38,7 +38,8 @@ export function resourceReportOf(
 ): ResourceReport {
   const { state, promoted, migration, instruction, failures, lastFailure, history } = record;
   const { config, runningAs, addressConflicts, monitorProblem, startedAt, manualControl } = record;
-  const reloads = config !== null && runningAs !== null && isReloadable(runningAs, config, agents);
+  const reloads = config !== null && runningAs !== null &&
+    canReloadDefinition(runningAs, config, agents);
   return {
     state,
     promoted,
@@ -55,26 +56,26 @@ export function resourceReportOf(
     ...record.check === null ? {} : { check: record.check },
     ...record.retry === null ? {} : { retry: record.retry },
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
-    ...record.isUnmonitored ? { manualControl: UNMONITORED } : {},
+    ...record.isUnmonitored ? { manualControl: UNMONITORED_TAG } : {},
     remark: monitorProblem === null
       ? addressConflictRemark(addressConflicts) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,
   };
 }
 
-const moment = narrowSchema<Instant>(SAVED_STRICTNESS.number);
+const moment = narrowSchema<Instant>(SAVED_FIELD_SCHEMAS.number);
 
 /** The state of one resource that survives a daemon restart. */
 const SAVED_RESOURCE = v.object({
-  failures: v.optional(v.array(operationFailuresSchema(SAVED_STRICTNESS)), []),
+  failures: v.optional(v.array(operationFailuresSchema(SAVED_FIELD_SCHEMAS)), []),
   failedAt: v.nullable(moment),
-  lastFailure: v.nullable(historyEntrySchema(SAVED_STRICTNESS)),
+  lastFailure: v.nullable(historyEntrySchema(SAVED_FIELD_SCHEMAS)),
   failedAs: v.optional(v.string()),
   backoff: v.optional(
     v.object({
-      failures: SAVED_STRICTNESS.number,
+      failures: SAVED_FIELD_SCHEMAS.number,
       at: moment,
-      wall: SAVED_STRICTNESS.number,
+      wall: SAVED_FIELD_SCHEMAS.number,
       passedElsewhere: v.boolean(),
     }),
   ),
@@ -83,17 +84,17 @@ const SAVED_RESOURCE = v.object({
    * The definition with which the resource was started, so that it is stopped with the same
    * parameters.
    */
-  running: v.nullable(RESOURCE_CONFIG),
+  running: v.nullable(RESOURCE_CONFIG_SCHEMA),
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
-  migration: SAVED_STRICTNESS.addedLater(migrationSchema(SAVED_STRICTNESS)),
+  migration: SAVED_FIELD_SCHEMAS.addedLater(migrationSchema(SAVED_FIELD_SCHEMAS)),
   /** The additional `CRM_meta` variables that the agent received at the start. */
   meta: v.optional(recordByName(v.string()), {}),
 });
 export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}
 
-export const SAVED_RESOURCES = recordByName(SAVED_RESOURCE, nameSchema<ResourceId>());
-export type SavedResources = Infer<typeof SAVED_RESOURCES>;
+export const SAVED_RESOURCES_SCHEMA = recordByName(SAVED_RESOURCE, nameSchema<ResourceId>());
+export type SavedResources = Infer<typeof SAVED_RESOURCES_SCHEMA>;
 
 /** Returns the state to save for the resources that run on this node or have failures. */
 export const savedResourcesOf = (records: readonly ResourceRecord[]): SavedResources =>
@@ -121,7 +122,7 @@ export function restoreRecord(record: ResourceRecord, { running, ...rest }: Save
   // Earlier hb versions did not save `failedAs` and `backoff`, so derive them for a resource that
   // has failed.
   if (record.failedAt === null) return;
-  record.failedAs ??= failingDefinition(record);
+  record.failedAs ??= digestOfFailingDefinition(record);
   record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
 }
 

@@ -1,20 +1,25 @@
 /**
  * Decides whether the result of an agent that could not check its service counts as "stopped".
  *
- * An agent that is missing, lacks a tool or rejects its parameters reports nothing about the service.
- * That is normal on a node that never ran the resource. On a node that did, it may still run.
+ * An agent that is missing, lacks a tool or rejects its parameters reports nothing about the
+ * service. That is normal on a node that never ran the resource. On a node that did, it may still
+ * run.
  */
 import type { AgentAction } from "../../model/mod.ts";
-import { type InterpretedResult, isAgentUnavailable, isHardFailure } from "./agent/exit_status.ts";
+import {
+  type InterpretedAgentResult,
+  isAgentUnavailable,
+  isHardFailure,
+} from "./agent/exit_status.ts";
 import type { Outcome } from "./operation.ts";
 import type { ResourceRecord } from "./resource_record.ts";
 
-export function checkStopEvidence(
+export function adjustResultOfUnavailableAgent(
   record: ResourceRecord,
   action: AgentAction,
   outcome: Outcome,
-  meaning: InterpretedResult,
-): InterpretedResult {
+  meaning: InterpretedAgentResult,
+): InterpretedAgentResult {
   const isUnchecked = isHardFailure(meaning) &&
     (outcome.kind === "notSpawned" || isAgentUnavailable(meaning.status));
   if (!isUnchecked) return meaning;

@@ -1,8 +1,8 @@
 /**
  * The order in which a node demotes and stops its resources when no DC plans the stops.
  *
- * The order depends only on the configuration. It has a step for every resource, running or not, so a
- * dependency also holds across a resource that is already stopped or runs on another node.
+ * The order depends only on the configuration. It has a step for every resource, running or not, so
+ * a dependency also holds across a resource that is already stopped or runs on another node.
  */
 import {
   type ClusterConfig,
@@ -36,8 +36,9 @@ type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "order
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
 /**
- * A demote step and a stop step for each resource, sorted so that every step follows its predecessors.
- * The caller skips the demotion of a resource that is not promoted, and stops virtual IPs immediately.
+ * A demote step and a stop step for each resource, sorted so that every step follows its
+ * predecessors. The caller skips the demotion of a resource that is not promoted, and stops virtual
+ * IPs immediately.
  */
 export function stopOrder(config: Configured): readonly StopStep[] {
   const named = stepsByName(config);

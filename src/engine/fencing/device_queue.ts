@@ -17,7 +17,7 @@ import type { FenceCallVerdict, FenceOperation } from "./fence_operation.ts";
  * The daemon aborts a fence agent at its timeout. If no result has arrived this long after the
  * timeout, the call counts as failed.
  */
-export const FENCE_RESULT_GRACE: Millis = 5000;
+export const FENCE_RESULT_GRACE_PERIOD: Millis = 5000;
 /** The first monitor of each device runs within this time. */
 const FIRST_MONITOR: Millis = 10_000;
 /** A failed device is monitored at least this often, so that its repair is noticed. */
@@ -79,7 +79,7 @@ const firstMonitor = (
  * Applies a new configuration to a device's queue. The device's health is reset only if its
  * definition has changed.
  */
-export function reconfigureQueue(
+export function reconfigureDeviceQueue(
   queue: DeviceQueue,
   device: FenceDeviceConfig,
   random: Random,
@@ -103,7 +103,12 @@ export function newDeviceCall(
   const { timeout } = device;
   const { action, target } = task?.order ?? { action: "monitor" as const, target: null };
   const operation: FenceOperation = { id, device, action, target, timeout };
-  return { operation, task, begunAt: now, givenUpAt: later(now, timeout + FENCE_RESULT_GRACE) };
+  return {
+    operation,
+    task,
+    begunAt: now,
+    givenUpAt: later(now, timeout + FENCE_RESULT_GRACE_PERIOD),
+  };
 }
 
 /**
@@ -133,7 +138,7 @@ export function updateDeviceHealth(
 }
 
 /** The time of the running call's timeout, or else of the next monitor. */
-export function queueDueAt({ call, monitorDueAt, isRemoved }: DeviceQueue): Instant {
+export function deviceQueueDeadline({ call, monitorDueAt, isRemoved }: DeviceQueue): Instant {
   if (call !== null) return call.givenUpAt;
   return isRemoved ? NEVER : monitorDueAt;
 }

@@ -7,7 +7,6 @@ import {
   type FenceAttempt,
   type FenceDeviceName,
   type FenceOrder,
-  fenceRefusal,
   type FencingConfig,
   type FencingReport,
   type Instant,
@@ -15,16 +14,17 @@ import {
   type Millis,
   type NodeName,
   type OrderId,
+  reasonToRefuseFencing,
   type WallTime,
 } from "../../model/mod.ts";
 import { FenceAttemptHistory, isSameOrder } from "./attempts.ts";
 import {
   type DeviceQueue,
+  deviceQueueDeadline,
   type FenceTask,
   newDeviceCall,
   newDeviceQueue,
-  queueDueAt,
-  reconfigureQueue,
+  reconfigureDeviceQueue,
   updateDeviceHealth,
 } from "./device_queue.ts";
 import { hasFenceAgent } from "./fence_level.ts";
@@ -80,7 +80,7 @@ export class FenceExecutor {
       const line = this.#queues.get(device.name);
       if (line === undefined) {
         this.#queues.set(device.name, newDeviceQueue(device, this.random, now));
-      } else reconfigureQueue(line, device, this.random, now);
+      } else reconfigureDeviceQueue(line, device, this.random, now);
     }
     this.#report = null;
   }
@@ -144,7 +144,7 @@ export class FenceExecutor {
     }
     // Repeat the DC's safety check, because the DC may run an older hb or have another
     // configuration.
-    const refusal = fenceRefusal(this.fencing, order.device, order.target);
+    const refusal = reasonToRefuseFencing(this.fencing, order.device, order.target);
     if (refusal !== null) return this.#refuse(task, refusal, now);
     if (queue.waiting.length >= MAX_WAITING) {
       return this.#refuse(
@@ -213,7 +213,10 @@ export class FenceExecutor {
   }
 
   deadline(): Instant {
-    return earliest(this.unfencer.deadline(), ...[...this.#queues.values()].map(queueDueAt));
+    return earliest(
+      this.unfencer.deadline(),
+      ...[...this.#queues.values()].map(deviceQueueDeadline),
+    );
   }
 
   /** Returns and clears the effects for the daemon to execute. */

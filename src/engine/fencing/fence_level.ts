@@ -45,7 +45,7 @@ export function fenceLevelsOf(
  * Returns the fencing configuration without the levels that would leave the target powered on, such
  * as storage fencing.
  */
-export function withPowerLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
+export function withOnlyPowerOffLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
   const levels = powerDevicesOf(fencing, target).map(({ level }) => level);
   return { ...fencing, devices: fencing.devices.filter(({ level }) => levels.includes(level)) };
 }
@@ -86,7 +86,7 @@ export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
  *
  * A new DC then need not fence the target again, which may already be booting.
  */
-export function provesOff(
+export function provesTargetFenced(
   { devices }: FencingConfig,
   { state, action, device: name, target }: FenceAttempt,
 ): boolean {

@@ -14,7 +14,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import { type FenceCallResult, FenceCalls } from "./fence_call.ts";
-import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
+import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
 import { TargetFencing } from "./target_fencing.ts";
 
 export class Fencer {
@@ -28,8 +28,8 @@ export class Fencer {
   }
 
   /** Replaces the set of nodes that must be fenced, and orders the calls that can begin. */
-  want(needs: readonly FencerNeed[], view: FencerView, now: Instant): void {
-    const byNode = new Map<NodeName, FencerNeed>();
+  want(needs: readonly NodeToFence[], view: FencerView, now: Instant): void {
+    const byNode = new Map<NodeName, NodeToFence>();
     for (const need of needs) {
       if (need.byOperator || !byNode.has(need.node)) byNode.set(need.node, need);
     }

@@ -11,7 +11,7 @@ import type {
 /**
  * A request to fence a node. It stays in effect as long as each call of `Fencer.want` repeats it.
  */
-export interface FencerNeed {
+export interface NodeToFence {
   readonly node: NodeName;
   readonly action: FenceAction;
   /** The reason, as a clause that follows "because" in the log. */

@@ -1,7 +1,7 @@
 /**
  * Executes fencing (STONITH). Other modules decide which nodes to fence.
  *
- *     DC: FencerNeed[] ─► Fencer (levels, delays, retries) ─► FenceOrder ─► a node's FenceExecutor
+ *     DC: NodeToFence[] ─► Fencer (levels, delays, retries) ─► FenceOrder ─► FenceExecutor
  *                           ▲                                                    │ runFence
  *                           └──────────── FencingReport of every node ◄──────────┘
  *
@@ -32,5 +32,5 @@ export { FenceExecutor } from "./fence_executor.ts";
 export type { Unfencer, UnfencingObstacle } from "./unfencer.ts";
 export type { FenceExecutorEffect, FenceOperation, FenceOutcome } from "./fence_operation.ts";
 export { Fencer } from "./fencer.ts";
-export type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
-export { provesOff } from "./fence_level.ts";
+export type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
+export { provesTargetFenced } from "./fence_level.ts";

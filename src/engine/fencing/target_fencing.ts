@@ -3,7 +3,6 @@ import { assert, type Random } from "../../base/mod.ts";
 import {
   type Event,
   type FencePending,
-  fenceRefusal,
   type FencingConfig,
   type Instant,
   later,
@@ -11,22 +10,23 @@ import {
   type Millis,
   NEVER,
   type NodeName,
+  reasonToRefuseFencing,
   sbdProblem,
   truncate,
 } from "../../model/mod.ts";
 import type { FenceCallResult, FenceCalls } from "./fence_call.ts";
-import { fenceLevelsOf, type FenceStep, withPowerLevels } from "./fence_level.ts";
+import { fenceLevelsOf, type FenceStep, withOnlyPowerOffLevels } from "./fence_level.ts";
 import {
-  afterStepFailure,
-  afterStepRefusal,
-  afterStepSuccess,
   beginFenceRound,
   describeRoundFailure,
   type FenceRound,
   nextFenceStep,
+  roundAfterStepFailure,
+  roundAfterStepRefusal,
+  roundAfterStepSuccess,
   withTargetGeneration,
 } from "./fence_round.ts";
-import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
+import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
 
 /** The back-off after the first failed round. It doubles with each further failure. */
 const FIRST_BACKOFF: Millis = 2000;
@@ -45,7 +45,7 @@ interface StepContext {
 }
 
 export class TargetFencing {
-  #need: FencerNeed;
+  #need: NodeToFence;
   #isWanted = true;
   #round: FenceRound | null = null;
   #nextRoundAt: Instant;
@@ -58,7 +58,7 @@ export class TargetFencing {
 
   constructor(
     private readonly target: NodeName,
-    need: FencerNeed,
+    need: NodeToFence,
     fencing: FencingConfig,
     private readonly random: Random,
     now: Instant,
@@ -89,7 +89,7 @@ export class TargetFencing {
    * still finish. An administrator's request skips the delay, and causes failures to be logged
    * again.
    */
-  want(need: FencerNeed | null, now: Instant): void {
+  want(need: NodeToFence | null, now: Instant): void {
     this.#isWanted = need !== null;
     if (need === null) return;
     if (need.byOperator && !this.#need.byOperator) {
@@ -133,8 +133,8 @@ export class TargetFencing {
     if (this.#round === null) return;
     this.#setRound(
       problem === null
-        ? afterStepSuccess(this.#round, call.by)
-        : afterStepFailure(this.#round, call.by, problem),
+        ? roundAfterStepSuccess(this.#round, call.by)
+        : roundAfterStepFailure(this.#round, call.by, problem),
     );
   }
 
@@ -167,7 +167,7 @@ export class TargetFencing {
       if (this.#round === null) {
         if (now < this.#nextRoundAt) return;
         const fencing = this.#need.needsPowerOff
-          ? withPowerLevels(view.fencing, this.target)
+          ? withOnlyPowerOffLevels(view.fencing, this.target)
           : view.fencing;
         this.#round = beginFenceRound(fencing, this.target, this.#need.action);
       }
@@ -211,19 +211,19 @@ export class TargetFencing {
    * target's watchdog.
    */
   #beginStep(round: FenceRound, step: FenceStep, context: StepContext): boolean {
-    const refusal = fenceRefusal(context.view.fencing, step.device.name, this.target);
+    const refusal = reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
-      this.#setRound(afterStepRefusal(round, refusal));
+      this.#setRound(roundAfterStepRefusal(round, refusal));
       return true;
     }
     const problem = sbdProblem(step.device, this.target, context.view.sbdOf(this.target));
     if (problem !== null && step.action !== "on") {
-      this.#setRound(afterStepRefusal(round, `SBD not ready on ${this.target}: ${problem}`));
+      this.#setRound(roundAfterStepRefusal(round, `SBD not ready on ${this.target}: ${problem}`));
       return true;
     }
     switch (step.device.agent.kind) {
       case "manual":
-        this.#setRound(afterStepRefusal(round, "waiting for manual confirmation"));
+        this.#setRound(roundAfterStepRefusal(round, "waiting for manual confirmation"));
         return true;
       case "watchdog":
         return this.#awaitReset(round, context);
@@ -240,10 +240,10 @@ export class TargetFencing {
     const reset = selfReset(unreachableFor(this.target), watchdogOf(this.target));
     switch (reset.kind) {
       case "done":
-        this.#setRound(afterStepSuccess(begun, null));
+        this.#setRound(roundAfterStepSuccess(begun, null));
         return true;
       case "never":
-        this.#setRound(afterStepRefusal(begun, reset.why));
+        this.#setRound(roundAfterStepRefusal(begun, reset.why));
         return true;
       case "waits":
         this.#round = begun;
@@ -257,7 +257,7 @@ export class TargetFencing {
     const nodes = this.#executors(device, context);
     const by = nodes[round.tries % nodes.length];
     if (by === undefined) {
-      this.#setRound(afterStepRefusal(round, "no online node may use the device"));
+      this.#setRound(roundAfterStepRefusal(round, "no online node may use the device"));
       return true;
     }
     if (calls.isBusy(device.name)) return false;

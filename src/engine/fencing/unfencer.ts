@@ -4,9 +4,9 @@
  *     unknown ── status ──► missing ── on ──► granted ── status is off, or `revoke` ──► missing
  *        └── status is on, and an earlier daemon unfenced the node in this boot ──► granted
  *
- * A key that is registered from an earlier boot is not enough: it may belong to an old SCSI session,
- * and the agents need the files that `on` writes to /run. The `status` action replaces `monitor`,
- * because the monitors of fence_scsi and fence_mpath never read the disk.
+ * A key that is registered from an earlier boot is not enough: it may belong to an old SCSI
+ * session, and the agents need the files that `on` writes to /run. The `status` action replaces
+ * `monitor`, because the monitors of fence_scsi and fence_mpath never read the disk.
  */
 import { createHash } from "node:crypto";
 import {
@@ -26,7 +26,7 @@ import {
   unfencingDevicesOf,
   type UnfencingReport,
 } from "../../model/mod.ts";
-import { FENCE_RESULT_GRACE } from "./device_queue.ts";
+import { FENCE_RESULT_GRACE_PERIOD } from "./device_queue.ts";
 import type { FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
 
 const RETRY_AFTER: Millis = 5000;
@@ -209,7 +209,7 @@ export class Unfencer {
     one.call = {
       id,
       action,
-      givenUpAt: later(now, timeout + FENCE_RESULT_GRACE),
+      givenUpAt: later(now, timeout + FENCE_RESULT_GRACE_PERIOD),
       isOutdated: false,
     };
     this.effects.push({

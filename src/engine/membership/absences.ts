@@ -39,7 +39,7 @@ export interface AbsenceEvidence {
   readonly isShutdownFinal: boolean;
 }
 
-export class Absences {
+export class AbsentNodeTracker {
   #members: readonly NodeName[] = [];
   #hadArbiter = false;
   #settledAt: Instant | null = null;

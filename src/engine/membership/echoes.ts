@@ -4,7 +4,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  type LastReceived,
+  type LastReceivedMessage,
   type Millis,
   type NodeName,
   since,
@@ -62,7 +62,7 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
  * A summary of each peer's generation and reachability. This node sends a heartbeat immediately if
  * the summary changes.
  */
-export const echoSummaryOf = (peers: Peers, config: Config, now: Instant): unknown =>
+export const peerReachabilitySummary = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
     peer.kind === "alive"
       ? [peer.generation, isDirectlyReachable(peer, config, now), peer.twins]
@@ -70,9 +70,9 @@ export const echoSummaryOf = (peers: Peers, config: Config, now: Instant): unkno
   );
 
 /** The generation and highest sequence number received from each live peer. */
-export const lastReceivedOf = (
+export const lastReceivedByPeer = (
   peers: ReadonlyMap<NodeName, Peer>,
-): Readonly<Record<NodeName, LastReceived>> =>
+): Readonly<Record<NodeName, LastReceivedMessage>> =>
   Object.fromEntries(
     [...peers].flatMap(([name, peer]) =>
       peer.kind === "alive" ? [[name, { generation: peer.generation, seq: peer.seq }]] : []
@@ -83,7 +83,7 @@ export const lastReceivedOf = (
  * Whether a trusted peer's heartbeat shows that the message is not a replay: that peer considers
  * the sender's generation alive, and has received no later message from it.
  */
-export const isVouchedFor = (
+export const isVouchedForByPeer = (
   { from, generation, seq }: ReceivedDatagram,
   peers: Peers,
   maxAge: Millis,

@@ -15,9 +15,9 @@
 import { assert } from "../../base/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
-import { isVouchedFor } from "./echoes.ts";
+import { isVouchedForByPeer } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
-import { SentLog } from "./sent_log.ts";
+import { SentDatagramLog } from "./sent_log.ts";
 import { UnverifiedGenerations } from "./unverified_generations.ts";
 
 /**
@@ -35,7 +35,7 @@ export interface IdentityCheckResult {
 const NOT_YET: IdentityCheckResult = { accepted: false, events: [] };
 
 export class IdentityCheck {
-  readonly #sent = new SentLog();
+  readonly #sent = new SentDatagramLog();
   readonly #unverified = new UnverifiedGenerations();
   /**
    * When each peer's current generation was accepted. To rule out a replay, the peer's next
@@ -80,7 +80,8 @@ export class IdentityCheck {
     this.detectRollback(message);
     const isSuccessor = known.kind !== "unseen" && message.succeeds === known.generation;
     const isCurrent = isSuccessor || this.#isCurrent(from, message, maxAge, now) ||
-      (from !== this.self && known.kind !== "alive" && isVouchedFor(received, peers, maxAge, now));
+      (from !== this.self && known.kind !== "alive" &&
+        isVouchedForByPeer(received, peers, maxAge, now));
     if (!isCurrent) return NOT_YET;
     if (from === this.self) {
       this.#duplicateAt = now;

@@ -47,7 +47,7 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
  * In a two-node cluster, whether the peer may be running and about to take over, because it does
  * not receive this node's heartbeats.
  */
-export function mayTakeOver(
+export function peerMayTakeOver(
   peer: Peer,
   { lease, inheritedUntil }: LeaseParams,
   now: Instant,
@@ -94,7 +94,7 @@ export interface VoteGrant {
 /**
  * The time until which the grants add up to more than half of `total` votes. Null if they never do.
  */
-export function majorityUntil(grants: readonly VoteGrant[], total: number): Instant | null {
+export function majorityExpiryOf(grants: readonly VoteGrant[], total: number): Instant | null {
   let sum = 0;
   for (const { votes, until } of grants.toSorted(byLatestExpiry)) {
     sum += votes;

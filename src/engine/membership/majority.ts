@@ -26,13 +26,13 @@ import {
 import {
   isolationLeaseEnd,
   type LeaseParams,
-  majorityUntil,
-  mayTakeOver,
+  majorityExpiryOf,
   peerLeaseEnd,
+  peerMayTakeOver,
   takeoverTimerStart,
   type VoteGrant,
 } from "./lease.ts";
-import { lastReceivedOf } from "./echoes.ts";
+import { lastReceivedByPeer } from "./echoes.ts";
 import type { IsolationDetector } from "./isolation.ts";
 import { isPeerOffline, lastHeartbeat, type Peer } from "./peer.ts";
 import { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
@@ -46,7 +46,7 @@ export type MajorityConfig =
      * The quorum configurations that each require a majority (Raft: joint consensus). The first is
      * the active one. If absent, the other fields of this object define the only one.
      */
-    readonly terms?: readonly QuorumConfig[];
+    readonly quorumConfigs?: readonly QuorumConfig[];
   };
 
 interface VoteTable extends QuorumConfig {
@@ -319,7 +319,7 @@ export class MajorityLease {
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
       .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
-    return { ...Object.fromEntries(inherited), ...lastReceivedOf(this.#peers) };
+    return { ...Object.fromEntries(inherited), ...lastReceivedByPeer(this.#peers) };
   }
 
   /** True if no peer is running, as far as this daemon process or the previous one knows. */
@@ -433,7 +433,7 @@ export class MajorityLease {
       const peer = this.#peers.get(name);
       return peer !== undefined && !this.#isStillOff(name) &&
         !(this.#hasJustFailed(name) && this.#isolation.isRuledOut) &&
-        mayTakeOver(peer, this.#leaseParamsOf(name), now);
+        peerMayTakeOver(peer, this.#leaseParamsOf(name), now);
     });
   }
 
@@ -503,7 +503,7 @@ export class MajorityLease {
       votes: quorumConfig.arbiter === null ? 0 : 1,
       until: arbiter,
     };
-    return majorityUntil([own, ...peers, arbiterGrant], totalVotesOf(quorumConfig));
+    return majorityExpiryOf([own, ...peers, arbiterGrant], totalVotesOf(quorumConfig));
   }
 
   /** The times at which the result of `hasQuorumLease` may change. */
@@ -529,7 +529,9 @@ const DISTANT_PAST = -Infinity as Instant;
 const latest = (one: Instant | null, other: Instant | null): Instant =>
   Math.max(one ?? DISTANT_PAST, other ?? DISTANT_PAST) as Instant;
 
-function voteTablesOf({ terms: joint, nodes, arbiter, deadtime }: MajorityConfig): VoteTables {
+function voteTablesOf(
+  { quorumConfigs: joint, nodes, arbiter, deadtime }: MajorityConfig,
+): VoteTables {
   const asConfigured = { digest: null, nodes, arbiter, deadtime };
   const [first = asConfigured, ...others] = joint ?? [];
   const tableOf = (quorumConfig: QuorumConfig): VoteTable => ({

@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { IdentityCheck, type IdentityCheckResult } from "./identity_check.ts";
-import { echoSummaryOf, isDirectlyReachable, peerEchoesOf } from "./echoes.ts";
+import { isDirectlyReachable, peerEchoesOf, peerReachabilitySummary } from "./echoes.ts";
 import { IsolationDetector } from "./isolation.ts";
 import { TakeoverHold } from "./takeover_hold.ts";
 import { type MajorityConfig, MajorityLease } from "./majority.ts";
@@ -33,7 +33,7 @@ import {
   newAlivePeer,
   type Peer,
   peerDeadline,
-  receivesDirectly,
+  senderReceivesDirectlyFrom,
   timeSinceHeartbeat,
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
@@ -476,7 +476,7 @@ export class Membership {
    * if the summary changes.
    */
   echoSummary(now: Instant): unknown {
-    return [this.identity.latest(), echoSummaryOf(this.#peers, this.#config, now)];
+    return [this.identity.latest(), peerReachabilitySummary(this.#peers, this.#config, now)];
   }
 
   /** Whether the peer's datagrams arrive directly, and not only through a relay. */
@@ -495,7 +495,7 @@ export class Membership {
 
   /** Whether the peer reports that it receives this node's datagrams directly. */
   isReceivedDirectlyBy(name: NodeName): boolean {
-    return receivesDirectly(lastHeartbeat(this.peer(name)), this.self);
+    return senderReceivesDirectlyFrom(lastHeartbeat(this.peer(name)), this.self);
   }
 
   /**

@@ -6,11 +6,11 @@
  *
  * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
  * that peer a lease, which starts when the peer sent the message (`echoedSentAt`). A node without
- * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it dead.
- * `Absences` is the DC's side of the same rule. See `docs/internals/safety.md`.
+ * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it
+ * dead. `AbsentNodeTracker` is the DC's side of the same rule. See `docs/internals/safety.md`.
  *
- * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and `TakeoverHold`
- * handle a node of such a cluster that receives no packets.
+ * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and
+ * `TakeoverHold` handle a node of such a cluster that receives no packets.
  *
  * Invariants
  * - A peer's generation counts only after `IdentityCheck` has verified it.
@@ -19,7 +19,7 @@
  * - A pause of this process does not count against its peers (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
-export { type AbsenceEvidence, Absences } from "./absences.ts";
+export { type AbsenceEvidence, AbsentNodeTracker } from "./absences.ts";
 export type { IdentityCheckResult } from "./identity_check.ts";
 export { ARBITER_LOAN_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";
@@ -29,7 +29,7 @@ export {
   lastHeartbeat,
   liveEchoFor,
   type Peer,
-  receivesDirectly,
+  senderReceivesDirectlyFrom,
   type UnreachablePeer,
   type UnseenPeer,
 } from "./peer.ts";

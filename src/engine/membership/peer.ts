@@ -182,7 +182,7 @@ export const liveEchoFor = ({ hears }: Heartbeat, name: NodeName): PeerEcho | un
   hears.find(({ node, alive }) => alive && node === name);
 
 /** Whether the heartbeat's sender receives datagrams from `name` directly, without a relay. */
-export const receivesDirectly = (keepalive: Heartbeat | null, name: NodeName): boolean =>
+export const senderReceivesDirectlyFrom = (keepalive: Heartbeat | null, name: NodeName): boolean =>
   keepalive !== null && liveEchoFor(keepalive, name)?.direct === true;
 
 /** Whether this generation of the peer has sent its final heartbeat. */

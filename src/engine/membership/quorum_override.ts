@@ -4,7 +4,8 @@
  * Lowering the expected votes on every node would let each fragment of this partition claim quorum.
  * Instead one node, the proxy, casts the missing votes, so any two majorities still share a voter.
  * The proxy lists these nodes in its heartbeats, and a peer counts their votes only for as long as
- * the lease from such a heartbeat. No runtime setting carries the override. See docs/internals/safety.md.
+ * the lease from such a heartbeat. No runtime setting carries the override. See
+ * docs/internals/safety.md.
  */
 import {
   type Event,

@@ -9,7 +9,7 @@ import type { Instant } from "../../model/mod.ts";
 
 const SIZE = 4096;
 
-export class SentLog {
+export class SentDatagramLog {
   /**
    * Three parallel ring buffers. Each entry is a range of sequence numbers and the time at which
    * they were sent.

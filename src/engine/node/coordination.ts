@@ -11,7 +11,7 @@ import {
   type CoordinatorFencingView,
   type CoordinatorView,
   EMPTY_COORDINATOR_MEMORY,
-  type ObservedNode,
+  type ObservedNodeState,
   withOutstandingOrders,
 } from "../coordinator/mod.ts";
 import { Random } from "../../base/mod.ts";
@@ -87,7 +87,11 @@ export class Coordination {
     };
   }
 
-  #buildClusterState(seen: readonly ObservedNode[], view: ClusterView, now: Instant): ClusterState {
+  #buildClusterState(
+    seen: readonly ObservedNodeState[],
+    view: ClusterView,
+    now: Instant,
+  ): ClusterState {
     const { coordinating } = this.parts.leadership;
     const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
     const nodes = withOutstandingOrders(seen, ordered);
@@ -143,7 +147,7 @@ export class Coordination {
     if (now < this.#rehearseAt || !isStandby) return;
     this.#rehearseAt = later(now, REHEARSE_EVERY);
     const known = view();
-    const nodes = deriveNodeStates(this.parts, known, now).map((node): ObservedNode =>
+    const nodes = deriveNodeStates(this.parts, known, now).map((node): ObservedNodeState =>
       node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
     );
     this.#rehearsal = new Coordinator(accepted, new Random(0), now);
@@ -152,7 +156,7 @@ export class Coordination {
 
   #coordinatorView(
     view: ClusterView,
-    nodes: readonly ObservedNode[],
+    nodes: readonly ObservedNodeState[],
     now: Instant,
   ): CoordinatorView {
     const { self, reports, lifecycle: { phase } } = this.parts;
@@ -203,7 +207,7 @@ export class Coordination {
    * True if a connected peer is still joining. A new DC waits for such peers, so that it spreads
    * resources over all nodes. Joining takes one exchange of messages, or longer on busy hosts.
    */
-  #isWaitingForJoins(nodes: readonly ObservedNode[], config: ClusterConfig): boolean {
+  #isWaitingForJoins(nodes: readonly ObservedNodeState[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();
     const joining = peers.filter(({ keepalive }) => keepalive.phase !== "releasing");
     return joining.some(({ name }) =>

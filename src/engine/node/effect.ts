@@ -57,7 +57,9 @@ export type Effect =
   | { readonly kind: "lease"; readonly left: InheritedLease | null }
   /** Publishes an event to the log, the status and notifications. */
   | { readonly kind: "report"; readonly event: Event }
-  /** Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`. */
+  /**
+   * Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`.
+   */
   | {
     readonly kind: "reply";
     readonly id: number;

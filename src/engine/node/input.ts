@@ -162,7 +162,9 @@ export type Request =
   | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
   /** An operator confirms that the node is off. */
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
-  /** Confirms that the nodes are off. If this partition has no quorum, this node casts their votes. */
+  /**
+   * Confirms that the nodes are off. If this partition has no quorum, this node casts their votes.
+   */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | ConfigFileRequest
   /** Sets a cluster-wide property for a resource agent. */

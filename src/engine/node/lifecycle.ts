@@ -2,8 +2,8 @@
  * This node's phase: starting, ready, stopping its resources locally ("releasing"), or shutting
  * down.
  *
- * Invariants (Lease, in docs/internals/safety.md): a node without leases from a majority stops all resources
- * that are not exempt. During that local stop it is not DC and starts nothing.
+ * Invariants (Lease, in docs/internals/safety.md): a node without leases from a majority stops all
+ * resources that are not exempt. During that local stop it is not DC and starts nothing.
  */
 import { baseResourceId, type Executor, stopOrder, type StopStep } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";

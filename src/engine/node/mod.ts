@@ -18,8 +18,8 @@
  *       input = next ?? { kind: "wake" };
  *     }
  *
- * The daemon's driver is `daemon/core/driver.ts`. The simulator (`tests/sim/cluster/cluster.ts`) is a second
- * driver, with randomized clocks, networks, disks and agents.
+ * The daemon's driver is `daemon/core/driver.ts`. The simulator (`tests/sim/cluster/cluster.ts`) is
+ * a second driver, with randomized clocks, networks, disks and agents.
  *
  * Invariants
  * - The same inputs at the same times give the same effects. `init.random` is the only source of
@@ -33,7 +33,7 @@ export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
 export type { FailoverInput } from "./failover/hypothetical_states.ts";
-export { cannotFailOver, describeObstacles, FailoverTracker } from "./failover/tracker.ts";
+export { cannotFailOver, describeFailoverObstacles, FailoverTracker } from "./failover/tracker.ts";
 export type { FailoverView, UnitFailover } from "./failover/view.ts";
 export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
@@ -46,20 +46,24 @@ export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts
 export type { ReadinessEntry } from "./readiness/view.ts";
 export {
   type CheckTrial,
+  type CheckTrialResult,
   type ConfigChangeRequest,
   type ConfigChangeStatus,
   type ConfigFileResult,
   type ConfigFileTask,
-  describeTrial,
-  describeTwoNodePeer,
-  isTrialRejected,
-  type NodeTrials,
+  describeCheckTrial,
+  isCheckTrialRejected,
+  type NodeCheckTrials,
+  outdatedTwoNodePeerWarning,
   resumeConfig,
   type SavedConfigState,
-  type TrialResult,
 } from "../reconfiguration/mod.ts";
 export { OwnLinks } from "./messaging/own_links.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
-export { viewUnits } from "./snapshot/unit_view.ts";
-export { notifyObserver, type NotifyProgress, notifyTransitions } from "./snapshot/notify_state.ts";
+export { buildUnitViews } from "./snapshot/unit_view.ts";
+export {
+  createNotifyStateObserver,
+  type LastNotifyState,
+  notifyTransitions,
+} from "./snapshot/notify_state.ts";

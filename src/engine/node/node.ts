@@ -1,5 +1,5 @@
 /** The state machine of one cluster node. `step` takes every input and returns every effect. */
-import { executorRules } from "../executor/mod.ts";
+import { deriveExecutorSettings } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeat } from "../membership/mod.ts";
 import {
@@ -30,14 +30,14 @@ import type { FailoverInput } from "./failover/hypothetical_states.ts";
 import { handleHostEvent } from "./resources/host_events.ts";
 import type { Input } from "./input.ts";
 import { ActionDispatch } from "./messaging/action_dispatch.ts";
-import { type NodeInit, savedInThisBoot } from "./node_init.ts";
+import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeParts, type NodeParts } from "./node_parts.ts";
 import { storeAttribute } from "./requests/operation_attribute.ts";
-import { noticePause, stopAndRejoin } from "./safeguards/own_pause.ts";
+import { handleDaemonPause, stopAndRejoin } from "./safeguards/own_pause.ts";
 import { type OwnState, ownStateOf } from "./messaging/own_state.ts";
 import { excludedResources } from "./readiness/exclusions.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
-import { isPlannedMove, unreadyTargetRefusal } from "./readiness/planned_move.ts";
+import { isPlannedMove, reasonToRefuseMove } from "./readiness/planned_move.ts";
 import { acceptRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { deriveNodeStates, hasLeftCleanly } from "./node_states.ts";
@@ -70,7 +70,7 @@ export class Node {
   constructor(init: NodeInit) {
     const { generation, lease, now } = init;
     this.#generation = generation;
-    this.#succeeds = lease?.generation ?? savedInThisBoot(init)?.generation ?? null;
+    this.#succeeds = lease?.generation ?? stateSavedInThisBoot(init)?.generation ?? null;
     this.#parts = createNodeParts(init);
     this.#commands = new CommandQueue(
       this.#parts,
@@ -187,7 +187,7 @@ export class Node {
     const { config } = this.#activeConfig;
     const delayEvents = throttle.note(since(expected, now), config, now);
     if (lifecycle.mute) return;
-    const paused = noticePause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
+    const paused = handleDaemonPause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
     this.#emit(...paused.length > 0 ? paused : delayEvents);
   }
 
@@ -388,7 +388,7 @@ export class Node {
     const after = (): ClusterState =>
       this.#coordination.clusterState({ ...this.#view(now), settings }, now);
     const unready = isPlannedMove(request)
-      ? unreadyTargetRefusal(request, view, this.clusterState(now), after)
+      ? reasonToRefuseMove(request, view, this.clusterState(now), after)
       : null;
     if (unready === null) this.#adoptSettings(settings, events);
     return unready;
@@ -402,7 +402,7 @@ export class Node {
     membership.configure(members);
     leadership.resetAbsences();
     links.configure(config.links);
-    executor.configure(executorRules(config, change.agents, self), now);
+    executor.configure(deriveExecutorSettings(config, change.agents, self), now);
     safeguards.configure(config, now);
   }
 

@@ -24,7 +24,7 @@ import {
   isFencingEnabled,
   later,
   type Millis,
-  NODE_ENDING,
+  NODE_ENDING_SCHEMA,
   type NodeEnding,
   type NodeEntry,
   type NodeName,
@@ -36,14 +36,14 @@ import {
 export type SavedNodeEntries = Readonly<Record<NodeName, NodeEntry>>;
 type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
 
-export interface EntriesParts {
+export interface NodeEntriesDependencies {
   readonly self: NodeName;
   readonly membership: Membership;
   readonly leadership: Leadership;
   readonly reports: PeerReports;
 }
 
-export interface EntriesView {
+export interface NodeEntriesInput {
   readonly config: ClusterConfig;
   /** The nodes that are being added by a configuration change in which this node takes part. */
   readonly added: readonly NodeName[];
@@ -76,7 +76,11 @@ export class NodeEntries {
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
 
-  constructor(private readonly parts: EntriesParts, saved: SavedNodeEntries, isSameBoot: boolean) {
+  constructor(
+    private readonly parts: NodeEntriesDependencies,
+    saved: SavedNodeEntries,
+    isSameBoot: boolean,
+  ) {
     this.#entries = saved;
     if (!isSameBoot) this.noteInterruption();
   }
@@ -190,7 +194,7 @@ export class NodeEntries {
    * Updates the record of each peer's last generation and how it ended. Call this after the DC
    * election, because only the reports of current members count.
    */
-  settle(view: EntriesView, now: Instant): readonly Event[] {
+  settle(view: NodeEntriesInput, now: Instant): readonly Event[] {
     const { membership, leadership, reports } = this.parts;
     const { config } = view;
     const { names } = membership;
@@ -223,7 +227,7 @@ export class NodeEntries {
   }
 
   /** Updates the record of a peer when that peer begins a new generation or shuts down cleanly. */
-  #observe(node: NodeName, { added, hasLeftCleanly }: EntriesView, now: Instant): void {
+  #observe(node: NodeName, { added, hasLeftCleanly }: NodeEntriesInput, now: Instant): void {
     const peer = this.parts.membership.peer(node);
     const entry = this.#entries[node];
     const generation = this.parts.leadership.generationOf(node);
@@ -279,7 +283,7 @@ export class NodeEntries {
       })),
     ].filter((one) => one.generation === generation && one.ending !== undefined);
     if (!isTestimonySufficient(testimony.map(({ by }) => by), config)) return;
-    const ending = NODE_ENDING.options.find((one) =>
+    const ending = NODE_ENDING_SCHEMA.options.find((one) =>
       testimony.some(({ ending }) => ending === one)
     );
     this.#validate(node, { generation, ending }, now);
@@ -360,7 +364,7 @@ const isFencing = (ending: NodeEnding | null | undefined): boolean =>
   ending === "fenced" || ending === "off";
 
 const strengthOf = ({ ending }: NodeEntry): number =>
-  ending === undefined ? -1 : NODE_ENDING.options.indexOf(ending);
+  ending === undefined ? -1 : NODE_ENDING_SCHEMA.options.indexOf(ending);
 
 const entriesOf = (entries: SavedNodeEntries): readonly (readonly [NodeName, NodeEntry])[] =>
   Object.entries(entries) as [NodeName, NodeEntry][];

@@ -52,5 +52,5 @@ export interface NodeInit extends ResumedConfig {
  * Returns the saved state if it was written in this boot, otherwise null. Resource states and
  * transient attributes do not survive a reboot.
  */
-export const savedInThisBoot = ({ saved, boot }: NodeInit): SavedState | null =>
+export const stateSavedInThisBoot = ({ saved, boot }: NodeInit): SavedState | null =>
   saved?.boot === boot ? saved : null;

@@ -1,43 +1,43 @@
 /** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
-import { Executor, executorRules } from "../executor/mod.ts";
+import { deriveExecutorSettings, Executor } from "../executor/mod.ts";
 import { Leadership, PeerReports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
-import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
+import { ConfigChange, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
-import { AddressHold } from "./safeguards/address_hold.ts";
+import { VirtualIpTakeoverGuard } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./requests/attributes.ts";
-import { ExternalResults } from "./resources/external_results.ts";
+import { ExternalCheckResults } from "./resources/external_results.ts";
 import { Inbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./safeguards/lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { SettingExpiry } from "./requests/setting_expiry.ts";
 import { ManualControl } from "./resources/manual_control.ts";
-import { type NodeInit, savedInThisBoot } from "./node_init.ts";
+import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
 import { OwnLinks } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
-import { Rejoining } from "./resources/rejoining.ts";
+import { RejoiningNodes } from "./resources/rejoining.ts";
 import { Safeguards } from "./safeguards/safeguards.ts";
 import { ShutdownProgress } from "./shutdown_progress.ts";
-import { Strays } from "./resources/strays.ts";
+import { StrayResourceTracker } from "./resources/strays.ts";
 import { RuntimeSettings } from "./requests/runtime_settings.ts";
 
 export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
 export function createNodeParts(init: NodeInit) {
   const { self, generation, saved, lease, boot, random, now } = init;
-  const { resources = {}, attributes: kept = {}, unfenced = [] } = savedInThisBoot(init) ?? {};
+  const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
   const change = new ConfigChange(init);
   const { config, members, peers } = change.active;
   const { name, encrypt } = config;
   const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
   codec.admitInherited(lease?.heard ?? {});
   const membership = new Membership(members, self, generation, now, lease);
-  const rules = executorRules(config, init.agents, self);
+  const rules = deriveExecutorSettings(config, init.agents, self);
   const executor = new Executor(
     rules,
     resources,
@@ -60,17 +60,17 @@ export function createNodeParts(init: NodeInit) {
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
-  const entries = new NodeEntries(watched, saved?.nodes ?? {}, savedInThisBoot(init) !== null);
+  const entries = new NodeEntries(watched, saved?.nodes ?? {}, stateSavedInThisBoot(init) !== null);
   return {
     self,
-    addressHold: new AddressHold(membership, entries),
+    addressHold: new VirtualIpTakeoverGuard(membership, entries),
     attributes: new TransientAttributes(self, generation, reports, kept, now),
     change,
     codec,
     entries,
     executor,
     exemption,
-    external: new ExternalResults(self),
+    external: new ExternalCheckResults(self),
     inbox: new Inbox(self, codec, membership),
     leadership,
     settingExpiry: new SettingExpiry(self, runtimeSettings, leadership, wall),
@@ -89,7 +89,7 @@ export function createNodeParts(init: NodeInit) {
     throttle: new LoadThrottle(init.processors),
     persistence: new Persistence(boot, saved?.nodes ?? {}),
     readiness: new Readiness(self, generation, membership, reports, executor),
-    rejoining: new Rejoining(watched),
+    rejoining: new RejoiningNodes(watched),
     reports,
     safeguards: new Safeguards(
       config,
@@ -99,9 +99,9 @@ export function createNodeParts(init: NodeInit) {
       random.fork(),
       now,
     ),
-    strays: new Strays(self, executor, runtimeSettings),
-    transactions: new Transactions(
-      { ...watched, generation, change, executor, wall, wishes: runtimeSettings },
+    strays: new StrayResourceTracker(self, executor, runtimeSettings),
+    transactions: new ConfigTransactions(
+      { ...watched, generation, change, executor, wall, runtimeSettings: runtimeSettings },
       init.text,
       saved?.revision ?? null,
       now,

@@ -6,7 +6,7 @@
  * the node's resources have stopped (`model/state/stop_evidence.ts`).
  */
 import { resourceInstancesOf } from "../executor/mod.ts";
-import { followsCoordinator, type ObservedNode } from "../coordinator/mod.ts";
+import { followsCoordinator, type ObservedNodeState } from "../coordinator/mod.ts";
 import {
   type AbsenceEvidence,
   type AlivePeer,
@@ -34,7 +34,12 @@ import {
   unfencingDevicesOf,
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
-import { exemptionOf, isInMaintenance, isStandby, permanentNodeValues } from "../settings/mod.ts";
+import {
+  isInMaintenance,
+  isStandby,
+  leaseExemptionOf,
+  permanentNodeValues,
+} from "../settings/mod.ts";
 import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
@@ -47,7 +52,7 @@ export function deriveNodeStates(
   parts: NodeParts,
   view: ClusterView,
   now: Instant,
-): readonly ObservedNode[] {
+): readonly ObservedNodeState[] {
   const sources = { ...parts, ...view, now };
   return view.config.nodes.map(({ name }) => {
     const seen = name === parts.self ? ownNodeState(sources) : peerState(name, sources);
@@ -58,7 +63,7 @@ export function deriveNodeStates(
   });
 }
 
-function ownNodeState(sources: Sources): ObservedNode {
+function ownNodeState(sources: Sources): ObservedNodeState {
   const { self, lifecycle: { phase }, executor, leadership, safeguards, now } = sources;
   const standing = leadership.coordinator === null
     ? "joining"
@@ -89,7 +94,7 @@ function unfencingState(
   { unfencing }: FencingReport,
   wasFenced: boolean,
   { config }: Sources,
-): Pick<ObservedNode, "unfencing"> {
+): Pick<ObservedNodeState, "unfencing"> {
   if (unfencing === undefined && unfencingDevicesOf(config.fencing, name).length === 0) return {};
   const state = wasFenced ? "blocked" : unfencing?.state ?? "blocked";
   return state === "done" ? {} : { unfencing: state };
@@ -110,7 +115,7 @@ function attributesOf(
   };
 }
 
-function peerState(name: NodeName, sources: Sources): ObservedNode {
+function peerState(name: NodeName, sources: Sources): ObservedNodeState {
   const report = sources.reports.of(name);
   const outdated = report === null ? [] : sources.manualControl.outdatedIn(report);
   return {
@@ -131,8 +136,8 @@ function peerState(name: NodeName, sources: Sources): ObservedNode {
 }
 
 type SeenResources =
-  & Pick<ObservedNode, "name" | "standing" | "sameConfig" | "resources">
-  & Partial<Pick<ObservedNode, "unclean" | "fenceProblem" | "departure">>;
+  & Pick<ObservedNodeState, "name" | "standing" | "sameConfig" | "resources">
+  & Partial<Pick<ObservedNodeState, "unclean" | "fenceProblem" | "departure">>;
 
 function peerResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
@@ -228,9 +233,10 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * The state of a reachable peer (Current reports, in docs/internals/safety.md). A report is usable only while
- * nothing but this DC's orders can invalidate it. A member must therefore have written it while
- * following this DC in this epoch. For a node that follows no DC, only the latest report is usable.
+ * The state of a reachable peer (Current reports, in docs/internals/safety.md). A report is usable
+ * only while nothing but this DC's orders can invalidate it. A member must therefore have written
+ * it while following this DC in this epoch. For a node that follows no DC, only the latest report
+ * is usable.
  */
 function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
@@ -343,7 +349,7 @@ export function hasLeftCleanly(
 ): boolean {
   const peer = parts.membership.peer(name);
   if (peer.kind !== "silent" || !hasFinalReport(name, peer, parts)) return false;
-  const exempt = exemptionOf(parts.runtimeSettings.settings, name);
+  const exempt = leaseExemptionOf(parts.runtimeSettings.settings, name);
   return Object.entries(resourcesLeftRunningOn(name, parts)).every(([id, { state }]) =>
     state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
   );
@@ -376,7 +382,7 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
  */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
-  const exempt = isRefuted ? "all" : exemptionOf(sources.settings, name);
+  const exempt = isRefuted ? "all" : leaseExemptionOf(sources.settings, name);
   const except = exempt === "all"
     ? resourceInstancesOf(sources.config).map(([{ id }]) => id)
     : exempt;

@@ -3,29 +3,29 @@
  * next start.
  */
 import * as v from "valibot";
-import { SAVED_RESOURCES } from "../executor/mod.ts";
+import { SAVED_RESOURCES_SCHEMA } from "../executor/mod.ts";
 import {
   fenceAttemptSchema,
-  GENERATION,
+  GENERATION_SCHEMA,
   type Infer,
   MAX_SAVED_EPOCH,
   MAX_SAVED_STAMP,
   nameSchema,
-  NODE_ENTRY,
+  NODE_ENTRY_SCHEMA,
   type NodeName,
   recordByName,
   type ResourceId,
-  SAVED_STRICTNESS,
+  SAVED_FIELD_SCHEMAS,
   settingSchema,
   wholeNumberUpTo,
 } from "../../model/mod.ts";
-import { SAVED_REVISION } from "../reconfiguration/mod.ts";
+import { SAVED_REVISION_SCHEMA } from "../reconfiguration/mod.ts";
 
 const stamp = wholeNumberUpTo(MAX_SAVED_STAMP);
 
-export const SAVED_STATE = v.object({
+export const SAVED_STATE_SCHEMA = v.object({
   /** The fence device calls that this node has made. */
-  fencing: v.optional(v.array(fenceAttemptSchema(SAVED_STRICTNESS)), []),
+  fencing: v.optional(v.array(fenceAttemptSchema(SAVED_FIELD_SCHEMAS)), []),
   /** Digests of the fence devices with which this node was unfenced in the same boot. */
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
@@ -33,7 +33,7 @@ export const SAVED_STATE = v.object({
   /** The kernel's boot id. Instants from another boot are meaningless. */
   boot: v.string(),
   /** The generation that saved this state. */
-  generation: v.optional(GENERATION, 0),
+  generation: v.optional(GENERATION_SCHEMA, 0),
   /** The highest epoch counter seen. */
   epoch: wholeNumberUpTo(MAX_SAVED_EPOCH),
   settings: recordByName(settingSchema(v.string(), v.string(), stamp)),
@@ -42,7 +42,7 @@ export const SAVED_STATE = v.object({
    * that this node has executed.
    */
   cleaned: recordByName(stamp),
-  resources: SAVED_RESOURCES,
+  resources: SAVED_RESOURCES_SCHEMA,
   /**
    * The resources whose exemption from the lease the peers had not acknowledged (`LeaseExemption`).
    * Absent if an hb version without exemptions saved the state.
@@ -52,8 +52,8 @@ export const SAVED_STATE = v.object({
    * Each peer's last generation and how it ended (`NodeEntries`). Absent if an older hb saved the
    * state.
    */
-  nodes: v.optional(recordByName(NODE_ENTRY, nameSchema<NodeName>())),
+  nodes: v.optional(recordByName(NODE_ENTRY_SCHEMA, nameSchema<NodeName>())),
   /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
-  revision: v.optional(SAVED_REVISION),
+  revision: v.optional(SAVED_REVISION_SCHEMA),
 });
-export interface SavedState extends Infer<typeof SAVED_STATE> {}
+export interface SavedState extends Infer<typeof SAVED_STATE_SCHEMA> {}

@@ -3,17 +3,22 @@
  * highest ballot that it has received.
  */
 import { type Instant, MAX_REASON_LENGTH, type Settings, truncate } from "../../model/mod.ts";
-import { judgeTrials, planTrials, trialProblem, type TrialReport } from "./check_trials.ts";
+import {
+  checkTrialRejectionReason,
+  type CheckTrialReport,
+  evaluateCheckTrials,
+  planCheckTrials,
+} from "./check_trials.ts";
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
-  ACCEPTED,
+  ACCEPTED_REVISION_REGISTER,
   ballotName,
-  openContent,
-  PROPOSAL,
+  decryptRevisionContent,
+  PROPOSAL_REGISTER,
   type RevisionEntry,
   type TransactionVote,
-  undecidedEntry,
+  undecidedRevision,
   voteRegisterOf,
 } from "./records.ts";
 import { isSameStamp } from "./register.ts";
@@ -35,7 +40,7 @@ interface Checked {
   /** The id of the proposed revision (`RevisionEntry`) that this node has validated. */
   readonly id: string;
   readonly problem: string | null;
-  readonly trials?: TrialReport;
+  readonly trials?: CheckTrialReport;
 }
 
 export class Acceptor {
@@ -48,12 +53,16 @@ export class Acceptor {
     private readonly loaded: LoadedRevision,
     private readonly tasks: ConfigFileTaskRunner,
   ) {
-    this.#staged = PROPOSAL.read(replica.settings)?.entry?.id ?? loaded.saved.staged?.id ?? null;
+    this.#staged = PROPOSAL_REGISTER.read(replica.settings)?.entry?.id ?? loaded.saved.staged?.id ??
+      null;
   }
 
   settle(written: SettingsWriteResult | null, now: Instant): void {
     const { settings, parts: { self } } = this.replica;
-    const [proposal, ballot] = [PROPOSAL.read(settings), PROPOSAL.stamp(settings)];
+    const [proposal, ballot] = [
+      PROPOSAL_REGISTER.read(settings),
+      PROPOSAL_REGISTER.stamp(settings),
+    ];
     if (proposal === null || ballot === null) return this.#discard();
     const { entry } = proposal;
     const vote = (state: TransactionVote["state"], problem = "") => {
@@ -70,16 +79,20 @@ export class Acceptor {
       if (this.#checked?.id !== entry.id) return;
       if (this.#checked.problem !== null) return vote("rejected", this.#checked.problem);
     }
-    if (written === null || !isSameStamp(PROPOSAL.stamp(written.settings), ballot)) return;
+    if (written === null || !isSameStamp(PROPOSAL_REGISTER.stamp(written.settings), ballot)) return;
     if (written.problem !== null) return vote("rejected", written.problem);
-    vote(isSameStamp(ACCEPTED.stamp(written.settings), ballot) ? "accepted" : "prepared");
+    vote(
+      isSameStamp(ACCEPTED_REVISION_REGISTER.stamp(written.settings), ballot)
+        ? "accepted"
+        : "prepared",
+    );
   }
 
   #stage(entry: RevisionEntry, now: Instant): void {
     if (this.tasks.isBusy) return;
     const { id } = entry;
     const conclude = (problem: string | null): void => void (this.#checked = { id, problem });
-    const content = openContent(entry, this.replica.parts.change.keys);
+    const content = decryptRevisionContent(entry, this.replica.parts.change.keys);
     if (!content.ok) return conclude(content.problem);
     const { text, expects, forceChecks = false, fromDisk } = content.value;
     if (expects !== null && !expects.includes(this.loaded.saved.hash)) return conclude(OTHER_FILE);
@@ -88,14 +101,14 @@ export class Acceptor {
       this.loaded.saved = { ...this.loaded.saved, staged: { id, over: this.loaded.saved.hash } };
       return conclude(null);
     }
-    const planned = planTrials(text, this.replica.parts, now);
+    const planned = planCheckTrials(text, this.replica.parts, now);
     const task = { action: "stage", text, replaces: expects, trials: planned } as const;
     this.tasks.start(task, ({ problem, found, checks = [] }) => {
       conclude(problem);
       if (problem !== null || found === null) return;
       if (planned.length > 0) {
-        const trials = judgeTrials(planned, checks, forceChecks || expects === null);
-        this.#checked = { id, problem: trialProblem(trials), trials };
+        const trials = evaluateCheckTrials(planned, checks, forceChecks || expects === null);
+        this.#checked = { id, problem: checkTrialRejectionReason(trials), trials };
       }
       this.loaded.saved = { ...this.loaded.saved, staged: { id, over: found } };
     });
@@ -103,7 +116,7 @@ export class Acceptor {
 
   #discard(): void {
     if (this.#staged === null) return;
-    const needed = [this.loaded.missing, undecidedEntry(this.replica.settings)];
+    const needed = [this.loaded.missing, undecidedRevision(this.replica.settings)];
     if (needed.some((entry) => entry?.id === this.#staged)) return;
     this.tasks.start({ action: "discard" }, () => {
       this.#staged = null;

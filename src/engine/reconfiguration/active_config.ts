@@ -5,7 +5,7 @@ import {
   type ClusterConfig,
   mergeLinks,
   type Millis,
-  NO_MAJORITY,
+  NO_MAJORITY_QUORUM_CONFIG,
   type NodeName,
   type QuorumConfig,
   type ResourceId,
@@ -89,9 +89,9 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
       // Expect the longer keepalive interval of the old and new configuration, because some nodes
       // may still use it.
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
-      terms: [
+      quorumConfigs: [
         ...[config, ...joint && next !== null ? [next] : []].map(quorumConfigOf),
-        ...outdated ? [{ ...NO_MAJORITY, deadtime: config.deadtime }] : [],
+        ...outdated ? [{ ...NO_MAJORITY_QUORUM_CONFIG, deadtime: config.deadtime }] : [],
       ],
     },
   };

@@ -11,14 +11,19 @@ import {
 import { type ClusterConfig, type Instant, MAX_NAME_LENGTH, truncate } from "../../model/mod.ts";
 import type { RevisionInstaller } from "./installer.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
-import { draftEntry, type NewEntryContent } from "./new_entry.ts";
+import { buildRevisionProposal, type NewRevisionContent } from "./new_entry.ts";
 import {
   CONCURRENT_CHANGE_MESSAGE,
   NO_QUORUM_MESSAGE,
+  type PaxosRoundResult,
   type Proposer,
-  type RoundResult,
 } from "./proposer.ts";
-import { COMMITTED, publicDigest, type RevisionEntry, undecidedEntry } from "./records.ts";
+import {
+  COMMITTED_REVISION_REGISTER,
+  keyedDigestOfConfigText,
+  type RevisionEntry,
+  undecidedRevision,
+} from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
 export interface ConfigChangeRequest {
@@ -41,8 +46,8 @@ export interface ConfigChangeRequest {
   readonly dryRun?: boolean;
 }
 
-export interface ChangeOutcome extends Omit<RoundResult, "state"> {
-  readonly state: RoundResult["state"] | "pending";
+export interface ConfigChangeOutcome extends Omit<PaxosRoundResult, "state"> {
+  readonly state: PaxosRoundResult["state"] | "pending";
   /**
    * The proposed revision of cluster.toml, without its encrypted content. Null if it was never
    * proposed.
@@ -54,7 +59,7 @@ const OUTCOMES_KEPT = 32;
 
 export class ConfigChangeRequests {
   /** The outcomes by request id, oldest first. */
-  readonly outcomes = new Map<string, ChangeOutcome>();
+  readonly outcomes = new Map<string, ConfigChangeOutcome>();
 
   constructor(
     private readonly replica: TransactionReplica,
@@ -86,12 +91,18 @@ export class ConfigChangeRequests {
       return null;
     }
     const revision = this.#revisionOf(request, by, now);
-    const draft = draftEntry(this.replica, this.loaded, this.#contentOf(request), revision, now);
+    const draft = buildRevisionProposal(
+      this.replica,
+      this.loaded,
+      this.#contentOf(request),
+      revision,
+      now,
+    );
     if (draft === null) {
       return "the file is too large to distribute. Copy it to each host and reload hb";
     }
     const { sealed: _, ...entry } = draft.entry;
-    const onEnd = (result: RoundResult) => this.#record(id, { ...result, entry });
+    const onEnd = (result: PaxosRoundResult) => this.#record(id, { ...result, entry });
     this.#record(id, { state: "pending", why: "", votes: [], entry });
     this.proposer.begin({ ...draft, checkOnly, withoutQuorum, onEnd }, now);
     return null;
@@ -104,7 +115,7 @@ export class ConfigChangeRequests {
   settle(): void {
     for (const [id, outcome] of this.outcomes) {
       if (outcome.state !== "unknown") continue;
-      const head = COMMITTED.read(this.replica.settings);
+      const head = COMMITTED_REVISION_REGISTER.read(this.replica.settings);
       const line = [head, ...this.replica.contentOf(head)?.ancestors ?? []];
       if (line.some((entry) => entry?.id === outcome.entry?.id)) {
         this.outcomes.set(id, { ...outcome, state: "committed", why: "" });
@@ -112,7 +123,7 @@ export class ConfigChangeRequests {
     }
   }
 
-  #record(id: string, outcome: ChangeOutcome): void {
+  #record(id: string, outcome: ConfigChangeOutcome): void {
     this.outcomes.delete(id);
     this.outcomes.set(id, outcome);
     const ended = [...this.outcomes].filter(([, { state }]) => state !== "pending");
@@ -160,7 +171,7 @@ export class ConfigChangeRequests {
   #conflicts({ base, withoutQuorum }: ConfigChangeRequest): boolean {
     return base !== this.loaded.saved.hash || this.proposer.isBusy ||
       (this.installer.due !== null && this.installer.problem === null) ||
-      (!withoutQuorum && undecidedEntry(this.replica.settings) !== null);
+      (!withoutQuorum && undecidedRevision(this.replica.settings) !== null);
   }
 
   #revisionOf({ text, what, login }: ConfigChangeRequest, by: string | null, now: Instant) {
@@ -169,7 +180,7 @@ export class ConfigChangeRequests {
     const who = [login, by].filter((name) => name !== null).join(" as ");
     return {
       number: this.loaded.nextNumber,
-      digest: publicDigest(text, change.keys),
+      digest: keyedDigestOfConfigText(text, change.keys),
       parent: parent.digest,
       who: who === "" ? null : truncate(who, MAX_NAME_LENGTH),
       node: self,
@@ -180,7 +191,7 @@ export class ConfigChangeRequests {
 
   #contentOf(
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
-  ): NewEntryContent {
+  ): NewRevisionContent {
     const hash = hashOfText(text);
     // `expects` lists the hashes of the files that a node may replace. If this node has already
     // loaded the new text, its earlier files are allowed too, so that the other nodes catch up.

@@ -8,22 +8,27 @@
  */
 import * as v from "valibot";
 import { baseResourceId, type Executor } from "../executor/mod.ts";
-import { type ChangedCheck, changedChecks, parseConfig, virtualIpsOf } from "../../config/mod.ts";
 import {
-  checkName,
+  type ChangedHealthCheck,
+  changedHealthChecks,
+  parseConfig,
+  virtualIpsOf,
+} from "../../config/mod.ts";
+import {
   type CheckResult,
+  healthCheckName,
   type Infer,
   type Instant,
   nameSchema,
   type ResourceId,
   type ResourceReport,
   truncate,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import type { ConfigChange } from "./config_change.ts";
 import type { CheckTrial } from "./config_io.ts";
 
-const TRIAL_RESULT = v.object({
+const CHECK_TRIAL_RESULT_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   name: v.string(),
   verdict: v.picklist(["passed", "failed", "unknown"]),
@@ -36,28 +41,31 @@ const TRIAL_RESULT = v.object({
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
   ),
 });
-export interface TrialResult extends Infer<typeof TRIAL_RESULT> {}
+export interface CheckTrialResult extends Infer<typeof CHECK_TRIAL_RESULT_SCHEMA> {}
 
 /**
  * The results of one node's trial runs of changed health checks, the worst first. The list is
  * truncated, because a change to a template can affect thousands of checks.
  */
-export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE_NUMBER });
-export interface TrialReport extends Infer<typeof TRIAL_REPORT> {}
+export const CHECK_TRIAL_REPORT_SCHEMA = v.object({
+  results: v.array(CHECK_TRIAL_RESULT_SCHEMA),
+  omitted: WHOLE_NUMBER_SCHEMA,
+});
+export interface CheckTrialReport extends Infer<typeof CHECK_TRIAL_REPORT_SCHEMA> {}
 
 const MAX_RESULTS = 8;
 const MAX_TEXT = 200;
 
-export const isTrialRejected = ({ verdict, excuse }: TrialResult): boolean =>
+export const isCheckTrialRejected = ({ verdict, excuse }: CheckTrialResult): boolean =>
   verdict !== "passed" && excuse === null;
 
-export interface TrialDependencies {
+export interface CheckTrialDependencies {
   readonly change: ConfigChange;
   readonly executor: Executor;
-  readonly wishes: { readonly unmanaged: { here(id: ResourceId): boolean } };
+  readonly runtimeSettings: { readonly unmanaged: { here(id: ResourceId): boolean } };
 }
 
-interface PlannedTrial extends CheckTrial, ChangedCheck {
+interface PlannedTrial extends CheckTrial, ChangedHealthCheck {
   /** The state of the resource's current check. Null if it has none. */
   readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
   readonly isUnmanaged: boolean;
@@ -67,9 +75,9 @@ interface PlannedTrial extends CheckTrial, ChangedCheck {
  * Returns the new or changed health checks in the proposed cluster.toml `text` that this node can
  * try: those whose resource runs here in the check's role.
  */
-export function planTrials(
+export function planCheckTrials(
   text: string,
-  { change, executor, wishes }: TrialDependencies,
+  { change, executor, runtimeSettings }: CheckTrialDependencies,
   now: Instant,
 ): readonly PlannedTrial[] {
   const running = Object.entries(executor.changesSince(0, now).resources)
@@ -78,13 +86,18 @@ export function planTrials(
   if (config === null) return [];
   const instances = Map.groupBy(running, ([id]) => baseResourceId(id as ResourceId));
   const virtualIps = virtualIpsOf(config);
-  return changedChecks(change.active.config, config).flatMap((changed) => {
+  return changedHealthChecks(change.active.config, config).flatMap((changed) => {
     const { resource, check: { role } } = changed;
     const report = instances.get(resource)?.map(([, report]) => report)
       .find(({ promoted }) => role === undefined || promoted === (role === "promoted"));
     if (report === undefined) return [];
     const current = stateOfActiveCheck(report);
-    return [{ ...changed, virtualIps, current, isUnmanaged: wishes.unmanaged.here(resource) }];
+    return [{
+      ...changed,
+      virtualIps,
+      current,
+      isUnmanaged: runtimeSettings.unmanaged.here(resource),
+    }];
   });
 }
 
@@ -110,16 +123,16 @@ const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
  * this node's report.
  * @param results in the order of `trials`.
  */
-export function judgeTrials(
+export function evaluateCheckTrials(
   trials: readonly PlannedTrial[],
   results: readonly CheckResult[],
   isForced: boolean,
-): TrialReport {
-  const judged = trials.map((trial, index): TrialResult => {
+): CheckTrialReport {
+  const judged = trials.map((trial, index): CheckTrialResult => {
     const result = results[index] ?? NOT_RUN;
     return {
       resource: trial.resource,
-      name: truncate(checkName(trial.check), MAX_TEXT),
+      name: truncate(healthCheckName(trial.check), MAX_TEXT),
       verdict: result.verdict,
       detail: truncate(result.detail, MAX_TEXT),
       excuse: result.verdict === "passed"
@@ -127,8 +140,8 @@ export function judgeTrials(
         : excuseFor(trial, result) ?? (isForced ? "forced" : null),
     };
   });
-  const rank = (one: TrialResult): number =>
-    isTrialRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
+  const rank = (one: CheckTrialResult): number =>
+    isCheckTrialRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
   return {
     results: judged.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_RESULTS),
     omitted: Math.max(0, judged.length - MAX_RESULTS),
@@ -140,7 +153,7 @@ const NOT_RUN: CheckResult = { verdict: "unknown", cause: "cancelled", detail: "
 function excuseFor(
   { altersService, isUnmanaged, current }: PlannedTrial,
   { verdict, cause }: CheckResult,
-): TrialResult["excuse"] {
+): CheckTrialResult["excuse"] {
   if (cause === "exhausted" || cause === "cancelled") return "inconclusive";
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
@@ -151,7 +164,7 @@ function excuseFor(
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }
 
-export const describeTrial = ({ resource, name, verdict, detail }: TrialResult): string =>
+export const describeCheckTrial = ({ resource, name, verdict, detail }: CheckTrialResult): string =>
   `the new health check of ${resource} (${name}) ` +
   `${verdict === "unknown" ? "has no result" : verdict}: ${detail}`;
 
@@ -159,10 +172,12 @@ export const describeTrial = ({ resource, name, verdict, detail }: TrialResult):
  * Returns the reason for rejecting the configuration if a new health check has failed its trial
  * run, or null.
  */
-export function trialProblem({ results }: TrialReport): string | null {
-  const [first, ...others] = results.filter(isTrialRejected);
+export function checkTrialRejectionReason({ results }: CheckTrialReport): string | null {
+  const [first, ...others] = results.filter(isCheckTrialRejected);
   if (first === undefined) return null;
   const more = others.map(({ resource }) => resource).join(", ");
-  return `${describeTrial(first)}${more && ` (also rejected: ${more})`}. Correct the check, or ` +
+  return `${describeCheckTrial(first)}${
+    more && ` (also rejected: ${more})`
+  }. Correct the check, or ` +
     "add --force";
 }

@@ -25,7 +25,7 @@ import {
 import type { AdvertisedKeys } from "./key_rotation.ts";
 
 /** A condition that blocks the activation of the next configuration. */
-export interface ChangeObstacle {
+export interface ConfigChangeBlocker {
   /** The node that blocks the configuration change. Null if the cause is not a single node. */
   readonly node: NodeName | null;
   readonly why: string;
@@ -38,7 +38,7 @@ export interface ConfigChangeContext {
 
 interface Agreement extends ConfigChangeContext {
   readonly self: NodeName;
-  readonly inForce: ClusterConfig;
+  readonly active: ClusterConfig;
   readonly next: ClusterConfig;
   /**
    * Whether a peer that advertises this quorum configuration is ready for the next stage of the
@@ -51,14 +51,17 @@ interface Agreement extends ConfigChangeContext {
  * Returns the conditions that block the activation of the pending configuration. Only the DC knows
  * them all; other nodes report only a missing DC.
  */
-export function changeObstaclesOf(agreement: Agreement, now: Instant): readonly ChangeObstacle[] {
+export function configChangeBlockersOf(
+  agreement: Agreement,
+  now: Instant,
+): readonly ConfigChangeBlocker[] {
   const { membership, leadership } = agreement;
   if (leadership.coordinating === null) {
     const isAlone = leadership.coordinator === null;
     return isAlone ? [{ node: null, why: "this partition has no DC" }] : [];
   }
   const { self } = agreement;
-  const awaited = [self, ...membership.names].flatMap((node): readonly ChangeObstacle[] => {
+  const awaited = [self, ...membership.names].flatMap((node): readonly ConfigChangeBlocker[] => {
     const why = (node === self ? null : obstacleOf(node, agreement)) ??
       obstacleToWitness(node, agreement);
     return why === null ? [] : [{ node, why }];
@@ -83,7 +86,7 @@ export function changeObstaclesOf(agreement: Agreement, now: Instant): readonly 
  */
 function obstacleOf(
   name: NodeName,
-  { inForce, next, membership, leadership, agrees }: Agreement,
+  { active, next, membership, leadership, agrees }: Agreement,
 ): string | null {
   const stays = next.nodes.some((node) => node.name === name);
   const peer = membership.peer(name);
@@ -94,7 +97,7 @@ function obstacleOf(
       ? null
       : "the node has not loaded the new configuration. Run there: systemctl reload hb";
   }
-  if (peer.kind === "unseen" && !inForce.nodes.some((node) => node.name === name)) return null;
+  if (peer.kind === "unseen" && !active.nodes.some((node) => node.name === name)) return null;
   if (!leadership.isAbsent(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
   const standing = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
@@ -111,9 +114,9 @@ function obstacleOf(
  */
 function obstacleToWitness(
   name: NodeName,
-  { inForce, next, leadership: { coordinating } }: Agreement,
+  { active, next, leadership: { coordinating } }: Agreement,
 ): string | null {
-  const before = inForce.nodes.find((node) => node.name === name);
+  const before = active.nodes.find((node) => node.name === name);
   if (before === undefined || before.witness || !isWitness(next, name)) return null;
   const resources = coordinating?.last?.input.nodes.find((node) => node.name === name)?.resources;
   const isIdle = resources && Object.values(resources).every(({ state }) => state === "stopped");
@@ -126,18 +129,18 @@ function obstacleToWitness(
  * Returns how long to wait after all nodes have loaded the next configuration. Before shorter
  * timeouts apply, every node must already have sent heartbeats at the new rate.
  */
-export const delayBeforeShorterTimeouts = (inForce: ClusterConfig, next: ClusterConfig): Millis =>
-  next.deadtime < inForce.deadtime || next.keepalive < inForce.keepalive ? next.deadtime : 0;
+export const delayBeforeShorterTimeouts = (active: ClusterConfig, next: ClusterConfig): Millis =>
+  next.deadtime < active.deadtime || next.keepalive < active.keepalive ? next.deadtime : 0;
 
 /** Whether the reachable nodes form a majority under the next configuration. */
-function hasMajority({ self, inForce, next, membership }: Agreement, now: Instant): boolean {
+function hasMajority({ self, active, next, membership }: Agreement, now: Instant): boolean {
   const online = next.nodes.filter(({ name }) =>
     name === self ||
-    (inForce.nodes.some((node) => node.name === name)
+    (active.nodes.some((node) => node.name === name)
       ? membership.peer(name).kind === "alive"
       : grantsLeases(name, membership))
   );
-  const arbiterVotes = isSameArbiter(next.arbiter, inForce.arbiter) && membership.hasArbiter(now)
+  const arbiterVotes = isSameArbiter(next.arbiter, active.arbiter) && membership.hasArbiter(now)
     ? 1
     : 0;
   const here = online.reduce((sum, { votes }) => sum + votes, arbiterVotes);
@@ -164,16 +167,16 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
  * majority under the active configuration, while the reachable nodes form one under the new
  * configuration without that arbiter.
  */
-function isSplitBrainPossible({ self, inForce, next, membership }: Agreement): boolean {
+function isSplitBrainPossible({ self, active, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";
   const votesIn = (nodes: readonly NodeConfig[]) =>
     nodes.reduce((sum, { votes }) => sum + votes, 0);
-  const gone = votesIn(inForce.nodes.filter(isGone));
-  const arbiterVotes = inForce.arbiter === null ? 0 : 1;
-  if (gone === 0 || arbiterVotes === 0 || (gone + arbiterVotes) * 2 <= totalVotesOf(inForce)) {
+  const gone = votesIn(active.nodes.filter(isGone));
+  const arbiterVotes = active.arbiter === null ? 0 : 1;
+  if (gone === 0 || arbiterVotes === 0 || (gone + arbiterVotes) * 2 <= totalVotesOf(active)) {
     return false;
   }
-  const isOther = next.arbiter !== null && !isSameArbiter(next.arbiter, inForce.arbiter);
+  const isOther = next.arbiter !== null && !isSameArbiter(next.arbiter, active.arbiter);
   const others = votesIn(next.nodes.filter((node) => !isGone(node))) + (isOther ? 1 : 0);
   return hasQuorum({ here: others, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
 }

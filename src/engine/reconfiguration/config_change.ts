@@ -49,8 +49,8 @@ import { type ActiveConfig, deriveActiveConfig } from "./active_config.ts";
 import {
   advertisedKeys,
   advertisedQuorumConfigs,
-  type ChangeObstacle,
-  changeObstaclesOf,
+  type ConfigChangeBlocker,
+  configChangeBlockersOf,
   type ConfigChangeContext,
   type ConfigMatch,
   delayBeforeShorterTimeouts,
@@ -74,7 +74,7 @@ export interface ConfigChangeStatus {
      * The conditions that block the configuration change. Only the DC knows them all; other nodes
      * report only a missing DC.
      */
-    readonly awaited: readonly ChangeObstacle[];
+    readonly awaited: readonly ConfigChangeBlocker[];
   } | null;
   /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
   readonly keyless: readonly NodeName[];
@@ -135,7 +135,7 @@ export class ConfigChange {
    * have.
    */
   #agreedAt: Instant | null = null;
-  #obstacles: readonly ChangeObstacle[] = [];
+  #obstacles: readonly ConfigChangeBlocker[] = [];
   /**
    * The sequence number of the last request to save the configuration state (the `config` effect).
    */
@@ -314,10 +314,10 @@ export class ConfigChange {
     const joint = advertised.filter(({ inForce, joint }) => joint && this.#isActive(inForce));
     if (!this.#isJoint && joint.some(({ next }) => this.#isFormer(next))) this.#returnToFormer();
     if (this.#next === null || this.#retryAt !== null) return [];
-    this.#obstacles = changeObstaclesOf({
+    this.#obstacles = configChangeBlockersOf({
       ...view,
       self: this.#self,
-      inForce: this.#loaded.config,
+      active: this.#loaded.config,
       next: this.#next.config,
       agrees: (terms) => this.#agrees(terms),
     }, now);
@@ -465,7 +465,7 @@ export class ConfigChange {
       kind: "config",
       serial: this.#serial,
       working: this.#active.config,
-      inForce: this.#loaded.config,
+      active: this.#loaded.config,
       number: this.#number,
       next: this.#isJoint ? this.#next?.config ?? null : null,
     });

@@ -68,7 +68,7 @@ export type ConfigEffect =
     readonly kind: "config";
     readonly serial: number;
     readonly working: ClusterConfig;
-    readonly inForce: ClusterConfig;
+    readonly active: ClusterConfig;
     readonly number: number;
     readonly next: ClusterConfig | null;
   }

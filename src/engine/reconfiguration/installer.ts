@@ -7,10 +7,10 @@ import { type Instant, later, MAX_REASON_LENGTH, type Millis, truncate } from ".
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import {
-  COMMITTED,
-  type EntryContent,
+  COMMITTED_REVISION_REGISTER,
+  decryptRevisionContent,
   installRegisterOf,
-  openContent,
+  type RevisionContent,
   type RevisionEntry,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
@@ -67,7 +67,7 @@ export class RevisionInstaller {
     this.#report(now);
     const entry = this.due;
     if (entry === null || (this.#failure?.id === entry.id && now < this.#failure.retryAt)) return;
-    const content = openContent(entry, this.replica.parts.change.keys);
+    const content = decryptRevisionContent(entry, this.replica.parts.change.keys);
     if (content.ok) this.#install(entry, content.value);
     else this.#fail(entry, content.problem, now);
   }
@@ -97,7 +97,10 @@ export class RevisionInstaller {
       !nodesThat("installed").some((node) => node !== self && leadership.isReachable(node));
   }
 
-  #install(entry: RevisionEntry, { text, ancestors, completeFrom, reloaded }: EntryContent): void {
+  #install(
+    entry: RevisionEntry,
+    { text, ancestors, completeFrom, reloaded }: RevisionContent,
+  ): void {
     const { passed, staged } = this.loaded.saved;
     const known = [hashOfText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
     const agreed = staged?.id === entry.id ? [staged.over] : [];
@@ -125,7 +128,7 @@ export class RevisionInstaller {
 
   #report(now: Instant): void {
     const { replica, problem, loaded: { saved: { hash, passed } } } = this;
-    const head = COMMITTED.read(replica.settings);
+    const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
     if (head === null) return;
     const { id, revision: { number } } = head;
     const register = installRegisterOf(replica.parts.self);

@@ -7,48 +7,48 @@ import { hashOfText } from "../../config/mod.ts";
 import {
   type Infer,
   type Instant,
-  NAME,
-  REVISION,
+  NAME_SCHEMA,
   type Revision,
-  WHOLE_NUMBER,
+  REVISION_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import {
-  COMMITTED,
+  COMMITTED_REVISION_REGISTER,
   installRegisterOf,
-  publicDigest,
-  REVISION_ANCESTOR,
+  keyedDigestOfConfigText,
+  REVISION_ANCESTOR_SCHEMA,
   type RevisionEntry,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-export const SAVED_REVISION = v.object({
-  revision: REVISION,
-  hash: NAME,
+export const SAVED_REVISION_SCHEMA = v.object({
+  revision: REVISION_SCHEMA,
+  hash: NAME_SCHEMA,
   /**
    * The hashes of the cluster.toml files that this node loaded before the current, uncommitted one,
    * oldest first.
    */
-  earlier: v.array(NAME),
+  earlier: v.array(NAME_SCHEMA),
   /** The last committed revision that this node has loaded. */
-  passed: v.nullable(REVISION_ANCESTOR),
+  passed: v.nullable(REVISION_ANCESTOR_SCHEMA),
   /**
    * The id of the proposed revision that this node has validated, and the hash of its cluster.toml
    * at that time.
    */
-  staged: v.nullable(v.object({ id: NAME, over: NAME })),
+  staged: v.nullable(v.object({ id: NAME_SCHEMA, over: NAME_SCHEMA })),
   /**
    * A revision that was overwritten because another partition committed a conflicting one, and the
    * suffix of its backup file. The next revision resets this to null.
    */
-  discarded: v.nullable(v.object({ number: WHOLE_NUMBER, backup: NAME })),
+  discarded: v.nullable(v.object({ number: WHOLE_NUMBER_SCHEMA, backup: NAME_SCHEMA })),
 });
-export interface SavedRevision extends Infer<typeof SAVED_REVISION> {}
+export interface SavedRevision extends Infer<typeof SAVED_REVISION_SCHEMA> {}
 
 /**
  * How many earlier versions of cluster.toml (committed revisions and reloaded files each) are
  * remembered, in order to recognize the outdated file of a returning node.
  */
-export const ANCESTORS_KEPT = 32;
+export const MAX_REMEMBERED_REVISIONS = 32;
 
 export class LoadedRevision {
   saved: SavedRevision;
@@ -72,7 +72,7 @@ export class LoadedRevision {
 
   /** The latest committed revision if this node has never loaded it; otherwise null. */
   get missing(): RevisionEntry | null {
-    const head = COMMITTED.read(this.replica.settings);
+    const head = COMMITTED_REVISION_REGISTER.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
   }
 
@@ -90,7 +90,7 @@ export class LoadedRevision {
    */
   get nextNumber(): number {
     const { settings, loadedRecords } = this.replica;
-    const known = [this.saved, COMMITTED.read(settings), ...loadedRecords];
+    const known = [this.saved, COMMITTED_REVISION_REGISTER.read(settings), ...loadedRecords];
     return 1 + Math.max(...known.map((record) => record?.revision.number ?? 0));
   }
 
@@ -132,7 +132,7 @@ export class LoadedRevision {
     const shared = this.replica.loadedRecords.find(({ digest, revision }) =>
       digest === own.digest && revision.number > before.revision.number
     );
-    const earlier = [...before.earlier, before.hash].slice(-ANCESTORS_KEPT);
+    const earlier = [...before.earlier, before.hash].slice(-MAX_REMEMBERED_REVISIONS);
     this.#activate({ revision: shared?.revision ?? own, hash, earlier, discarded: null });
   }
 
@@ -149,7 +149,10 @@ export class LoadedRevision {
    */
   #initial(now: Instant): SavedRevision {
     const { settings, parts: { self } } = this.replica;
-    const [head, own] = [COMMITTED.read(settings), installRegisterOf(self).read(settings)];
+    const [head, own] = [
+      COMMITTED_REVISION_REGISTER.read(settings),
+      installRegisterOf(self).read(settings),
+    ];
     const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
     const passed = this.ancestorOf(installed);
     const revision = installed?.revision ?? this.#describe(1, null, "first start", now);
@@ -159,7 +162,7 @@ export class LoadedRevision {
 
   #describe(number: number, parent: string | null, what: string, now: Instant): Revision {
     const { self: node, change, wall } = this.replica.parts;
-    const digest = publicDigest(this.text, change.keys);
+    const digest = keyedDigestOfConfigText(this.text, change.keys);
     return { number, digest, parent, who: null, node, when: Math.round(wall.at(now)), what };
   }
 

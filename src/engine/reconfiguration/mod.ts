@@ -6,7 +6,7 @@
  * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
 export { type ActiveConfig, type ClusterView } from "./active_config.ts";
-export { describeTrial, isTrialRejected, type TrialResult } from "./check_trials.ts";
+export { type CheckTrialResult, describeCheckTrial, isCheckTrialRejected } from "./check_trials.ts";
 export { ConfigMismatches } from "./config_agreement.ts";
 export { ConfigChange, type ConfigChangeStatus } from "./config_change.ts";
 export {
@@ -17,14 +17,14 @@ export {
   type ConfigInput,
 } from "./config_io.ts";
 export { type ConfigChangeRequest } from "./change_requests.ts";
-export { SAVED_REVISION } from "./loaded_revision.ts";
+export { SAVED_REVISION_SCHEMA } from "./loaded_revision.ts";
 export { resumeConfig, type ResumedConfig, type SavedConfigState } from "./resume.ts";
 export {
   type ConfigFileRequest,
+  ConfigTransactions,
   isConfigFileRequest,
-  type NodeTrials,
+  type NodeCheckTrials,
   type RevisionsView,
-  Transactions,
 } from "./transactions.ts";
-export { describeTwoNodePeer } from "./two_node_peer.ts";
+export { outdatedTwoNodePeerWarning } from "./two_node_peer.ts";
 export { type DistributedFileView } from "./two_step_requests.ts";

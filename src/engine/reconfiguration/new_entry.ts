@@ -6,56 +6,60 @@ import {
   type Revision,
   type SettingStamp,
 } from "../../model/mod.ts";
-import { ANCESTORS_KEPT, type LoadedRevision } from "./loaded_revision.ts";
+import { type LoadedRevision, MAX_REMEMBERED_REVISIONS } from "./loaded_revision.ts";
 import {
   ballotName,
-  COMMITTED,
-  committedId,
-  type EntryContent,
-  PROPOSAL,
+  COMMITTED_REVISION_REGISTER,
+  committedRevisionId,
+  encryptRevisionContent,
+  PROPOSAL_REGISTER,
+  type RevisionContent,
   type RevisionEntry,
-  sealContent,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-type Ancestry = Pick<EntryContent, "ancestors" | "completeFrom" | "reloaded">;
-export type NewEntryContent = Omit<EntryContent, keyof Ancestry>;
+type Ancestry = Pick<RevisionContent, "ancestors" | "completeFrom" | "reloaded">;
+export type NewRevisionContent = Omit<RevisionContent, keyof Ancestry>;
 
 /**
  * Builds a revision to propose and its Paxos ballot. Returns null if the revision would exceed the
  * size limit of the replicated runtime settings.
  */
-export function draftEntry(
+export function buildRevisionProposal(
   replica: TransactionReplica,
   loaded: LoadedRevision,
-  content: NewEntryContent,
+  content: NewRevisionContent,
   revision: Revision,
   now: Instant,
 ): { readonly ballot: SettingStamp; readonly entry: RevisionEntry } | null {
   const { settings, parts: { change } } = replica;
-  const sealed = sealContent({ ...content, ...ancestryOf(replica, loaded) }, change.keys);
+  const sealed = encryptRevisionContent(
+    { ...content, ...ancestryOf(replica, loaded) },
+    change.keys,
+  );
   // The replicated settings will hold the encrypted revision twice: as the proposal and as the
   // accepted value.
   if (jsonBytes(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
-  const ballot = replica.nextStamp(PROPOSAL, now);
+  const ballot = replica.nextStamp(PROPOSAL_REGISTER, now);
   return {
     ballot,
-    entry: { id: ballotName(ballot), after: committedId(settings), revision, sealed },
+    entry: { id: ballotName(ballot), after: committedRevisionId(settings), revision, sealed },
   };
 }
 
 /** Lists the earlier versions of cluster.toml that a new revision may overwrite on other nodes. */
 function ancestryOf(replica: TransactionReplica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
-  const head = COMMITTED.read(replica.settings);
+  const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
   const before = replica.contentOf(head);
   const parent = head?.id === passed?.id ? passed : loaded.ancestorOf(head);
   const ancestors = [...before?.ancestors ?? [], ...parent === null ? [] : [parent]];
   const uncommitted = [...earlier, hash].filter((one) => one !== parent?.hash);
   return {
-    ancestors: ancestors.slice(-ANCESTORS_KEPT),
-    completeFrom: ancestors.at(-ANCESTORS_KEPT)?.number ?? before?.completeFrom ?? parent?.number ??
+    ancestors: ancestors.slice(-MAX_REMEMBERED_REVISIONS),
+    completeFrom: ancestors.at(-MAX_REMEMBERED_REVISIONS)?.number ?? before?.completeFrom ??
+      parent?.number ??
       0,
-    reloaded: [...before?.reloaded ?? [], ...uncommitted].slice(-ANCESTORS_KEPT),
+    reloaded: [...before?.reloaded ?? [], ...uncommitted].slice(-MAX_REMEMBERED_REVISIONS),
   };
 }

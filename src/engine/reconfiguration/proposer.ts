@@ -7,7 +7,7 @@
  * A round that ends before the revision is accepted has no effect. If it ends later, the outcome is
  * unknown until a revision is committed.
  */
-import { isQuorum } from "../coordinator/mod.ts";
+import { isAcknowledgementQuorum } from "../coordinator/mod.ts";
 import {
   type Instant,
   later,
@@ -16,15 +16,15 @@ import {
   type SettingStamp,
 } from "../../model/mod.ts";
 import {
-  ACCEPTED,
+  ACCEPTED_REVISION_REGISTER,
   ballotName,
-  COMMITTED,
-  committedId,
-  PROPOSAL,
+  COMMITTED_REVISION_REGISTER,
+  committedRevisionId,
+  makeSettingStamp,
+  PROPOSAL_REGISTER,
   type RevisionEntry,
-  stampOf,
   type TransactionVote,
-  undecidedEntry,
+  undecidedRevision,
   voteRegisterOf,
 } from "./records.ts";
 import { isSameStamp } from "./register.ts";
@@ -43,7 +43,7 @@ export const CONCURRENT_CHANGE_MESSAGE = "another configuration change was made 
 
 export type NodeVote = TransactionVote & { readonly node: NodeName };
 
-export interface RoundResult {
+export interface PaxosRoundResult {
   /**
    * "unknown" means that the round was aborted after the revision was accepted, so a later round
    * may still commit it. "validated" is the success of a `checkOnly` round.
@@ -53,7 +53,7 @@ export interface RoundResult {
   readonly votes: readonly NodeVote[];
 }
 
-export interface TransactionRound {
+export interface PaxosRound {
   readonly ballot: SettingStamp;
   /**
    * The proposed revision. Null if this round only completes a revision that an earlier round
@@ -66,10 +66,10 @@ export interface TransactionRound {
    */
   readonly checkOnly?: boolean;
   readonly withoutQuorum?: boolean;
-  readonly onEnd?: (result: RoundResult) => void;
+  readonly onEnd?: (result: PaxosRoundResult) => void;
 }
 
-interface RunningRound extends TransactionRound {
+interface RunningRound extends PaxosRound {
   readonly until: Instant;
   accepted: RevisionEntry | null;
 }
@@ -81,23 +81,25 @@ export class Proposer {
 
   /** Whether this node or an online peer is running a Paxos round. */
   get isBusy(): boolean {
-    const proposal = PROPOSAL.read(this.replica.settings);
+    const proposal = PROPOSAL_REGISTER.read(this.replica.settings);
     return this.#round !== null ||
       (proposal !== null && this.replica.onlinePeers.includes(proposal.node));
   }
 
-  begin(round: TransactionRound, now: Instant): void {
+  begin(round: PaxosRound, now: Instant): void {
     const { settings, parts: { self, membership } } = this.replica;
     const until = later(now, ROUND_LIMIT + membership.deadtime);
     this.#round = { ...round, until, accepted: null };
-    this.replica.update(PROPOSAL.write(settings, { node: self, entry: round.entry }, round.ballot));
+    this.replica.update(
+      PROPOSAL_REGISTER.write(settings, { node: self, entry: round.entry }, round.ballot),
+    );
   }
 
   settle(now: Instant): void {
     const round = this.#round;
     if (round === null) return this.#recover(now);
     const { settings, parts: { leadership } } = this.replica;
-    if (!isSameStamp(PROPOSAL.stamp(settings), round.ballot)) {
+    if (!isSameStamp(PROPOSAL_REGISTER.stamp(settings), round.ballot)) {
       return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.accepted === null) this.#prepare(round, now);
@@ -113,9 +115,12 @@ export class Proposer {
 
   #prepare(round: RunningRound, now: Instant): void {
     const { settings } = this.replica;
-    const undecided = round.withoutQuorum ? null : undecidedEntry(settings);
+    const undecided = round.withoutQuorum ? null : undecidedRevision(settings);
     const entry = round.entry ?? undecided;
-    if (entry === null || entry.after !== committedId(settings) || (undecided ?? entry) !== entry) {
+    if (
+      entry === null || entry.after !== committedRevisionId(settings) ||
+      (undecided ?? entry) !== entry
+    ) {
       return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.entry !== null) {
@@ -127,13 +132,19 @@ export class Proposer {
     if (!this.#hasQuorum(round, "prepared", now)) return;
     if (round.checkOnly) return this.#end(round, "validated", "");
     round.accepted = entry;
-    this.replica.update(ACCEPTED.write(settings, entry, round.ballot));
+    this.replica.update(ACCEPTED_REVISION_REGISTER.write(settings, entry, round.ballot));
   }
 
   #commit(round: RunningRound, entry: RevisionEntry, now: Instant): void {
     if (!this.#hasQuorum(round, "accepted", now)) return;
-    const settings = ACCEPTED.clear(this.replica.settings, round.ballot);
-    this.replica.update(COMMITTED.write(settings, entry, stampOf(entry.revision.number, entry.id)));
+    const settings = ACCEPTED_REVISION_REGISTER.clear(this.replica.settings, round.ballot);
+    this.replica.update(
+      COMMITTED_REVISION_REGISTER.write(
+        settings,
+        entry,
+        makeSettingStamp(entry.revision.number, entry.id),
+      ),
+    );
     this.#end(round, "committed", "");
   }
 
@@ -141,10 +152,10 @@ export class Proposer {
     this.#end(round, round.accepted === null ? state : "unknown", why);
   }
 
-  #end(round: TransactionRound, state: RoundResult["state"], why: string): void {
+  #end(round: PaxosRound, state: PaxosRoundResult["state"], why: string): void {
     this.#round = null;
     round.onEnd?.({ state, why, votes: this.#votes(round) });
-    this.replica.update(PROPOSAL.clear(this.replica.settings, round.ballot));
+    this.replica.update(PROPOSAL_REGISTER.clear(this.replica.settings, round.ballot));
   }
 
   /**
@@ -156,15 +167,18 @@ export class Proposer {
     const { settings, parts: { self, leadership } } = replica;
     if (this.isBusy) return;
     const leads = leadership.coordinating !== null && leadership.quorum.held;
-    const [proposal, ballot] = [PROPOSAL.read(settings), PROPOSAL.stamp(settings)];
-    if (leads && undecidedEntry(settings) !== null) {
-      this.begin({ ballot: replica.nextStamp(PROPOSAL, now), entry: null }, now);
+    const [proposal, ballot] = [
+      PROPOSAL_REGISTER.read(settings),
+      PROPOSAL_REGISTER.stamp(settings),
+    ];
+    if (leads && undecidedRevision(settings) !== null) {
+      this.begin({ ballot: replica.nextStamp(PROPOSAL_REGISTER, now), entry: null }, now);
     } else if (proposal !== null && ballot !== null && (leads || proposal.node === self)) {
-      replica.update(PROPOSAL.clear(settings, ballot));
+      replica.update(PROPOSAL_REGISTER.clear(settings, ballot));
     }
   }
 
-  #votes({ ballot }: TransactionRound): readonly NodeVote[] {
+  #votes({ ballot }: PaxosRound): readonly NodeVote[] {
     const { settings, parts: { self, membership } } = this.replica;
     return [self, ...membership.names].flatMap((node) => {
       const vote = voteRegisterOf(node).read(settings);
@@ -172,18 +186,18 @@ export class Proposer {
     });
   }
 
-  #unanswered(round: TransactionRound): readonly NodeName[] {
+  #unanswered(round: PaxosRound): readonly NodeName[] {
     const voters = this.#votes(round).map(({ node }) => node);
     const { onlinePeers, parts: { self } } = this.replica;
     return [self, ...onlinePeers].filter((node) => !voters.includes(node));
   }
 
-  #hasQuorum(round: TransactionRound, wanted: TransactionVote["state"], now: Instant): boolean {
+  #hasQuorum(round: PaxosRound, wanted: TransactionVote["state"], now: Instant): boolean {
     const { onlinePeers, parts } = this.replica;
     const voters = this.#votes(round).flatMap(({ node, state }) => state === wanted ? node : []);
     if (!voters.includes(parts.self)) return false;
     return round.withoutQuorum
       ? onlinePeers.every((node) => voters.includes(node))
-      : parts.leadership.quorum.held && isQuorum(voters, parts, now);
+      : parts.leadership.quorum.held && isAcknowledgementQuorum(voters, parts, now);
   }
 }

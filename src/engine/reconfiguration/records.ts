@@ -1,55 +1,62 @@
-/** The replicated records of configuration transactions. See docs/internals/configuration-protocol.md. */
+/**
+ * The replicated records of configuration transactions. See
+ * docs/internals/configuration-protocol.md.
+ */
 import * as v from "valibot";
 import { decryptConfigText, digestOfEncryptedText, encryptConfigText } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type ClusterKeys,
   type Infer,
-  NAME,
+  NAME_SCHEMA,
   nameSchema,
   type NodeName,
-  REVISION,
+  REVISION_SCHEMA,
   type Settings,
   type SettingStamp,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import { TRIAL_REPORT } from "./check_trials.ts";
+import { CHECK_TRIAL_REPORT_SCHEMA } from "./check_trials.ts";
 import { SettingsRegister } from "./register.ts";
 
-const ENTRY = v.object({
+const REVISION_ENTRY_SCHEMA = v.object({
   /** The Paxos ballot that first proposed this revision. */
-  id: NAME,
+  id: NAME_SCHEMA,
   /** The id of the committed revision that this one follows, or null for the first. */
-  after: v.nullable(NAME),
-  revision: REVISION,
+  after: v.nullable(NAME_SCHEMA),
+  revision: REVISION_SCHEMA,
   /** The encrypted `RevisionContent`, which includes the text of cluster.toml. */
   sealed: v.string(),
 });
 /** A revision of cluster.toml, in the form in which it is proposed and replicated. */
-export interface RevisionEntry extends Infer<typeof ENTRY> {}
+export interface RevisionEntry extends Infer<typeof REVISION_ENTRY_SCHEMA> {}
 
-export const REVISION_ANCESTOR = v.object({ id: NAME, number: WHOLE_NUMBER, hash: NAME });
+export const REVISION_ANCESTOR_SCHEMA = v.object({
+  id: NAME_SCHEMA,
+  number: WHOLE_NUMBER_SCHEMA,
+  hash: NAME_SCHEMA,
+});
 
 /**
  * The encrypted part of a replicated revision. The file hashes are encrypted too, because plain
  * hashes would allow guessing the passwords in cluster.toml.
  */
-const CONTENT = v.object({
+const REVISION_CONTENT_SCHEMA = v.object({
   text: v.string(),
   /**
    * A node rejects the revision unless its cluster.toml has one of these hashes. Null allows any
    * file (`--force`).
    */
-  expects: v.nullable(v.array(NAME)),
+  expects: v.nullable(v.array(NAME_SCHEMA)),
   /** The most recent committed revisions before this one, oldest first. */
-  ancestors: v.array(REVISION_ANCESTOR),
+  ancestors: v.array(REVISION_ANCESTOR_SCHEMA),
   /** `ancestors` lists every earlier committed revision from this revision number on. */
-  completeFrom: WHOLE_NUMBER,
+  completeFrom: WHOLE_NUMBER_SCHEMA,
   /**
    * The hashes of the most recent earlier versions of cluster.toml that were loaded from disk
    * without a commit.
    */
-  reloaded: v.array(NAME),
+  reloaded: v.array(NAME_SCHEMA),
   withoutQuorum: v.boolean(),
   /**
    * If true, the revision is accepted even if its health checks fail their trial run. A null
@@ -59,36 +66,42 @@ const CONTENT = v.object({
   /** True if every node that voted for this revision had already loaded its text from disk. */
   fromDisk: v.optional(v.boolean()),
 });
-export interface EntryContent extends Infer<typeof CONTENT> {}
+export interface RevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {}
 
 /**
  * The current Paxos proposal, stamped with its ballot. `entry` is null if the round only completes
  * a revision that was already accepted.
  */
-export const PROPOSAL = new SettingsRegister(
+export const PROPOSAL_REGISTER = new SettingsRegister(
   "proposal",
-  v.object({ node: nameSchema<NodeName>(), entry: v.nullable(ENTRY) }),
+  v.object({ node: nameSchema<NodeName>(), entry: v.nullable(REVISION_ENTRY_SCHEMA) }),
 );
 /** The revision that was accepted in Paxos phase 2, stamped with its ballot. */
-export const ACCEPTED = new SettingsRegister<RevisionEntry>("accepted", ENTRY);
+export const ACCEPTED_REVISION_REGISTER = new SettingsRegister<RevisionEntry>(
+  "accepted",
+  REVISION_ENTRY_SCHEMA,
+);
 /**
  * The latest committed revision, stamped with its number and id. The id breaks the tie if two
  * partitions commit the same number.
  */
-export const COMMITTED = new SettingsRegister<RevisionEntry>("committed", ENTRY);
+export const COMMITTED_REVISION_REGISTER = new SettingsRegister<RevisionEntry>(
+  "committed",
+  REVISION_ENTRY_SCHEMA,
+);
 
-const VOTE = v.object({
-  ballot: NAME,
+const VOTE_SCHEMA = v.object({
+  ballot: NAME_SCHEMA,
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
   /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
-  trials: v.optional(TRIAL_REPORT),
+  trials: v.optional(CHECK_TRIAL_REPORT_SCHEMA),
 });
-export interface TransactionVote extends Infer<typeof VOTE> {}
+export interface TransactionVote extends Infer<typeof VOTE_SCHEMA> {}
 
-const INSTALL = v.object({
-  id: NAME,
-  number: WHOLE_NUMBER,
+const INSTALL_RECORD_SCHEMA = v.object({
+  id: NAME_SCHEMA,
+  number: WHOLE_NUMBER_SCHEMA,
   /**
    * "replaced" means that the node installed the revision but has since loaded another
    * cluster.toml.
@@ -96,19 +109,19 @@ const INSTALL = v.object({
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),
 });
-export interface InstallRecord extends Infer<typeof INSTALL> {}
+export interface RevisionInstallRecord extends Infer<typeof INSTALL_RECORD_SCHEMA> {}
 
-const LOADED = v.object({
-  revision: REVISION,
+const LOADED_RECORD_SCHEMA = v.object({
+  revision: REVISION_SCHEMA,
   /**
    * The digest of the loaded cluster.toml under the current cluster key. `revision.digest` may use
    * a retired key.
    */
-  digest: NAME,
+  digest: NAME_SCHEMA,
   /** True if the revision is uncommitted and the node may propose it. */
   mayPropose: v.boolean(),
 });
-export interface LoadedRecord extends Infer<typeof LOADED> {}
+export interface LoadedRevisionRecord extends Infer<typeof LOADED_RECORD_SCHEMA> {}
 
 function perNode<Value>(
   name: string,
@@ -126,44 +139,47 @@ function perNode<Value>(
  * The replicated values that hold each node's vote, installation result and loaded revision. Each
  * node writes only its own.
  */
-export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE);
-export const installRegisterOf = perNode<InstallRecord>("install", INSTALL);
-export const loadedRegisterOf = perNode<LoadedRecord>("loaded", LOADED);
+export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE_SCHEMA);
+export const installRegisterOf = perNode<RevisionInstallRecord>("install", INSTALL_RECORD_SCHEMA);
+export const loadedRegisterOf = perNode<LoadedRevisionRecord>("loaded", LOADED_RECORD_SCHEMA);
 
-export const stampOf = (counter: number, tieBreak: string): SettingStamp => ({
+export const makeSettingStamp = (counter: number, tieBreak: string): SettingStamp => ({
   counter,
   by: tieBreak as NodeName,
 });
 
 export const ballotName = ({ counter, by }: SettingStamp): string => `${counter} ${by}`;
 
-export const committedId = (settings: Settings): string | null =>
-  COMMITTED.read(settings)?.id ?? null;
+export const committedRevisionId = (settings: Settings): string | null =>
+  COMMITTED_REVISION_REGISTER.read(settings)?.id ?? null;
 
 /**
  * Returns the revision that was accepted but is not committed yet, or null. A quorum may have
  * chosen it, so no other revision may take its place.
  */
-export function undecidedEntry(settings: Settings): RevisionEntry | null {
-  const entry = ACCEPTED.read(settings);
-  return entry !== null && entry.after === committedId(settings) ? entry : null;
+export function undecidedRevision(settings: Settings): RevisionEntry | null {
+  const entry = ACCEPTED_REVISION_REGISTER.read(settings);
+  return entry !== null && entry.after === committedRevisionId(settings) ? entry : null;
 }
 
-export const publicDigest = (text: string, keys: ClusterKeys): string =>
+export const keyedDigestOfConfigText = (text: string, keys: ClusterKeys): string =>
   digestOfEncryptedText(encryptConfigText(text, keys));
 
-export const sealContent = (content: EntryContent, keys: ClusterKeys): string =>
+export const encryptRevisionContent = (content: RevisionContent, keys: ClusterKeys): string =>
   encryptConfigText(JSON.stringify(content), keys);
 
-const opened = new WeakMap<RevisionEntry, EntryContent>();
+const opened = new WeakMap<RevisionEntry, RevisionContent>();
 
-export function openContent(entry: RevisionEntry, keys: ClusterKeys): Result<EntryContent, string> {
+export function decryptRevisionContent(
+  entry: RevisionEntry,
+  keys: ClusterKeys,
+): Result<RevisionContent, string> {
   const known = opened.get(entry);
   if (known !== undefined) return ok(known);
   const json = decryptConfigText(entry.sealed, keys);
   if (!json.ok) return json;
   try {
-    const content = v.parse(CONTENT, JSON.parse(json.value));
+    const content = v.parse(REVISION_CONTENT_SCHEMA, JSON.parse(json.value));
     opened.set(entry, content);
     return ok(content);
   } catch {

@@ -6,15 +6,15 @@ import { decryptConfigText } from "../../config/mod.ts";
 import { MAX_NAME_LENGTH } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
-  COMMITTED,
-  type EntryContent,
+  COMMITTED_REVISION_REGISTER,
+  encryptRevisionContent,
+  makeSettingStamp,
+  type RevisionContent,
   type RevisionEntry,
-  sealContent,
-  stampOf,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-export class Reencryption {
+export class RevisionReencryptor {
   /**
    * Identifies the committed revision and the keys that were last checked for re-encryption. Each
    * combination is checked only once, so that nodes do not keep overwriting each other.
@@ -28,7 +28,10 @@ export class Reencryption {
 
   settle(): void {
     const { settings, parts: { change } } = this.replica;
-    const [entry, stamp] = [COMMITTED.read(settings), COMMITTED.stamp(settings)];
+    const [entry, stamp] = [
+      COMMITTED_REVISION_REGISTER.read(settings),
+      COMMITTED_REVISION_REGISTER.stamp(settings),
+    ];
     if (entry === null || stamp === null || stamp.by.length >= MAX_NAME_LENGTH) return;
     const state = `${entry.id} ${change.heartbeatFields.keys}`;
     if (state === this.#checked) return;
@@ -36,15 +39,21 @@ export class Reencryption {
     // `contentOf` caches the decrypted revision, so it still works after the key has been retired.
     const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
     if (content === null || decryptConfigText(entry.sealed, change.keys).ok) return;
-    const renewed = { ...entry, sealed: sealContent(content, change.keys) };
-    this.replica.update(COMMITTED.write(settings, renewed, stampOf(stamp.counter, `${stamp.by}!`)));
+    const renewed = { ...entry, sealed: encryptRevisionContent(content, change.keys) };
+    this.replica.update(
+      COMMITTED_REVISION_REGISTER.write(
+        settings,
+        renewed,
+        makeSettingStamp(stamp.counter, `${stamp.by}!`),
+      ),
+    );
   }
 
   /**
    * Rebuilds the committed revision's content from this node's cluster.toml if a restart with new
    * keys has made it undecryptable. The list of earlier revisions is lost.
    */
-  #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): EntryContent | null {
+  #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): RevisionContent | null {
     const { text, saved: { hash, passed } } = this.loaded;
     return passed?.id === id && passed.hash === hash
       ? { text, expects: [], ancestors: [], completeFrom, reloaded: [], withoutQuorum: false }

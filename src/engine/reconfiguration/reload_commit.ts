@@ -14,14 +14,14 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
-import { draftEntry } from "./new_entry.ts";
-import type { Proposer, RoundResult } from "./proposer.ts";
+import { buildRevisionProposal } from "./new_entry.ts";
+import type { PaxosRoundResult, Proposer } from "./proposer.ts";
 import {
-  COMMITTED,
-  type LoadedRecord,
+  COMMITTED_REVISION_REGISTER,
+  keyedDigestOfConfigText,
   loadedRegisterOf,
-  publicDigest,
-  undecidedEntry,
+  type LoadedRevisionRecord,
+  undecidedRevision,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
@@ -34,14 +34,15 @@ const RETRY_AFTER_CONFLICT: Millis = 1000;
 
 const TOO_LARGE = "the file is too large to distribute (the limit is about 64 KiB)";
 
-export class ReloadCommit {
+export class ReloadedConfigCommitter {
   #digest = { of: "", value: "" };
   /**
    * The last attempt to commit the reloaded file. The retry delay applies only while the file and
    * the set of online nodes are unchanged.
    */
-  #attempt: { readonly of: string; readonly at: Instant; readonly result: RoundResult } | null =
-    null;
+  #attempt:
+    | { readonly of: string; readonly at: Instant; readonly result: PaxosRoundResult }
+    | null = null;
 
   constructor(
     private readonly replica: TransactionReplica,
@@ -69,7 +70,7 @@ export class ReloadCommit {
       now,
     );
     if (!mayPropose || this.#obstacle() !== null) return;
-    if (this.proposer.isBusy || undecidedEntry(replica.settings) !== null) return;
+    if (this.proposer.isBusy || undecidedRevision(replica.settings) !== null) return;
     if (this.#proposerNode === self && !this.#isBackingOff(now)) this.#propose(now);
   }
 
@@ -97,7 +98,8 @@ export class ReloadCommit {
     const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;
     const { settings, onlinePeers, parts: { membership } } = replica;
     if (!isFromStart || onlinePeers.length === membership.names.length) return false;
-    const { ancestors = [], reloaded = [] } = replica.contentOf(COMMITTED.read(settings)) ?? {};
+    const { ancestors = [], reloaded = [] } =
+      replica.contentOf(COMMITTED_REVISION_REGISTER.read(settings)) ?? {};
     return [...earlier, ...reloaded, ...ancestors.map((one) => one.hash)].includes(hash);
   }
 
@@ -115,9 +117,9 @@ export class ReloadCommit {
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);
     const content = { text, expects: [saved.hash], withoutQuorum: false, fromDisk: true };
-    const draft = draftEntry(replica, loaded, content, { ...latest, number }, now);
+    const draft = buildRevisionProposal(replica, loaded, content, { ...latest, number }, now);
     const attempt = { of: this.#subject, at: now };
-    const onEnd = (result: RoundResult): void => void (this.#attempt = { ...attempt, result });
+    const onEnd = (result: PaxosRoundResult): void => void (this.#attempt = { ...attempt, result });
     if (draft === null) onEnd({ state: "refused", why: TOO_LARGE, votes: [] });
     else this.proposer.begin({ ...draft, onEnd }, now);
   }
@@ -135,7 +137,7 @@ export class ReloadCommit {
     return [this.loaded.saved.hash, ...this.#online].join();
   }
 
-  #recordOf(node: NodeName): LoadedRecord | null {
+  #recordOf(node: NodeName): LoadedRevisionRecord | null {
     return loadedRegisterOf(node).read(this.replica.settings);
   }
 
@@ -147,7 +149,7 @@ export class ReloadCommit {
     const { change } = this.replica.parts;
     const of = `${this.loaded.saved.hash} ${change.heartbeatFields.keys}`;
     if (of !== this.#digest.of) {
-      this.#digest = { of, value: publicDigest(this.loaded.text, change.keys) };
+      this.#digest = { of, value: keyedDigestOfConfigText(this.loaded.text, change.keys) };
     }
     return this.#digest.value;
   }

@@ -10,30 +10,30 @@ import {
   type Instant,
   MAX_STAMP,
   type NodeName,
-  nodesLacking,
+  nodesLackingFeature,
   type Settings,
   type SettingStamp,
   type WallClock,
 } from "../../model/mod.ts";
-import type { TrialDependencies } from "./check_trials.ts";
+import type { CheckTrialDependencies } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
 import {
-  type EntryContent,
-  type LoadedRecord,
+  decryptRevisionContent,
   loadedRegisterOf,
-  openContent,
+  type LoadedRevisionRecord,
+  makeSettingStamp,
+  type RevisionContent,
   type RevisionEntry,
-  stampOf,
 } from "./records.ts";
 import type { SettingsRegister } from "./register.ts";
 
-export interface ReplicaDependencies extends TrialDependencies {
+export interface ReplicaDependencies extends CheckTrialDependencies {
   readonly self: NodeName;
   readonly generation: number;
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly wall: WallClock;
-  readonly wishes: TrialDependencies["wishes"] & {
+  readonly runtimeSettings: CheckTrialDependencies["runtimeSettings"] & {
     readonly settings: Settings;
     adopt(settings: Settings): readonly Event[];
   };
@@ -47,11 +47,11 @@ export class TransactionReplica {
   constructor(readonly parts: ReplicaDependencies) {}
 
   get settings(): Settings {
-    return this.parts.wishes.settings;
+    return this.parts.runtimeSettings.settings;
   }
 
   update(settings: Settings): void {
-    this.out.emit(...this.parts.wishes.adopt(settings));
+    this.out.emit(...this.parts.runtimeSettings.adopt(settings));
   }
 
   get onlinePeers(): readonly NodeName[] {
@@ -61,27 +61,27 @@ export class TransactionReplica {
   /**
    * The revision of cluster.toml that each node has published as loaded, including offline nodes.
    */
-  get loadedRecords(): readonly LoadedRecord[] {
+  get loadedRecords(): readonly LoadedRevisionRecord[] {
     const { self, membership } = this.parts;
     return [self, ...membership.names].flatMap((node) =>
       loadedRegisterOf(node).read(this.settings) ?? []
     );
   }
 
-  onlinePeersLacking(feature: Parameters<typeof nodesLacking>[0]): readonly NodeName[] {
+  onlinePeersLacking(feature: Parameters<typeof nodesLackingFeature>[0]): readonly NodeName[] {
     const peers = this.onlinePeers.map((name) => ({
       name,
       hb: lastHeartbeat(this.parts.membership.peer(name))?.release ?? null,
     }));
-    return nodesLacking(feature, peers);
+    return nodesLackingFeature(feature, peers);
   }
 
   /**
    * Returns the decrypted content of a revision. Null if `entry` is null or this node cannot
    * decrypt it.
    */
-  contentOf(entry: RevisionEntry | null): EntryContent | null {
-    const content = entry === null ? null : openContent(entry, this.parts.change.keys);
+  contentOf(entry: RevisionEntry | null): RevisionContent | null {
+    const content = entry === null ? null : decryptRevisionContent(entry, this.parts.change.keys);
     return content?.ok ? content.value : null;
   }
 
@@ -93,7 +93,7 @@ export class TransactionReplica {
     const { self, generation, wall } = this.parts;
     const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
     const counter = Math.min(MAX_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
-    return stampOf(counter, `${self} ${generation}`);
+    return makeSettingStamp(counter, `${self} ${generation}`);
   }
 
   /**

@@ -25,7 +25,7 @@ export interface ResumedConfig {
 
 /** The configuration state that the last `config` effect saved. */
 export interface SavedConfigState {
-  readonly inForce: ClusterConfig;
+  readonly active: ClusterConfig;
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
   /** The pending configuration if the node was in the joint state; otherwise null. */
@@ -42,19 +42,19 @@ export function resumeConfig(
   file: ClusterConfig,
   saved: SavedConfigState | null,
 ): ResumedConfig {
-  if (saved === null || saved.number === 0 || liveChangeProblem(saved.inForce, file) !== null) {
+  if (saved === null || saved.number === 0 || liveChangeProblem(saved.active, file) !== null) {
     return { config: file, number: 0, next: null };
   }
-  const { inForce, number, next } = saved;
+  const { active, number, next } = saved;
   if (next !== null) {
     const isNext = haveSameQuorumConfig(next, file);
     const config = isNext ? file : next;
     const after = isNext ? null : file;
-    return { config: inForce, number, next: { config, joint: true, after } };
+    return { config: active, number, next: { config, joint: true, after } };
   }
-  return haveSameQuorumConfig(inForce, file)
+  return haveSameQuorumConfig(active, file)
     ? { config: file, number, next: null }
-    : { config: inForce, number, next: { config: file, joint: false, after: null } };
+    : { config: active, number, next: { config: file, joint: false, after: null } };
 }
 
 const haveSameQuorumConfig = (one: ClusterConfig, other: ClusterConfig): boolean =>

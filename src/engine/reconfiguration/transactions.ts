@@ -14,29 +14,29 @@ import {
 } from "../../model/mod.ts";
 import { Acceptor, type SettingsWriteResult } from "./acceptor.ts";
 import {
-  type ChangeOutcome,
+  type ConfigChangeOutcome,
   type ConfigChangeRequest,
   ConfigChangeRequests,
 } from "./change_requests.ts";
-import type { TrialReport } from "./check_trials.ts";
+import type { CheckTrialReport } from "./check_trials.ts";
 import type { ConfigFileResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
 import { RevisionInstaller } from "./installer.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
 import { Proposer } from "./proposer.ts";
 import {
-  COMMITTED,
-  committedId,
-  type InstallRecord,
+  COMMITTED_REVISION_REGISTER,
+  committedRevisionId,
   installRegisterOf,
   type RevisionEntry,
-  undecidedEntry,
+  type RevisionInstallRecord,
+  undecidedRevision,
 } from "./records.ts";
-import { Reencryption } from "./reencryption.ts";
-import { ReloadCommit } from "./reload_commit.ts";
+import { RevisionReencryptor } from "./reencryption.ts";
+import { ReloadedConfigCommitter } from "./reload_commit.ts";
 import { type ReplicaDependencies, type TransactionEffect, TransactionReplica } from "./replica.ts";
-import { TwoNodePeer } from "./two_node_peer.ts";
-import { type DistributedFileView, TwoStepRequests } from "./two_step_requests.ts";
+import { OutdatedTwoNodePeerTracker } from "./two_node_peer.ts";
+import { type DistributedFileView, TwoStepConfigRequests } from "./two_step_requests.ts";
 
 export type ConfigFileRequest =
   | { readonly kind: "changeConfig" } & ConfigChangeRequest
@@ -51,23 +51,23 @@ export const isConfigFileRequest = (
   request: { readonly kind: string },
 ): request is ConfigFileRequest => ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
-export interface NodeTrials extends TrialReport {
+export interface NodeCheckTrials extends CheckTrialReport {
   readonly node: NodeName;
 }
 
 export interface RevisionsView {
   readonly loaded: Revision;
   /** The last committed revision that each node has tried to install. */
-  readonly installs: readonly (Omit<InstallRecord, "id"> & { readonly node: NodeName })[];
+  readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
   /**
    * The latest configuration changes that were requested on this node. `number` is that of the
    * proposed revision.
    */
-  readonly changes: readonly (Pick<ChangeOutcome, "state" | "why"> & {
+  readonly changes: readonly (Pick<ConfigChangeOutcome, "state" | "why"> & {
     readonly id: string;
     readonly number: number | null;
     /** Each node's trial runs of the changed health checks. Absent if no node ran any. */
-    readonly trials?: readonly NodeTrials[];
+    readonly trials?: readonly NodeCheckTrials[];
   })[];
   readonly discarded: SavedRevision["discarded"];
   /** The reason why the loaded revision is not committed. Absent if it is, or is about to be. */
@@ -79,7 +79,7 @@ export interface RevisionsView {
   readonly twoNodePeer?: NodeName;
 }
 
-export class Transactions {
+export class ConfigTransactions {
   readonly #replica: TransactionReplica;
   readonly #loaded: LoadedRevision;
   readonly #tasks: ConfigFileTaskRunner;
@@ -87,10 +87,10 @@ export class Transactions {
   readonly #acceptor: Acceptor;
   readonly #proposer: Proposer;
   readonly #requests: ConfigChangeRequests;
-  readonly #twoStep: TwoStepRequests;
-  readonly #reloadCommit: ReloadCommit;
-  readonly #twoNodePeer: TwoNodePeer;
-  readonly #reencryption: Reencryption;
+  readonly #twoStep: TwoStepConfigRequests;
+  readonly #reloadCommit: ReloadedConfigCommitter;
+  readonly #twoNodePeer: OutdatedTwoNodePeerTracker;
+  readonly #reencryption: RevisionReencryptor;
   readonly #parsed = new WeakMap<RevisionEntry, ClusterConfig | null>();
   #behindSince: Instant | null = null;
 
@@ -102,10 +102,10 @@ export class Transactions {
     this.#acceptor = new Acceptor(replica, loaded, tasks);
     this.#proposer = new Proposer(replica);
     this.#requests = new ConfigChangeRequests(replica, loaded, this.#installer, this.#proposer);
-    this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
-    this.#reencryption = new Reencryption(replica, loaded);
-    this.#reloadCommit = new ReloadCommit(replica, loaded, this.#proposer);
-    this.#twoNodePeer = new TwoNodePeer(replica);
+    this.#twoStep = new TwoStepConfigRequests(replica, loaded, this.#requests);
+    this.#reencryption = new RevisionReencryptor(replica, loaded);
+    this.#reloadCommit = new ReloadedConfigCommitter(replica, loaded, this.#proposer);
+    this.#twoNodePeer = new OutdatedTwoNodePeerTracker(replica);
   }
 
   get saved(): SavedRevision {
@@ -151,7 +151,7 @@ export class Transactions {
    * nodes. Its activation cannot wait for their agreement.
    */
   get overridesQuorum(): boolean {
-    const head = COMMITTED.read(this.#replica.settings);
+    const head = COMMITTED_REVISION_REGISTER.read(this.#replica.settings);
     const { passed, revision } = this.saved;
     return head !== null && head.id === passed?.id && head.revision.number === revision.number &&
       this.#replica.contentOf(head)?.withoutQuorum === true;
@@ -163,7 +163,7 @@ export class Transactions {
    */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;
-    return undecidedEntry(settings) !== null ||
+    return undecidedRevision(settings) !== null ||
       [self, peer].some((node) => this.installationOn(node) === "installing");
   }
 
@@ -173,7 +173,7 @@ export class Transactions {
    */
   installationOn(node: NodeName): "installing" | "failed" | null {
     const { settings } = this.#replica;
-    const [id, install] = [committedId(settings), installRegisterOf(node).read(settings)];
+    const [id, install] = [committedRevisionId(settings), installRegisterOf(node).read(settings)];
     if (id === null) return null;
     if (install?.id !== id) return "installing";
     return install.state === "failed" ? "failed" : null;

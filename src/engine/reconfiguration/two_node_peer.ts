@@ -2,7 +2,8 @@
  * Remembers the peer that was offline when a two-node cluster gained a third vote.
  *
  * Joint consensus assumes that an absent node has no quorum under the old configuration. Each of
- * two nodes has quorum alone, so the new guarantees hold only after that peer has activated the change.
+ * two nodes has quorum alone, so the new guarantees hold only after that peer has activated the
+ * change.
  */
 import * as v from "valibot";
 import { lastHeartbeat } from "../membership/mod.ts";
@@ -12,11 +13,11 @@ import type { TransactionReplica } from "./replica.ts";
 
 const TWO_NODE_PEER = new SettingsRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
 
-export const describeTwoNodePeer = (peer: NodeName): string =>
+export const outdatedTwoNodePeerWarning = (peer: NodeName): string =>
   `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
   `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
 
-export class TwoNodePeer {
+export class OutdatedTwoNodePeerTracker {
   /** The other node if the active configuration has two votes; otherwise null. */
   #peer: NodeName | null;
 

@@ -7,7 +7,7 @@ import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, ConfigChangeRequests } from "./change_requests.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { CONCURRENT_CHANGE_MESSAGE } from "./proposer.ts";
-import { COMMITTED, committedId, installRegisterOf } from "./records.ts";
+import { COMMITTED_REVISION_REGISTER, committedRevisionId, installRegisterOf } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
 export interface DistributedFileView {
@@ -32,7 +32,7 @@ const REQUEST = { id: "give-file", what: "apply", login: null, force: false, wit
  */
 const VERDICT_RETENTION = 60_000;
 
-export class TwoStepRequests {
+export class TwoStepConfigRequests {
   #lastRequest: { readonly request: ConfigChangeRequest; readonly at: Instant } | null = null;
 
   constructor(
@@ -80,7 +80,7 @@ export class TwoStepRequests {
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
     const { state, votes, entry: { after, revision: { digest } } } = outcome;
     const isRecent = now - (this.#lastRequest?.at ?? 0) < VERDICT_RETENTION;
-    if (!isRecent && after !== committedId(settings)) return this.#viewCommitted();
+    if (!isRecent && after !== committedRevisionId(settings)) return this.#viewCommitted();
     if (state === "pending" || state === "unknown") return { digest, verdicts: [] };
     const verdicts = [self, ...onlinePeers].map((node) => {
       const why = votes.find((vote) => vote.node === node)?.why || outcome.why;
@@ -91,7 +91,7 @@ export class TwoStepRequests {
 
   #viewCommitted(): DistributedFileView | null {
     const { settings, parts: { change } } = this.replica;
-    const head = COMMITTED.read(settings);
+    const head = COMMITTED_REVISION_REGISTER.read(settings);
     if (head === null) return null;
     const verdicts = change.active.order.flatMap((node): DistributedFileView["verdicts"] => {
       const install = installRegisterOf(node).read(settings);

@@ -30,7 +30,7 @@ export interface SchedulerInput {
   readonly constraints: Constraints;
   readonly tickets: readonly TicketInput[];
   /** The state of each resource on each node, in the order in which it was recorded. */
-  readonly facts: readonly ResourceFact[];
+  readonly facts: readonly ResourceStateOnNode[];
   /**
    * The names of the nodes that have an operation history, even an empty one, in the order in which
    * the histories were recorded.
@@ -43,7 +43,7 @@ export interface SchedulerInput {
    */
   readonly histories?: OperationHistories;
   /** Actions that must not begin now, even if they are otherwise runnable. */
-  readonly obstacles?: readonly ActionObstacle[];
+  readonly obstacles?: readonly BlockedTask[];
   /** Clone instances that are assigned to a node but will not start there in this plan. */
   readonly deferredInstances?: readonly DeferredInstance[];
   /**
@@ -80,16 +80,16 @@ export interface IntendedNodes {
 
 /** The resource operation histories of all nodes. */
 export interface OperationHistories {
-  readonly facts: () => readonly ResourceFact[];
+  readonly facts: () => readonly ResourceStateOnNode[];
   /** Returns a copy of the histories with these executed actions appended in order. */
-  readonly after: (steps: readonly HistoryStep[]) => OperationHistories;
+  readonly after: (steps: readonly HistoryUpdate[]) => OperationHistories;
 }
 
 /**
  * An executed action (a fencing or a resource operation) that a simulation appends to a node's
  * operation history.
  */
-export type HistoryStep =
+export type HistoryUpdate =
   | { readonly kind: "fenced"; readonly node: string }
   | {
     /** The operation completed with the expected result. */
@@ -117,7 +117,7 @@ export interface BlockReason {
   readonly passing: boolean;
 }
 
-export interface ActionObstacle extends BlockReason {
+export interface BlockedTask extends BlockReason {
   /** A primitive's id, without the `:N` suffix for anonymous clone instances. */
   readonly resource: string;
   /** The blocked task: `start` or `promote`. */
@@ -136,7 +136,7 @@ export interface DeferredInstance {
  * A location constraint. `aim` is set if hb itself added the constraint for one plan, to move a
  * resource or to keep it in place.
  */
-export interface PlannerLocation extends LocationConstraint {
+export interface PlannerLocationConstraint extends LocationConstraint {
   readonly aim?: "move" | "stay";
   /**
    * True if the constraint's score only ranks instances that are already eligible for promotion,
@@ -146,7 +146,7 @@ export interface PlannerLocation extends LocationConstraint {
 }
 
 export interface Constraints {
-  readonly locations: readonly PlannerLocation[];
+  readonly locations: readonly PlannerLocationConstraint[];
   readonly colocations: readonly ColocationConstraint[];
   readonly colocationSets: readonly ColocationSets[];
   readonly orders: readonly OrderConstraint[];
@@ -277,7 +277,7 @@ export interface TicketInput {
  * The state of one resource on one node. `resource` is its name in the operation history: the
  * primitive's id, followed by `:N` for an instance of a globally unique clone.
  */
-export interface ResourceFact {
+export interface ResourceStateOnNode {
   /**
    * True if the resource was not really probed, and a simulation only assumed this state. The probe
    * is still scheduled.
@@ -307,14 +307,14 @@ export interface ResourceFact {
    * The nodes from which the resource is banned because its agent returned a hard or fatal OCF
    * error.
    */
-  readonly bans: readonly Ban[];
+  readonly bans: readonly AgentErrorBan[];
   /**
    * The pending operation, such as `start`, `stop`, `monitor` or `migrate_to`. Null if there is
    * none.
    */
   readonly pending: string | null;
   /** The recurring operations that are active on this node. */
-  readonly recurring: readonly RecurringFact[];
+  readonly recurring: readonly RecurringOperationState[];
   /**
    * `same` if the resource's definition is unchanged since it started. Otherwise, the action that
    * the change requires.
@@ -330,12 +330,12 @@ export interface ResourceFact {
   /** The resource is blocked until an administrator intervenes. */
   readonly blocked?: boolean;
   /** An incomplete live migration. */
-  readonly migrating?: MigrationFact;
+  readonly migrating?: LiveMigrationState;
   /** The state of the resource's shutdown lock on this node. Absent if there is no lock. */
   readonly shutdownLock?: "held" | "expired";
 }
 
-export interface Ban {
+export interface AgentErrorBan {
   /** The banned node, or null for all nodes. */
   readonly node: string | null;
   readonly why: string;
@@ -352,7 +352,7 @@ export interface Ban {
 }
 
 /** A live migration from or to this node that is incomplete or has failed. */
-export interface MigrationFact {
+export interface LiveMigrationState {
   /** Another node on which the resource is or may be active. */
   readonly alsoOn?: string;
   /** The migration is in progress and may continue (a partial migration). */
@@ -367,7 +367,7 @@ export interface MigrationFact {
 
 export type FailureReaction = OnFail | "ban" | "recover" | "restart-container";
 
-export interface RecurringFact {
+export interface RecurringOperationState {
   readonly name: string;
   readonly interval: Millis;
   /** False if the operation's definition has changed, so that it must be rescheduled. */

@@ -8,22 +8,22 @@
  *
  * `run.ts` runs these steps on one `WorkingSet`:
  *
- *     unpack/  unpack                  build nodes and resources, with their state and failures
- *     act/     clearPastFailures       clear expired failures
- *     assign/  unpackPlacement         attach locations, colocations and tickets to resources
- *     order/   unpackOrders            turn order constraints into orderings
- *     assign/  applyNodeCriteria       score nodes by locations, stickiness and failures
- *     order/   addInternalConstraints  add orderings inside resources, groups and clones
- *     act/     applyConfigChanges      restart or reload resources whose definition changed
- *     assign/  assignAll               choose each resource's node and each instance's role
- *     assign/  avoidInstanceSwaps      in a running cluster, keep identical instances in place
- *     act/     scheduleProbes          probe resources whose state is unknown
- *     act/     clearOrphanFailcounts   clear the fail counts of removed resources
- *     act/     createActions           create the actions from the current role to the next
- *     run.ts   applyObstacles          make actions with an obstacle unrunnable
- *     act/     scheduleFencing…        fence unclean nodes and shut down leaving nodes
- *     order/   applyOrderings          turn orderings into edges and propagate flags
- *     order/   markPlan                select the required, runnable actions
+ *     unpack/  unpackWorkingSet            build nodes and resources, with state and failures
+ *     act/     clearPastFailures           clear expired failures
+ *     assign/  unpackPlacementConstraints  attach locations, colocations and tickets to resources
+ *     order/   unpackOrderConstraints      turn order constraints into orderings
+ *     assign/  applyIndependentNodeScores  score nodes by locations, stickiness and failures
+ *     order/   addInternalConstraints      add orderings inside resources, groups and clones
+ *     act/     applyConfigChanges          restart or reload resources whose definition changed
+ *     assign/  assignAllResources          choose each resource's node and each instance's role
+ *     assign/  avoidInstanceSwaps          in a running cluster, keep identical instances in place
+ *     act/     scheduleProbes              probe resources whose state is unknown
+ *     act/     clearOrphanFailcounts       clear the fail counts of removed resources
+ *     act/     createActions               create the actions from the current role to the next
+ *     run.ts   applyObstacles              make actions with an obstacle unrunnable
+ *     act/     scheduleFencing…            fence unclean nodes and shut down leaving nodes
+ *     order/   applyOrderings              turn orderings into edges and propagate flags
+ *     order/   markActionsInPlan           select the required, runnable actions
  *
  * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
  *
@@ -32,8 +32,8 @@
  * it.
  *
  * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
- * - Each plan is computed from the whole cluster state. `nextScheduleInput` carries over the previous
- *   plan's targets, not its actions.
+ * - Each plan is computed from the whole cluster state. `nextScheduleInput` carries over the
+ *   previous plan's targets, not its actions.
  * - A healthy resource moves only to a node on which it will stay.
  * - No resource starts while it may still run elsewhere, unless it allows `overlap`.
  *   `planner/output/final_check.ts` verifies this on the finished plan.
@@ -50,7 +50,7 @@ export {
   constraintClosureOf,
   currentSchedulerInput,
   cycleRetryDelay,
-  forecast,
+  forecastPlan,
   hasExternalChange,
   initialScheduleInput,
   inputForCycleRetry,
@@ -58,8 +58,8 @@ export {
   isPausedByCycle,
   nextScheduleInput,
   type PreviousPlan,
-  projectInStages,
-  type Projection,
+  type ProjectedPlan,
+  projectPlanInStages,
   readinessKey,
   resourceStatusOn,
   schedule,
@@ -78,47 +78,47 @@ export {
 } from "./transition_plan.ts";
 
 export type {
+  AgentErrorBan,
   AgentName,
-  Ban,
   CloneInput,
   ClusterOptions,
   Constraints,
   FailureInput,
   FailureReaction,
   GroupInput,
-  HistoryStep,
-  MigrationFact,
+  HistoryUpdate,
+  LiveMigrationState,
   NodeInput,
   OperationHistories,
   PrimitiveInput,
-  RecurringFact,
-  ResourceFact,
+  RecurringOperationState,
   ResourceInput,
+  ResourceStateOnNode,
   SchedulerInput,
   SimulatedEvent,
   TicketInput,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
-export { allocationScores, isOutranked, mergeSorted } from "./assign/mod.ts";
-export { unpack } from "./unpack/mod.ts";
+export { allocationScores, hasWorseRankThanAssignedNode, mergeSorted } from "./assign/mod.ts";
+export { unpackWorkingSet } from "./unpack/mod.ts";
 export { inputAfterPlan } from "./outcome.ts";
 export { type HealthScores, healthScores, readScore } from "./score_text.ts";
 export { compareVersions, evaluateRule, type RuleContext } from "./rule.ts";
 export {
-  ABSENT,
-  activeNode,
   childrenOf,
   type Clone,
+  currentNodeOf,
   type GraphAction,
   type Group,
-  HistoryNames,
+  nameInOperationHistory,
   type Primitive,
   primitivesOf,
-  recordedName,
   type Resource,
+  ResourceHistoryNames,
   roleRank,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type ScorePart,
-  topLevelOf,
+  topLevelResourceOf,
   type WorkingSet,
 } from "./state/mod.ts";

@@ -6,13 +6,13 @@
  */
 import { isTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
-import type { HistoryStep, NodeInput, ResourceFact, SchedulerInput } from "./input.ts";
+import type { HistoryUpdate, NodeInput, ResourceStateOnNode, SchedulerInput } from "./input.ts";
 import {
   cloneOf,
   type GraphAction,
-  HistoryNames,
-  OCF,
+  OCF_EXIT_STATUS,
   type Primitive,
+  ResourceHistoryNames,
   roleRank,
   type WorkingSet,
 } from "./state/mod.ts";
@@ -26,7 +26,7 @@ export function inputAfterPlan(
   working: WorkingSet,
   order: readonly GraphAction[] = working.actions.filter(({ inPlan }) => inPlan),
 ): SchedulerInput {
-  const names = new HistoryNames(working);
+  const names = new ResourceHistoryNames(working);
   const fenced = new Set<string>();
   const histories = input.histories?.after(stepsOf(order, names));
   const facts = new FactTable(input, names);
@@ -54,8 +54,11 @@ export function inputAfterPlan(
  * Converts executed actions to updates of the nodes' operation histories. History deletions, fail
  * count resets and notifications are omitted.
  */
-const stepsOf = (order: readonly GraphAction[], names: HistoryNames): readonly HistoryStep[] =>
-  order.flatMap((action): readonly HistoryStep[] => {
+const stepsOf = (
+  order: readonly GraphAction[],
+  names: ResourceHistoryNames,
+): readonly HistoryUpdate[] =>
+  order.flatMap((action): readonly HistoryUpdate[] => {
     const { resource, node, task, interval, meta } = action;
     if (node === null) return [];
     if (task === "stonith") {
@@ -105,8 +108,8 @@ function switchedOff(node: NodeInput): NodeInput {
 function outcomeOf(
   { task, interval, expects }: GraphAction,
   resource: Primitive,
-  fact: ResourceFact,
-): ResourceFact | null {
+  fact: ResourceStateOnNode,
+): ResourceStateOnNode | null {
   switch (task) {
     case "monitor":
       return interval === 0
@@ -119,7 +122,7 @@ function outcomeOf(
       return {
         ...recovered(fact),
         role: "stopped",
-        recurring: fact.recurring.filter((one) => one.expects === OCF.notRunning),
+        recurring: fact.recurring.filter((one) => one.expects === OCF_EXIT_STATUS.notRunning),
         definition: "same",
       };
     case "promote":
@@ -147,20 +150,20 @@ const activeRole = (resource: Primitive): "started" | "unpromoted" =>
   cloneOf(resource)?.promotable ? "unpromoted" : "started";
 
 /** Returns the resource's state on a node after a probe that returned its expected result. */
-function probed(before: ResourceFact, expects: number | null): ResourceFact {
+function probed(before: ResourceStateOnNode, expects: number | null): ResourceStateOnNode {
   const fact = { ...before, pending: null };
-  if (expects === OCF.notRunning) return { ...fact, role: "stopped" };
-  if (expects === OCF.promoted) return { ...fact, role: "promoted" };
+  if (expects === OCF_EXIT_STATUS.notRunning) return { ...fact, role: "stopped" };
+  if (expects === OCF_EXIT_STATUS.promoted) return { ...fact, role: "promoted" };
   return { ...fact, role: roleRank(fact.role) < roleRank("started") ? "started" : fact.role };
 }
 
 function monitored(
-  fact: ResourceFact,
+  fact: ResourceStateOnNode,
   interval: number,
   expects: number,
-  active: ResourceFact["role"],
-): ResourceFact {
-  const role = expects === OCF.promoted
+  active: ResourceStateOnNode["role"],
+): ResourceStateOnNode {
+  const role = expects === OCF_EXIT_STATUS.promoted
     ? "promoted"
     : expects === 0 && roleRank(fact.role) < roleRank("started")
     ? active
@@ -171,9 +174,9 @@ function monitored(
 }
 
 /** Failure reactions that a later success does not clear; only an administrator can. */
-const LASTING: readonly ResourceFact["reaction"][] = ["stop", "fence", "ban", "standby"];
+const LASTING: readonly ResourceStateOnNode["reaction"][] = ["stop", "fence", "ban", "standby"];
 
-function recovered(fact: ResourceFact): ResourceFact {
+function recovered(fact: ResourceStateOnNode): ResourceStateOnNode {
   const lasting = LASTING.includes(fact.reaction);
   return {
     ...fact,
@@ -190,18 +193,18 @@ function recovered(fact: ResourceFact): ResourceFact {
  * were recorded.
  */
 class FactTable {
-  readonly #byNode = new Map<string, Map<string, ResourceFact>>();
+  readonly #byNode = new Map<string, Map<string, ResourceStateOnNode>>();
 
   constructor(
     { nodes, facts, reported = [] }: SchedulerInput,
-    private readonly names: HistoryNames,
+    private readonly names: ResourceHistoryNames,
   ) {
     for (const name of reported) this.#of(name);
     for (const fact of facts) this.#of(fact.node).set(fact.resource, fact);
     for (const { name } of nodes) this.#of(name);
   }
 
-  #of(node: string): Map<string, ResourceFact> {
+  #of(node: string): Map<string, ResourceStateOnNode> {
     return getOrInsertComputed(this.#byNode, node, () => new Map());
   }
 
@@ -212,7 +215,7 @@ class FactTable {
   change(
     resource: Primitive,
     node: string,
-    outcome: (fact: ResourceFact) => ResourceFact | null,
+    outcome: (fact: ResourceStateOnNode) => ResourceStateOnNode | null,
   ): void {
     const facts = this.#of(node);
     const shown = this.names.shownName(resource);
@@ -221,12 +224,12 @@ class FactTable {
     if (after !== null) facts.set(name, after);
   }
 
-  all(): readonly ResourceFact[] {
+  all(): readonly ResourceStateOnNode[] {
     return [...this.#byNode.values()].flatMap((facts) => [...facts.values()]);
   }
 }
 
-const unknownFact = (resource: Primitive, name: string, node: string): ResourceFact => ({
+const unknownFact = (resource: Primitive, name: string, node: string): ResourceStateOnNode => ({
   resource: name,
   node,
   agent: resource.input.agent,

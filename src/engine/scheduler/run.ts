@@ -2,7 +2,7 @@
 import { reasonText } from "../../model/mod.ts";
 import type { SchedulerInput } from "./input.ts";
 import type { WorkingSet } from "./state/mod.ts";
-import { unpack } from "./unpack/mod.ts";
+import { unpackWorkingSet } from "./unpack/mod.ts";
 import {
   applyConfigChanges,
   clearOrphanFailcounts,
@@ -11,8 +11,18 @@ import {
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "./act/mod.ts";
-import { applyNodeCriteria, assignAll, avoidInstanceSwaps, unpackPlacement } from "./assign/mod.ts";
-import { addInternalConstraints, applyOrderings, markPlan, unpackOrders } from "./order/mod.ts";
+import {
+  applyIndependentNodeScores,
+  assignAllResources,
+  avoidInstanceSwaps,
+  unpackPlacementConstraints,
+} from "./assign/mod.ts";
+import {
+  addInternalConstraints,
+  applyOrderings,
+  markActionsInPlan,
+  unpackOrderConstraints,
+} from "./order/mod.ts";
 
 /**
  * Returns the working set, whose `inPlan` actions form the plan. With `explain`, it also records
@@ -27,18 +37,18 @@ export function* runSchedulerInStages(
   input: SchedulerInput,
   explain = false,
 ): Generator<void, WorkingSet> {
-  const working = unpack(input, explain);
+  const working = unpackWorkingSet(input, explain);
   yield;
   clearPastFailures(working);
-  unpackPlacement(working);
-  unpackOrders(working);
-  applyNodeCriteria(working);
+  unpackPlacementConstraints(working);
+  unpackOrderConstraints(working);
+  applyIndependentNodeScores(working);
   yield;
   addInternalConstraints(working);
   yield;
   applyConfigChanges(working);
   yield;
-  assignAll(working);
+  assignAllResources(working);
   if (input.ensureConvergence) avoidInstanceSwaps(working);
   yield;
   scheduleProbes(working);
@@ -50,7 +60,7 @@ export function* runSchedulerInStages(
   yield;
   applyOrderings(working);
   yield;
-  markPlan(working);
+  markActionsInPlan(working);
   return working;
 }
 

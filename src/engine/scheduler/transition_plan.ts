@@ -91,10 +91,10 @@ export interface CandidateNode {
   /** The reason why not all members may run on the node, or null if they may. */
   readonly against: Reason | null;
   readonly total: Score;
-  readonly parts: readonly PlacementPart[];
+  readonly parts: readonly PlacementScorePart[];
 }
 
-export interface PlacementPart {
+export interface PlacementScorePart {
   /**
    * The origin of this part of the score. `move` is an administrator's move, and `stay` pins the
    * unit to its node because its start elsewhere is blocked.

@@ -15,9 +15,9 @@ import type { NodeGeneration } from "../wire/mod.ts";
 import { SETTING_KINDS, WILDCARD } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
-export type Exemption = "all" | readonly ResourceId[];
+export type LeaseExemptResources = "all" | readonly ResourceId[];
 
-export function exemptionOf(settings: Settings, node: NodeName): Exemption {
+export function leaseExemptionOf(settings: Settings, node: NodeName): LeaseExemptResources {
   const names = SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
     value.split(" ")
   );
@@ -28,7 +28,7 @@ export function exemptionOf(settings: Settings, node: NodeName): Exemption {
  * A string that changes whenever the node's lease exemption is written. Null if the node has no
  * exemption.
  */
-export function exemptionRevision(settings: Settings, node: NodeName): string | null {
+export function leaseExemptionRevision(settings: Settings, node: NodeName): string | null {
   const parts = SETTING_KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
   return parts.length === 0 ? null : parts.toSorted().join("\n");
@@ -38,10 +38,10 @@ export function exemptionRevision(settings: Settings, node: NodeName): string | 
  * Replaces the list of resources that the node may keep running without a lease. An empty list
  * removes the setting.
  */
-export function writeExemption(
+export function writeLeaseExemption(
   settings: Settings,
   node: NodeName,
-  exemption: Exemption,
+  exemption: LeaseExemptResources,
   by: NodeName,
 ): Settings {
   const cleared = SETTING_KINDS.exemption.entriesIn(settings, node)
@@ -56,13 +56,13 @@ export function writeExemption(
  * Writes the resources that this node may keep running without a lease, and records which
  * generation wrote them.
  */
-export const publishExemption = (
+export const publishLeaseExemption = (
   settings: Settings,
   { node, generation }: NodeGeneration,
-  exemption: Exemption,
+  exemption: LeaseExemptResources,
 ): Settings =>
   SETTING_KINDS.exemptionAuthor.change(
-    writeExemption(settings, node, exemption, node),
+    writeLeaseExemption(settings, node, exemption, node),
     [node],
     generation,
     node,
@@ -73,12 +73,12 @@ export const publishExemption = (
  * The resources that the node may keep running without a lease. A list that an earlier generation
  * of the node wrote is ignored, because a daemon downgraded to an older hb would never withdraw it.
  */
-export const currentExemptionOf = (
+export const currentLeaseExemptionOf = (
   settings: Settings,
   { node, generation }: NodeGeneration,
-): Exemption =>
+): LeaseExemptResources =>
   SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
-    ? exemptionOf(settings, node)
+    ? leaseExemptionOf(settings, node)
     : [];
 
 function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {

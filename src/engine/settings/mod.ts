@@ -1,9 +1,10 @@
 /**
- * Runtime settings: standby, moves, bans, maintenance, fence requests and permanent node attributes.
+ * Runtime settings: standby, moves, bans, maintenance, fence requests and permanent node
+ * attributes.
  *
- * Every node stores them in a last-writer-wins map (`model/state/settings.ts`), which merges in any order,
- * so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other files read
- * and write one family of settings each.
+ * Every node stores them in a last-writer-wins map (`model/state/settings.ts`), which merges in any
+ * order, so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other
+ * files read and write one family of settings each.
  */
 export {
   clusterPropertiesIn,
@@ -14,11 +15,11 @@ export {
 } from "./attributes.ts";
 export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
 export {
-  currentExemptionOf,
-  exemptionOf,
-  exemptionRevision,
-  publishExemption,
-  writeExemption,
+  currentLeaseExemptionOf,
+  leaseExemptionOf,
+  leaseExemptionRevision,
+  publishLeaseExemption,
+  writeLeaseExemption,
 } from "./exemptions.ts";
 export {
   clearFenceConfirmation,

@@ -10,14 +10,14 @@ import * as v from "valibot";
 import {
   type BanScope,
   describeBan,
-  FENCE_ACTION,
+  FENCE_ACTION_SCHEMA,
   type FenceAction,
   formatMillis,
-  GENERATION,
+  GENERATION_SCHEMA,
   type Millis,
   type NodeName,
   type ResourceId,
-  TARGET_ROLE,
+  TARGET_ROLE_SCHEMA,
   type UnitName,
   type WallTime,
 } from "../../model/mod.ts";
@@ -46,7 +46,7 @@ const oneOf = <Word extends string>(words: readonly Word[]): SettingCodec<Word> 
 /** A generation number. Values outside the valid range are ignored. */
 const GENERATION_CODEC: SettingCodec<number> = {
   write: String,
-  read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
+  read: (text) => v.is(GENERATION_SCHEMA, Number(text)) ? Number(text) : null,
 };
 
 /**
@@ -173,7 +173,7 @@ export const SETTING_KINDS = {
   ),
   target: new SettingKind<[string], "started" | "stopped">(
     "target/NAME",
-    oneOf(TARGET_ROLE.options),
+    oneOf(TARGET_ROLE_SCHEMA.options),
     (text, name) => `${name} ${text === null ? "is enabled" : `has target role ${text}`}`,
   ),
   managed: new SettingKind<[string], boolean>(
@@ -214,7 +214,7 @@ export const SETTING_KINDS = {
   ),
   fence: new SettingKind<[NodeName], readonly [FenceAction, number]>(
     "fence/NODE",
-    withRequester(oneOf(FENCE_ACTION.options)),
+    withRequester(oneOf(FENCE_ACTION_SCHEMA.options)),
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /**

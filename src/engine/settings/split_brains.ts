@@ -1,8 +1,8 @@
 /**
  * Split brains that no administrator has acknowledged yet.
  *
- * They are runtime settings, because every node saves and forwards those, also an older hb. A record
- * therefore survives restarts and changes of the DC.
+ * They are runtime settings, because every node saves and forwards those, also an older hb. A
+ * record therefore survives restarts and changes of the DC.
  */
 import { type Millis, type Settings, settingsSizeError } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";

@@ -86,7 +86,8 @@ export class InFlightActions {
       if (entry.node !== node) continue;
       const seen = resources[entry.order.resource]?.instruction ?? null;
       if (seen === null) {
-        // A node forgets a removed resource as soon as it has stopped, so no report shows the result.
+        // A node forgets a removed resource as soon as it has stopped, so no report shows the
+        // result.
         const isGone = resources[entry.order.resource] === undefined;
         const isStop = entry.order.action === "stop";
         if (isStop ? isGone || entry.acknowledged : isGone && entry.acknowledged) this.#end(key);

@@ -3,17 +3,17 @@ import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type Millis,
-  PROTOCOL_LEVEL,
+  PROTOCOL_LEVEL_SCHEMA,
   type ProtocolLevels,
   type Release,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import { ADVERTISED_RELEASE, supportsLevel } from "./levels.ts";
+import { ADVERTISED_RELEASE_SCHEMA, supportsProtocolLevel } from "./levels.ts";
 import {
   type Heartbeat,
-  MESSAGE,
   type Message,
-  NODE_GENERATION,
+  MESSAGE_SCHEMA,
+  NODE_GENERATION_SCHEMA,
   type NodeGeneration,
   phaseOnWire,
   toCompactEcho,
@@ -54,16 +54,16 @@ export interface DecodeError {
 
 /** The header fields. Like `release`, they have the same format in every protocol level. */
 const HEADER = v.object({
-  level: PROTOCOL_LEVEL,
+  level: PROTOCOL_LEVEL_SCHEMA,
   kind: v.string(),
-  to: v.nullable(NODE_GENERATION),
-  at: WHOLE_NUMBER,
+  to: v.nullable(NODE_GENERATION_SCHEMA),
+  at: WHOLE_NUMBER_SCHEMA,
 });
 
 const KINDS: ReadonlySet<string> = new Set(
-  MESSAGE.options.map(({ entries }) => entries.kind.literal),
+  MESSAGE_SCHEMA.options.map(({ entries }) => entries.kind.literal),
 );
-const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: ADVERTISED_RELEASE });
+const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: ADVERTISED_RELEASE_SCHEMA });
 
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
@@ -98,7 +98,7 @@ export function decodeMessage(
   const header = v.safeParse(HEADER, json);
   if (!header.success) return refuse({ why: "malformed", at: null, release: null });
   const { level, kind, to, at } = header.output;
-  if (!supportsLevel(known, level)) {
+  if (!supportsProtocolLevel(known, level)) {
     const releaseInfo = v.safeParse(RELEASE_IN, json);
     return refuse({
       why: "unknownLevel",
@@ -107,7 +107,7 @@ export function decodeMessage(
     });
   }
   if (!KINDS.has(kind)) return refuse({ why: "unknownKind", at, release: null });
-  const parsed = v.safeParse(MESSAGE, json);
+  const parsed = v.safeParse(MESSAGE_SCHEMA, json);
   if (!parsed.success) return refuse({ why: "malformed", at, release: null });
   return ok({ to, at, message: parsed.output });
 }

@@ -56,15 +56,18 @@ export type RejectReason =
   | "unproven"
   | DecodeErrorKind;
 
-/** The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also carry. */
-export const PACKET_LIMIT = 1280;
+/**
+ * The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also
+ * carry.
+ */
+export const MAX_PACKET_BYTES = 1280;
 const IPV6_AND_UDP_HEADERS = 40 + 8;
 
 /** The largest body that hb accepts. Earlier versions send bodies of this size. */
 const BODY_LIMIT = 1200;
 
 /** The largest valid datagram: a full body with the longest names and key ID. */
-export const DATAGRAM_LIMIT = RELAY_HEADER_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
+export const MAX_DATAGRAM_BYTES = RELAY_HEADER_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
   ENCRYPTION_OVERHEAD +
   BODY_LIMIT;
 
@@ -76,11 +79,15 @@ const FIXED_LENGTH = 8 + 8 + 2 + 2;
 
 const text = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
-/** The largest body whose packet fits `PACKET_LIMIT` even if it is encrypted, relayed and sent over IPv6. */
-export function bodyCapacity(cluster: string, from: NodeName, key: ClusterKey): number {
+/**
+ * The largest body whose packet fits `MAX_PACKET_BYTES` even if it is encrypted, relayed and sent
+ * over IPv6.
+ */
+export function datagramBodyCapacity(cluster: string, from: NodeName, key: ClusterKey): number {
   const texts = 3 + text.encode.encode(key.id + cluster + from).length;
   const header = MAGIC.length + 1 + texts + MAC_LENGTH + FIXED_LENGTH;
-  return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_HEADER_LENGTH - header - ENCRYPTION_OVERHEAD;
+  return MAX_PACKET_BYTES - IPV6_AND_UDP_HEADERS - RELAY_HEADER_LENGTH - header -
+    ENCRYPTION_OVERHEAD;
 }
 
 /** Serializes and signs an envelope, and encrypts its body if `isSecret` is set. */
@@ -119,7 +126,7 @@ export function openEnvelope(
   cluster: string,
   keys: ClusterKeys,
 ): Result<VerifiedEnvelope, RejectReason> {
-  if (bytes.length > DATAGRAM_LIMIT) return refuse("oversized");
+  if (bytes.length > MAX_DATAGRAM_BYTES) return refuse("oversized");
   if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
   const form = bytes[MAGIC.length];
   if (form !== PLAIN && form !== SECRET) return refuse("foreignProtocol");

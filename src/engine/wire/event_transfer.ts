@@ -4,7 +4,12 @@
  * user names and configuration changes, and they are never sent on a serial link.
  */
 import * as v from "valibot";
-import { type Infer, WALL_TIME, WHOLE_NUMBER, wholeNumberUpTo } from "../../model/mod.ts";
+import {
+  type Infer,
+  WALL_TIME_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+  wholeNumberUpTo,
+} from "../../model/mod.ts";
 
 /**
  * The length, in characters, of one chunk of a peer's event history. A chunk fits into one datagram
@@ -14,19 +19,19 @@ export const EVENT_CHUNK_LENGTH = 880;
 /** The maximum length, in characters, of the event history that one peer transfers. */
 const MAX_EVENT_TRANSFER = 512 * 1024;
 
-export const GET_EVENTS = v.object({
+export const GET_EVENTS_SCHEMA = v.object({
   kind: v.literal("getEvents"),
   /** Identifies the transfer. The peer serves all its chunks from one copy of the history. */
-  id: WHOLE_NUMBER,
+  id: WHOLE_NUMBER_SCHEMA,
   /** How many bytes of the most recent event history are requested. */
-  bytes: WHOLE_NUMBER,
+  bytes: WHOLE_NUMBER_SCHEMA,
   offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
 });
-export interface GetEvents extends Infer<typeof GET_EVENTS> {}
+export interface GetEventsRequest extends Infer<typeof GET_EVENTS_SCHEMA> {}
 
-export const EVENT_CHUNK = v.object({
+export const EVENT_CHUNK_SCHEMA = v.object({
   kind: v.literal("events"),
-  id: WHOLE_NUMBER,
+  id: WHOLE_NUMBER_SCHEMA,
   offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
   /**
    * One piece of the event history, whose lines are deflated and then encoded in base64. An empty
@@ -36,11 +41,11 @@ export const EVENT_CHUNK = v.object({
   /** True if the sender has older events that this transfer omits. */
   truncated: v.boolean(),
   /** The sender's wall clock, from which the receiver estimates the clock offset. */
-  wall: WALL_TIME,
+  wall: WALL_TIME_SCHEMA,
 });
-export interface EventChunk extends Infer<typeof EVENT_CHUNK> {}
+export interface EventChunk extends Infer<typeof EVENT_CHUNK_SCHEMA> {}
 
-export type EventTransfer = GetEvents | EventChunk;
+export type EventTransfer = GetEventsRequest | EventChunk;
 
 export const isEventTransfer = (kind: string | undefined): kind is EventTransfer["kind"] =>
   kind === "getEvents" || kind === "events";

@@ -9,8 +9,8 @@ import {
   FEATURE_SET,
   type NodeName,
   type ProtocolLevels,
-  RELEASE,
   type Release,
+  RELEASE_SCHEMA,
 } from "../../model/mod.ts";
 
 /**
@@ -27,23 +27,25 @@ export const PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 3, featureS
 const DEFAULT_RELEASE: Release = { version: null, lowest: 1, highest: 1 };
 
 /** The `release` field of a heartbeat. It has the same format in every protocol level. */
-export const ADVERTISED_RELEASE = v.optional(
-  v.pipe(RELEASE, v.check(({ lowest, highest }) => lowest <= highest)),
+export const ADVERTISED_RELEASE_SCHEMA = v.optional(
+  v.pipe(RELEASE_SCHEMA, v.check(({ lowest, highest }) => lowest <= highest)),
   DEFAULT_RELEASE,
 );
 
-export const supportsLevel = ({ lowest, highest }: ProtocolLevels, written: number): boolean =>
-  lowest <= written && written <= highest;
+export const supportsProtocolLevel = (
+  { lowest, highest }: ProtocolLevels,
+  written: number,
+): boolean => lowest <= written && written <= highest;
 
 /** Whether two versions share a protocol level. */
-export const haveCommonLevel = (one: ProtocolLevels, other: ProtocolLevels): boolean =>
+export const haveCommonProtocolLevel = (one: ProtocolLevels, other: ProtocolLevels): boolean =>
   one.lowest <= other.highest && other.lowest <= one.highest;
 
 /**
  * Negotiates the protocol level that this node writes: the highest that all peers are known to
  * read.
  */
-export class LevelNegotiation {
+export class ProtocolLevelNegotiation {
   readonly #highest = new Map<NodeName, number>();
 
   constructor(private readonly own: ProtocolLevels, private peers: ReadonlySet<NodeName>) {}

@@ -4,36 +4,36 @@
  */
 import * as v from "valibot";
 import {
-  ADVERTISED_QUORUM_CONFIG,
-  BOUNDED_TEXT,
-  EPOCH,
-  FENCE_ORDER,
-  FENCE_PENDING,
-  GENERATION,
+  ADVERTISED_QUORUM_CONFIG_SCHEMA,
+  BOUNDED_TEXT_SCHEMA,
+  EPOCH_SCHEMA,
+  FENCE_ORDER_SCHEMA,
+  FENCE_PENDING_SCHEMA,
+  GENERATION_SCHEMA,
   type Infer,
   MAX_ATTRIBUTES,
   MAX_EPOCH,
   MAX_INSTANCES,
-  NAME,
+  NAME_SCHEMA,
   nameSchema,
-  NODE_REPORT,
+  NODE_REPORT_SCHEMA,
   type NodeName,
-  ORDER_ACTION,
+  ORDER_ACTION_SCHEMA,
   recordByName,
   type ResourceId,
-  SETTINGS,
+  SETTINGS_SCHEMA,
   type UnitName,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
   wholeNumberUpTo,
 } from "../../model/mod.ts";
-import { EVENT_CHUNK, GET_EVENTS } from "./event_transfer.ts";
-import { ADVERTISED_RELEASE } from "./levels.ts";
+import { EVENT_CHUNK_SCHEMA, GET_EVENTS_SCHEMA } from "./event_transfer.ts";
+import { ADVERTISED_RELEASE_SCHEMA } from "./levels.ts";
 
 const node = nameSchema<NodeName>();
 
 /** Identifies one run of a node's daemon. */
-export const NODE_GENERATION = v.object({ node, generation: GENERATION });
-export interface NodeGeneration extends Infer<typeof NODE_GENERATION> {}
+export const NODE_GENERATION_SCHEMA = v.object({ node, generation: GENERATION_SCHEMA });
+export interface NodeGeneration extends Infer<typeof NODE_GENERATION_SCHEMA> {}
 
 /**
  * The sender's lifecycle phase. A `starting` node waits for its peers, a `ready` node may become
@@ -51,8 +51,8 @@ export const phaseOnWire = (phase: SenderPhase): v.InferInput<typeof PHASE> =>
 
 /** An echo: the last message that the sender received from one generation of another node. */
 const PEER_ECHO = v.object({
-  ...NODE_GENERATION.entries,
-  seq: WHOLE_NUMBER,
+  ...NODE_GENERATION_SCHEMA.entries,
+  seq: WHOLE_NUMBER_SCHEMA,
   /**
    * Whether the sender considers the acknowledged generation alive. If not, the acknowledgement
    * grants no lease and serves only the replay check.
@@ -73,7 +73,7 @@ export interface PeerEcho extends Infer<typeof PEER_ECHO> {}
  * `i` (indirect) and `t` (cloned host).
  */
 const COMPACT_ECHO = v.pipe(
-  v.tuple([node, GENERATION, WHOLE_NUMBER, v.string()]),
+  v.tuple([node, GENERATION_SCHEMA, WHOLE_NUMBER_SCHEMA, v.string()]),
   v.transform(([node, generation, seq, flags]): PeerEcho => ({
     node,
     generation,
@@ -104,7 +104,7 @@ const HEARTBEAT = v.object({
   kind: v.literal("keepalive"),
   phase: PHASE,
   /** The latest epoch that this generation of the sender has accepted, or null. */
-  epoch: v.nullable(EPOCH),
+  epoch: v.nullable(EPOCH_SCHEMA),
   /** The DC that the sender follows, which may be itself. Null if it follows none. */
   coordinator: v.nullable(node),
   /** The highest epoch counter that the sender has ever seen. */
@@ -113,9 +113,9 @@ const HEARTBEAT = v.object({
    * The members and quorum of the sender's partition if it is the DC of `epoch`, otherwise null.
    */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
-  configDigest: NAME,
+  configDigest: NAME_SCHEMA,
   /** The version of the sender's own report. */
-  report: WHOLE_NUMBER,
+  report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
    * How long the sender has been listening for heartbeats without a break. It may have forgotten
@@ -126,19 +126,19 @@ const HEARTBEAT = v.object({
    * The generation of the sender's previous daemon process, if that ran since the same boot. Null
    * if there was none or it is unknown.
    */
-  succeeds: v.nullable(GENERATION),
+  succeeds: v.nullable(GENERATION_SCHEMA),
   /**
    * The remaining time for which the sender lends the arbiter's vote to the peers that it considers
    * alive. Null if it does not have the vote or no node needs it.
    */
   lent: v.optional(v.nullable(duration), null),
   /** The sender's quorum configuration. Null if its version does not send one. */
-  terms: v.optional(v.nullable(ADVERTISED_QUORUM_CONFIG), null),
+  terms: v.optional(v.nullable(ADVERTISED_QUORUM_CONFIG_SCHEMA), null),
   /**
    * The fingerprints of the keys that the sender accepts, with its signing key first. Null if its
    * version does not send them.
    */
-  keys: v.optional(v.nullable(v.array(NAME)), null),
+  keys: v.optional(v.nullable(v.array(NAME_SCHEMA)), null),
   /** Peers whose heartbeats reach the sender but whose reports do not. Absent if there are none. */
   missingReports: v.optional(v.array(node)),
   /** The nodes whose votes the sender casts in a quorum override. Absent if there are none. */
@@ -150,7 +150,7 @@ const HEARTBEAT = v.object({
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
-  release: ADVERTISED_RELEASE,
+  release: ADVERTISED_RELEASE_SCHEMA,
 });
 export interface Heartbeat extends Infer<typeof HEARTBEAT> {}
 export type LeaderStatus = NonNullable<Heartbeat["leads"]>;
@@ -162,12 +162,12 @@ export type LeaderStatus = NonNullable<Heartbeat["leads"]>;
 const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
   /** The sequence number of the full heartbeat's first datagram. */
-  as: WHOLE_NUMBER,
+  as: WHOLE_NUMBER_SCHEMA,
   /**
    * The latest sequence number received from each peer, in the order of the full heartbeat's
    * `hears`.
    */
-  hears: v.array(WHOLE_NUMBER),
+  hears: v.array(WHOLE_NUMBER_SCHEMA),
   listening: duration,
   lent: v.optional(v.nullable(duration), null),
 });
@@ -175,7 +175,7 @@ export interface ShortHeartbeat extends Infer<typeof SHORT_HEARTBEAT> {}
 
 const BLOCKED = v.object({
   unit: nameSchema<UnitName>(),
-  why: BOUNDED_TEXT,
+  why: BOUNDED_TEXT_SCHEMA,
   /** The node whose unknown state blocks the unit, or null if there is another reason. */
   unsureOf: v.optional(v.nullable(node), null),
 });
@@ -184,33 +184,33 @@ export interface BlockedUnit extends Infer<typeof BLOCKED> {}
 /** The sender's report, as a delta from version `base`. If `base` is 0, it is the full report. */
 const REPORT = v.object({
   kind: v.literal("report"),
-  base: WHOLE_NUMBER,
+  base: WHOLE_NUMBER_SCHEMA,
   report: v.object({
-    ...NODE_REPORT.entries,
+    ...NODE_REPORT_SCHEMA.entries,
     /**
      * The node attributes that changed since report version `base`. Null marks a deleted attribute.
      */
-    attributes: recordByName(v.nullable(BOUNDED_TEXT)),
+    attributes: recordByName(v.nullable(BOUNDED_TEXT_SCHEMA)),
     /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */
-    fencing: v.nullable(NODE_REPORT.entries.fencing),
+    fencing: v.nullable(NODE_REPORT_SCHEMA.entries.fencing),
   }),
   /** Resources that are no longer in the report. */
   gone: v.array(nameSchema<ResourceId>()),
   /** All runtime settings if any has changed, otherwise empty. */
-  settings: SETTINGS,
+  settings: SETTINGS_SCHEMA,
   /** The blocked units and their reasons, if the sender is the DC. */
   blocked: v.array(BLOCKED),
   /** The nodes that await fencing, if the sender is the DC. */
-  pending: v.array(FENCE_PENDING),
+  pending: v.array(FENCE_PENDING_SCHEMA),
 });
 export interface ReportMessage extends Infer<typeof REPORT> {}
 export type SentReport = ReportMessage["report"];
 
 const ORDER = v.object({
-  serial: WHOLE_NUMBER,
+  serial: WHOLE_NUMBER_SCHEMA,
   /** The resource ID, with the suffix `:N` for an instance of a globally unique clone. */
   resource: nameSchema<ResourceId>(),
-  action: ORDER_ACTION,
+  action: ORDER_ACTION_SCHEMA,
   /**
    * The values that OCF agents receive as `OCF_RESKEY_CRM_meta_NAME`, usually none. For a
    * notification they list all affected resources and nodes.
@@ -223,23 +223,31 @@ export interface DispatchedAction extends Infer<typeof ORDER> {}
  * The actions that the DC orders one generation of a node to run. They are resent until the node's
  * report acknowledges them.
  */
-const INSTRUCT = v.object({ kind: v.literal("instruct"), epoch: EPOCH, orders: v.array(ORDER) });
+const INSTRUCT = v.object({
+  kind: v.literal("instruct"),
+  epoch: EPOCH_SCHEMA,
+  orders: v.array(ORDER),
+});
 export interface OrdersMessage extends Infer<typeof INSTRUCT> {}
 
 /**
  * The DC's orders to call fence devices. They are resent until the node's report acknowledges them.
  */
-const FENCE = v.object({ kind: v.literal("fence"), epoch: EPOCH, orders: v.array(FENCE_ORDER) });
+const FENCE = v.object({
+  kind: v.literal("fence"),
+  epoch: EPOCH_SCHEMA,
+  orders: v.array(FENCE_ORDER_SCHEMA),
+});
 export interface FenceMessage extends Infer<typeof FENCE> {}
 
 const ATTRIBUTE_WRITE = v.object({
   /** Increases with each write within one generation of the sender. */
-  serial: WHOLE_NUMBER,
-  name: NAME,
+  serial: WHOLE_NUMBER_SCHEMA,
+  name: NAME_SCHEMA,
   /** Null deletes the attribute. */
-  value: v.nullable(BOUNDED_TEXT),
+  value: v.nullable(BOUNDED_TEXT_SCHEMA),
   /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
-  delay: v.optional(WHOLE_NUMBER),
+  delay: v.optional(WHOLE_NUMBER_SCHEMA),
 });
 export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
 
@@ -262,7 +270,7 @@ export const MAX_RESEND_SEQS = 100;
 const WANT = v.object({
   kind: v.literal("want"),
   /** The sequence numbers of the lost datagrams. If empty, the full report is requested. */
-  lost: v.optional(v.pipe(v.array(WHOLE_NUMBER), v.maxLength(MAX_RESEND_SEQS)), []),
+  lost: v.optional(v.pipe(v.array(WHOLE_NUMBER_SCHEMA), v.maxLength(MAX_RESEND_SEQS)), []),
   /**
    * Requests an immediate heartbeat instead of the report. An older hb ignores this field and sends
    * its report.
@@ -272,13 +280,13 @@ const WANT = v.object({
    * The highest sequence number that the sender has received from each node it queries. That node
    * can then tell whether its full report is already in transit. An older hb omits this field.
    */
-  received: v.optional(recordByName(WHOLE_NUMBER)),
+  received: v.optional(recordByName(WHOLE_NUMBER_SCHEMA)),
 });
 
 export interface ResendRequest extends Infer<typeof WANT> {}
 
 /** The schema of all message kinds. `tests/golden/schema` holds a snapshot of it. */
-export const MESSAGE = v.variant("kind", [
+export const MESSAGE_SCHEMA = v.variant("kind", [
   HEARTBEAT,
   SHORT_HEARTBEAT,
   REPORT,
@@ -286,9 +294,9 @@ export const MESSAGE = v.variant("kind", [
   INSTRUCT,
   FENCE,
   WRITE,
-  GET_EVENTS,
-  EVENT_CHUNK,
+  GET_EVENTS_SCHEMA,
+  EVENT_CHUNK_SCHEMA,
 ]);
-export type WireMessage = Infer<typeof MESSAGE>;
+export type WireMessage = Infer<typeof MESSAGE_SCHEMA>;
 /** A message as the engine sees it, with short heartbeats already expanded. */
 export type Message = Exclude<WireMessage, ShortHeartbeat>;

@@ -3,10 +3,16 @@
  * protection and short heartbeats.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { ClusterKeys, LastReceived, LinkName, NodeName, Release } from "../../model/mod.ts";
+import type {
+  ClusterKeys,
+  LastReceivedMessage,
+  LinkName,
+  NodeName,
+  Release,
+} from "../../model/mod.ts";
 import { FragmentAssembler } from "./assembler.ts";
 import {
-  bodyCapacity,
+  datagramBodyCapacity,
   type Envelope,
   openEnvelope,
   type RejectReason,
@@ -20,9 +26,9 @@ import {
 } from "./addressed_message.ts";
 import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./short_heartbeat.ts";
 import { isEventTransfer } from "./event_transfer.ts";
-import { LevelNegotiation } from "./levels.ts";
+import { ProtocolLevelNegotiation } from "./levels.ts";
 import type { Message } from "./message.ts";
-import { readRelayed } from "./relayed.ts";
+import { unwrapRelayedDatagram } from "./relayed.ts";
 import { RetransmitBuffer } from "./retransmit_buffer.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
@@ -80,7 +86,7 @@ interface VerifiedSender {
   readonly perPath: Map<LinkName | "", ReplayWindow>;
   readonly assembler: FragmentAssembler;
   /** The datagrams whose retransmission this node has requested. */
-  readonly asked: ReplayWindow;
+  readonly requested: ReplayWindow;
   /** The latest full heartbeat. Null if none has arrived yet. */
   whole: FullHeartbeat | null;
 }
@@ -110,7 +116,7 @@ export class MessageCodec {
   #candidate:
     | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
     | null = null;
-  readonly #common: LevelNegotiation;
+  readonly #common: ProtocolLevelNegotiation;
   #retransmitBuffer = new RetransmitBuffer();
   /** The last full heartbeat that this generation sent, or null. */
   #lastFullHeartbeat: FullHeartbeat | null = null;
@@ -127,7 +133,7 @@ export class MessageCodec {
     /** Whether outgoing messages are encrypted. Incoming messages may have either form. */
     private isSecret = false,
   ) {
-    this.#common = new LevelNegotiation(release, peers);
+    this.#common = new ProtocolLevelNegotiation(release, peers);
   }
 
   configure(keys: ClusterKeys, peers: ReadonlySet<NodeName>, isSecret: boolean): void {
@@ -195,7 +201,7 @@ export class MessageCodec {
       : toShortHeartbeat(message, at, this.#lastFullHeartbeat);
     this.#wasShortHeartbeat = beat !== null;
     const whole = encodeMessage(beat === null ? addressed : { ...addressed, message: beat }, level);
-    const capacity = bodyCapacity(this.cluster, this.self, this.keys[0]);
+    const capacity = datagramBodyCapacity(this.cluster, this.self, this.keys[0]);
     const parts = Math.max(1, Math.ceil(whole.length / capacity));
     if (parts > PARTS_LIMIT) return null;
     const written = Array.from({ length: parts }, (_, part) => {
@@ -228,7 +234,7 @@ export class MessageCodec {
     const sender = this.#senders.get(node);
     if (sender === undefined) return [];
     const lost = sender.assembler.lost(sender.window.highest);
-    lost?.forEach((seq) => sender.asked.accept(seq));
+    lost?.forEach((seq) => sender.requested.accept(seq));
     return lost;
   }
 
@@ -247,7 +253,7 @@ export class MessageCodec {
    * Trusts, without a new replay check, the peer generations that the previous daemon process
    * trusted since the same boot.
    */
-  admitInherited(lastReceived: Readonly<Record<NodeName, LastReceived>>): void {
+  admitInherited(lastReceived: Readonly<Record<NodeName, LastReceivedMessage>>): void {
     for (const [name, { generation, seq }] of Object.entries(lastReceived)) {
       this.admit(name as NodeName, generation, seq);
     }
@@ -267,7 +273,7 @@ export class MessageCodec {
       window,
       perPath: new Map(),
       assembler: new FragmentAssembler(PARTS_LIMIT),
-      asked: new ReplayWindow(seq),
+      requested: new ReplayWindow(seq),
       whole: isProof ? candidate.whole : null,
     });
   }
@@ -276,7 +282,7 @@ export class MessageCodec {
    * Decodes a datagram that arrived on `link`. The result is null for this node's own datagrams.
    */
   read(bytes: Uint8Array, link: LinkName): Result<ReceivedDatagram | null, RejectReason> {
-    const { hops, datagram } = readRelayed(bytes);
+    const { hops, datagram } = unwrapRelayedDatagram(bytes);
     const opened = openEnvelope(datagram, this.cluster, this.keys);
     if (!opened.ok) return opened;
     const envelope = opened.value;
@@ -302,7 +308,7 @@ export class MessageCodec {
     const isNew = pathWindow.accept(seq);
     // A datagram that was only delayed arrives twice after a retransmission request, and is not a
     // replay.
-    const isRequested = sender.asked.has(seq);
+    const isRequested = sender.requested.has(seq);
     if (!isNew && !isRequested) return refuse("replayed");
     const isRead = !sender.window.accept(seq, envelope.mark);
     if (isRead && !(isRequested && sender.assembler.lacks(envelope))) return ok(nothing);
@@ -318,7 +324,7 @@ export class MessageCodec {
     if (decoded.kind === "beat") {
       const message = whole?.seq === decoded.as ? expandShortHeartbeat(decoded, whole) : null;
       const lacks = decoded.as > (whole?.seq ?? 0) ? sender.assembler.missing(decoded.as) : [];
-      for (const each of lacks) sender.asked.accept(each);
+      for (const each of lacks) sender.requested.accept(each);
       return ok({ ...nothing, at, message, first: true, lacks });
     }
     if (decoded.kind === "keepalive") {

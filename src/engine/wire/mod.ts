@@ -21,10 +21,10 @@
  */
 export type { Envelope, RejectReason } from "./envelope.ts";
 export {
-  bodyCapacity,
-  DATAGRAM_LIMIT,
+  datagramBodyCapacity,
+  MAX_DATAGRAM_BYTES,
+  MAX_PACKET_BYTES,
   openEnvelope,
-  PACKET_LIMIT,
   sealEnvelope,
 } from "./envelope.ts";
 export {
@@ -38,10 +38,10 @@ export {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
   type EventTransfer,
-  type GetEvents,
+  type GetEventsRequest,
   isEventTransfer,
 } from "./event_transfer.ts";
-export { haveCommonLevel, PROTOCOL_LEVELS } from "./levels.ts";
+export { haveCommonProtocolLevel, PROTOCOL_LEVELS } from "./levels.ts";
 export type * from "./message.ts";
 export { MessageCodec, type ReceivedDatagram } from "./message_codec.ts";
 export { wrapForRelay } from "./relayed.ts";

@@ -18,11 +18,11 @@ export interface RelayedDatagram {
 
 /** Wraps a direct or already relayed datagram for forwarding, and increments its hop count. */
 export function wrapForRelay(bytes: Uint8Array): Uint8Array {
-  const { hops, datagram } = readRelayed(bytes);
+  const { hops, datagram } = unwrapRelayedDatagram(bytes);
   return Uint8Array.of(...MARK, hops + 1, ...datagram);
 }
 
-export function readRelayed(bytes: Uint8Array): RelayedDatagram {
+export function unwrapRelayedDatagram(bytes: Uint8Array): RelayedDatagram {
   const isRelayed = bytes.length > RELAY_HEADER_LENGTH &&
     MARK.every((byte, index) => bytes[index] === byte);
   if (!isRelayed) return { hops: 0, datagram: bytes };

@@ -1,29 +1,31 @@
 /** Finds the heartbeat ports that firewalld blocks, for `hb check` and the daemon's start. */
 import {
-  closedScopes,
   firewallCmdLine,
+  firewallPortOptions,
+  heartbeatFirewallPorts,
   type HostFacts,
-  linkPorts,
-  portOptions,
+  scopesWithPortClosed,
 } from "../../config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../model/mod.ts";
-import { type FirewallHost, readFirewall } from "./firewalld.ts";
+import { type FirewallCommands, readFirewall } from "./firewalld.ts";
 
 /** Returns a warning for each closed port, with the index of its link. */
 export async function closedLinkPorts(
   config: ClusterConfig,
   node: NodeName,
-  host: FirewallHost & { readonly hostFacts: (keysFile: string) => HostFacts },
+  host: FirewallCommands & { readonly hostFacts: (keysFile: string) => HostFacts },
 ): Promise<readonly { readonly link: number; readonly message: string }[]> {
   const firewall = await readFirewall(host, "udp");
   if (firewall === null) return [];
   if (!firewall.ok) return [{ link: 0, message: `Cannot check the firewall: ${firewall.problem}` }];
   const facts = host.hostFacts(config.keysFile);
-  return linkPorts(firewall.value, config, node, facts).flatMap((needed) => {
-    const closed = closedScopes(firewall.value, needed);
+  return heartbeatFirewallPorts(firewall.value, config, node, facts).flatMap((needed) => {
+    const closed = scopesWithPortClosed(firewall.value, needed);
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
-    const commands = closed.map((scope) => firewallCmdLine(scope, ...portOptions("add", needed)));
+    const commands = closed.map((scope) =>
+      firewallCmdLine(scope, ...firewallPortOptions("add", needed))
+    );
     return {
       link: needed.link,
       message:

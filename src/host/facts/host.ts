@@ -65,7 +65,7 @@ export interface Terminal {
   readonly color: boolean;
 }
 
-export function terminal(): Terminal {
+export function detectTerminal(): Terminal {
   if (!Deno.stdout.isTerminal()) return { columns: null, color: false };
   const color = !Deno.env.get("NO_COLOR") && Deno.env.get("TERM") !== "dumb";
   try {

@@ -36,7 +36,7 @@ export async function writeDurably(
  * @param mode permission bits, subject to the umask.
  * @throws the file system's error.
  */
-export function replaceSync(path: string, text: string, mode: number): void {
+export function replaceFileSync(path: string, text: string, mode: number): void {
   Deno.writeTextFileSync(`${path}.new`, text, { mode });
   Deno.renameSync(`${path}.new`, path);
 }
@@ -53,7 +53,7 @@ export interface NewFile {
  * @param replace if false, nothing is written if any of the files exists.
  * @throws the file system's error, after undoing the changes.
  */
-export async function writeTogether(
+export async function writeFilesAtomically(
   directory: string,
   files: readonly NewFile[],
   replace: boolean,

@@ -1,10 +1,12 @@
-/** Replaces a file that administrators also edit. The owner, the mode and a symbolic link are kept. */
+/**
+ * Replaces a file that administrators also edit. The owner, the mode and a symbolic link are kept.
+ */
 import { syncDirectory, writeDurably } from "./durable_file.ts";
 
 const STAGED = ".staged";
 
 /** A two-phase file replacement. All methods except `discard` throw the file system's errors. */
-export class StagedFile {
+export class TwoPhaseFileReplacement {
   constructor(private readonly path: string) {}
 
   /**

@@ -6,7 +6,7 @@ import type { Infer } from "../../model/mod.ts";
  * The metadata that shows whether a file has changed. `modified` and `changed` are the mtime and
  * ctime of stat(2), in milliseconds.
  */
-export const FILE_MARK = v.object({
+export const FILE_MARK_SCHEMA = v.object({
   path: v.string(),
   device: v.number(),
   inode: v.nullable(v.number()),
@@ -17,7 +17,7 @@ export const FILE_MARK = v.object({
   changed: v.nullable(v.number()),
 });
 /** A file's metadata for change detection, or null if the file did not exist. */
-export type FileMark = Infer<typeof FILE_MARK> | null;
+export type FileMark = Infer<typeof FILE_MARK_SCHEMA> | null;
 
 export function fileMarkOf(path: string): FileMark {
   const found = statOf(path);

@@ -20,13 +20,13 @@ export async function readText(path: string, maxMib = 4): Promise<Result<string,
 }
 
 /** Like `readText`, but also decompresses a bzip2 file, up to `maxMib` MiB. */
-export async function readPackedText(path: string, maxMib = 4): Promise<Result<string, string>> {
+export async function readTextOrBzip2(path: string, maxMib = 4): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, maxMib);
   return bytes.ok ? decode(bytes.value) : bytes;
 }
 
 /**
- * Like `readPackedText`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
+ * Like `readTextOrBzip2`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
  * comments, becomes U+FFFD. Callers must not accept that character in a name or value.
  */
 export async function readLegacyText(path: string, maxMib = 4): Promise<Result<string, string>> {

@@ -9,12 +9,12 @@ import { bootNow } from "../system/clock.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
 import { ipAddressBytes } from "./ip.ts";
 import {
+  buildNetlinkBody,
   NETLINK_SOCK_DIAG,
   netlinkChange,
   netlinkChangeUnconfirmed,
   netlinkDumpFirst,
   type NetlinkMessage,
-  withAttributes,
 } from "./netlink.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
@@ -50,7 +50,7 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
   // An IPv6 socket also accepts IPv4 connections.
   const hasIpv4 = addresses.some((address) => typeof address === "number");
   for (const family of hasIpv4 ? [AF_INET, AF_INET6] : [AF_INET6]) {
-    const query = withAttributes(request(family), [[INET_DIAG_REQ_BYTECODE, filter]]);
+    const query = buildNetlinkBody(request(family), [[INET_DIAG_REQ_BYTECODE, filter]]);
     for (let isComplete = false; !isComplete;) {
       const found = netlinkDumpFirst(
         CONNECTIONS_PER_PASS,

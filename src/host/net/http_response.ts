@@ -10,7 +10,7 @@ interface Head {
 
 const decoder = new TextDecoder();
 
-export class ResponseReader {
+export class HttpResponseReader {
   #unread: Uint8Array = new Uint8Array();
   /** Whether `body` has reached the end that the response declared. */
   isComplete = false;

@@ -11,25 +11,25 @@ import { bootNow } from "../system/clock.ts";
 import type { Bytes, SystemError } from "../system/libc.ts";
 import { AddressTable } from "./address_table.ts";
 import {
-  addressMessage,
-  IFADDRMSG,
-  IFINFOMSG,
+  decodeAddressMessage,
+  decodeInterfaceMessage,
+  encodeAddressMessage,
   type NetworkInterface,
   type NetworkInterfaces,
-  readAddressEntry,
-  readLink,
   RTM_DELADDR,
   RTM_GETADDR,
   RTM_GETLINK,
   RTM_NEWADDR,
   RTM_NEWLINK,
+  SIZE_OF_IFADDRMSG,
+  SIZE_OF_IFINFOMSG,
 } from "./interface_messages.ts";
 import {
   netlinkDump,
   type NetlinkMessage,
   netlinkQuery,
   netlinkSubscribe,
-  takeNotifications,
+  readNetlinkNotifications,
 } from "./netlink.ts";
 
 const RTMGRP_LINK = 1;
@@ -66,7 +66,7 @@ export class InterfaceCache {
   read(): Result<NetworkInterfaces, SystemError> {
     this.update();
     if (bootNow() >= this.#expiresAt) {
-      const addresses = netlinkDump(RTM_GETADDR, new Uint8Array(IFADDRMSG));
+      const addresses = netlinkDump(RTM_GETADDR, new Uint8Array(SIZE_OF_IFADDRMSG));
       if (!addresses.ok) return addresses;
       this.#addresses.clear();
       this.#links = this.#snapshot = null;
@@ -76,9 +76,11 @@ export class InterfaceCache {
       if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
     }
     if (this.#links === null) {
-      const links = netlinkDump(RTM_GETLINK, new Uint8Array(IFINFOMSG));
+      const links = netlinkDump(RTM_GETLINK, new Uint8Array(SIZE_OF_IFINFOMSG));
       if (!links.ok) return links;
-      this.#links = links.value.filter(({ type }) => type === RTM_NEWLINK).map(readLink);
+      this.#links = links.value.filter(({ type }) => type === RTM_NEWLINK).map(
+        decodeInterfaceMessage,
+      );
     }
     this.#snapshot ??= new Map(this.#links.map((link) => [link.name, this.#withAddresses(link)]));
     return ok(this.#snapshot);
@@ -88,7 +90,7 @@ export class InterfaceCache {
   update(): boolean {
     const { socket } = this;
     if (socket === null) return true;
-    const messages = takeNotifications(socket);
+    const messages = readNetlinkNotifications(socket);
     if (messages?.length === 0) return false;
     if (messages === null) this.#expiresAt = 0;
     for (const message of messages ?? []) this.#apply(message);
@@ -103,7 +105,7 @@ export class InterfaceCache {
   refreshIpv6(index: number, address: Bytes): void {
     this.update();
     const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };
-    const found = netlinkQuery(RTM_GETADDR, addressMessage(index, wanted));
+    const found = netlinkQuery(RTM_GETADDR, encodeAddressMessage(index, wanted));
     if (found.ok) found.value.forEach((message) => this.#apply(message));
     else if (found.problem.name !== "EADDRNOTAVAIL") this.#expiresAt = 0;
   }
@@ -114,7 +116,7 @@ export class InterfaceCache {
       this.#links = null;
       return;
     }
-    const entry = readAddressEntry(message);
+    const entry = decodeAddressMessage(message);
     if (entry === null) return;
     const { index, key, address } = entry;
     const known = this.#addresses.get(index) ?? new AddressTable();

@@ -1,7 +1,7 @@
 /** Encodes and decodes the netlink messages for interfaces and addresses (rtnetlink(7)). */
 import { AF_INET, AF_INET6, type Bytes, cString } from "../system/libc.ts";
 import { ipv4Bytes } from "./ip.ts";
-import { type NetlinkMessage, readAttributes, withAttributes } from "./netlink.ts";
+import { buildNetlinkBody, type NetlinkMessage, readNetlinkAttributes } from "./netlink.ts";
 import { type IpAddress, ipv4FromBytes } from "../../base/mod.ts";
 
 export interface NetworkInterface {
@@ -66,12 +66,12 @@ const IFA_F_NODAD = 2;
 const IFA_F_DADFAILED = 8;
 
 /** The sizes of struct ifinfomsg and struct ifaddrmsg (rtnetlink(7)). */
-export const IFINFOMSG = 16;
-export const IFADDRMSG = 8;
+export const SIZE_OF_IFINFOMSG = 16;
+export const SIZE_OF_IFADDRMSG = 8;
 
 /** Decodes an interface without its addresses. */
-export function readLink({ body }: NetlinkMessage): NetworkInterface {
-  const attributes = readAttributes(body, IFINFOMSG);
+export function decodeInterfaceMessage({ body }: NetlinkMessage): NetworkInterface {
+  const attributes = readNetlinkAttributes(body, SIZE_OF_IFINFOMSG);
   const index = body.getInt32(4, true);
   const flags = body.getUint32(8, true);
   const mac = attributes.get(IFLA_ADDRESS);
@@ -96,9 +96,9 @@ interface AddressEntry {
 }
 
 /** Decodes a netlink address message. Returns null for families other than IPv4 and IPv6. */
-export function readAddressEntry({ body }: NetlinkMessage): AddressEntry | null {
+export function decodeAddressMessage({ body }: NetlinkMessage): AddressEntry | null {
   const [family, prefix, flags] = [body.getUint8(0), body.getUint8(1), body.getUint8(2)];
-  const attributes = readAttributes(body, IFADDRMSG);
+  const attributes = readNetlinkAttributes(body, SIZE_OF_IFADDRMSG);
   const peer = attributes.get(IFA_ADDRESS);
   const local = attributes.get(IFA_LOCAL) ?? peer;
   const broadcast = attributes.get(IFA_BROADCAST);
@@ -127,10 +127,10 @@ function readText(bytes: Bytes | undefined): string | null {
   return bytes === undefined ? null : DECODER.decode(bytes).replace(/\0.*$/s, "");
 }
 
-export function addressMessage(index: number, wanted: InterfaceAddress<IpAddress>): Bytes {
+export function encodeAddressMessage(index: number, wanted: InterfaceAddress<IpAddress>): Bytes {
   const { address, prefix, scope, broadcast, label, preferredLifetime = Infinity } = wanted;
   const isIpv4 = typeof address === "number";
-  const header = new Uint8Array(IFADDRMSG);
+  const header = new Uint8Array(SIZE_OF_IFADDRMSG);
   header.set([isIpv4 ? AF_INET : AF_INET6, prefix, isIpv4 ? 0 : IFA_F_NODAD, scope]);
   header.set([index, index >> 8, index >> 16, index >> 24], 4);
   const bytes = isIpv4 ? ipv4Bytes(address) : address;
@@ -141,5 +141,5 @@ export function addressMessage(index: number, wanted: InterfaceAddress<IpAddress
     const lifetimes = Uint32Array.of(preferredLifetime, INFINITY_LIFE_TIME, 0, 0);
     attributes.push([IFA_CACHEINFO, new Uint8Array(lifetimes.buffer)]);
   }
-  return withAttributes(header, attributes);
+  return buildNetlinkBody(header, attributes);
 }

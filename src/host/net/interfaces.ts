@@ -3,7 +3,7 @@ import { type IpAddress, refuse, type Result, sharePrefix } from "../../base/mod
 import type { SystemError } from "../system/libc.ts";
 import { InterfaceCache } from "./interface_cache.ts";
 import {
-  addressMessage,
+  encodeAddressMessage,
   type InterfaceAddress,
   type NetworkInterface,
   type NetworkInterfaces,
@@ -11,7 +11,7 @@ import {
   RTM_NEWADDR,
 } from "./interface_messages.ts";
 import { netlinkChange, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
-import { withPromotion } from "./promote_secondaries.ts";
+import { withSecondaryPromotion } from "./promote_secondaries.ts";
 
 export type { InterfaceAddress, NetworkInterface, NetworkInterfaces };
 
@@ -31,7 +31,7 @@ export function addAddress(
   const added = netlinkChange(
     RTM_NEWADDR,
     NLM_F_CREATE | NLM_F_EXCL,
-    addressMessage(index, address),
+    encodeAddressMessage(index, address),
   );
   if (typeof address.address !== "number") interfaceCache.refreshIpv6(index, address.address);
   return added;
@@ -45,10 +45,10 @@ export function removeAddress(
   from: NetworkInterface,
   address: InterfaceAddress<IpAddress>,
 ): Result<null, SystemError> {
-  const remove = () => netlinkChange(RTM_DELADDR, 0, addressMessage(from.index, address));
-  const secondaries = secondariesOf(from, address);
+  const remove = () => netlinkChange(RTM_DELADDR, 0, encodeAddressMessage(from.index, address));
+  const secondaries = secondaryAddressesOf(from, address);
   if (secondaries.length === 0) return remove();
-  const removed = withPromotion(from, remove);
+  const removed = withSecondaryPromotion(from, remove);
   if (!removed.ok) return removed;
   const now = readInterfaces();
   if (!now.ok) return removed;
@@ -62,7 +62,7 @@ export function removeAddress(
 }
 
 /** The other addresses in the subnet of a primary IPv4 address. */
-export function secondariesOf(
+export function secondaryAddressesOf(
   place: NetworkInterface,
   primary: InterfaceAddress<IpAddress>,
 ): readonly InterfaceAddress[] {

@@ -18,7 +18,7 @@ import {
   type SystemError,
   systemErrorOf,
 } from "../system/libc.ts";
-import { openSocket, sendOn } from "./socket.ts";
+import { openSocket, sendSocketDatagram } from "./socket.ts";
 
 export interface NetlinkMessage {
   /** The message type, such as RTM_NEWLINK or RTM_NEWADDR. */
@@ -70,7 +70,7 @@ export function netlinkChangeUnconfirmed(
   if (bodies.length === 0) return;
   const opened = openNetlink(protocol);
   if (!opened.ok) return;
-  sendOn(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
+  sendSocketDatagram(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
   libc().close(opened.value);
 }
 
@@ -121,7 +121,7 @@ export function netlinkSubscribe(groups: number): number | null {
 }
 
 /** Empties the queue of a subscription. Returns null if notifications were lost. */
-export function takeNotifications(socket: number): readonly NetlinkMessage[] | null {
+export function readNetlinkNotifications(socket: number): readonly NetlinkMessage[] | null {
   let messages: NetlinkMessage[] | null = [];
   for (;;) {
     const length = Number(
@@ -138,7 +138,10 @@ export function takeNotifications(socket: number): readonly NetlinkMessage[] | n
 }
 
 /** Parses the attributes that follow a message's fixed part, and returns them by type. */
-export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map<number, Bytes> {
+export function readNetlinkAttributes(
+  body: DataView<ArrayBuffer>,
+  offset: number,
+): Map<number, Bytes> {
   const attributes = new Map<number, Bytes>();
   while (offset + 4 <= body.byteLength) {
     const length = body.getUint16(offset, true);
@@ -151,7 +154,7 @@ export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map
 }
 
 /** Builds a message body from its fixed part and its attributes. */
-export function withAttributes(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
+export function buildNetlinkBody(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
   const size = attributes.reduce((sum, [, value]) => sum + align(4 + value.length), fixed.length);
   const body = new Uint8Array(size);
   body.set(fixed);
@@ -189,7 +192,7 @@ function exchange(
     // The kernel normally responds during sendto. The timeout is only a safeguard.
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
-    const refusal = sendOn(socket, withHeaders(type, flags, [body]), null);
+    const refusal = sendSocketDatagram(socket, withHeaders(type, flags, [body]), null);
     return refusal === null ? receiveAnswer(socket, maxMessages) : refuse(refusal);
   } finally {
     libc().close(socket);

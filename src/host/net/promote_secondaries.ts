@@ -1,7 +1,9 @@
-/** The kernel's `promote_secondaries` setting of an interface (ip-sysctl in the kernel's manual). */
+/**
+ * The kernel's `promote_secondaries` setting of an interface (ip-sysctl in the kernel's manual).
+ */
 import { AF_INET, type Bytes } from "../system/libc.ts";
-import { IFINFOMSG, type NetworkInterface, RTM_GETLINK } from "./interface_messages.ts";
-import { netlinkChange, netlinkQuery, readAttributes, withAttributes } from "./netlink.ts";
+import { type NetworkInterface, RTM_GETLINK, SIZE_OF_IFINFOMSG } from "./interface_messages.ts";
+import { buildNetlinkBody, netlinkChange, netlinkQuery, readNetlinkAttributes } from "./netlink.ts";
 
 const RTM_SETLINK = 19;
 const IFLA_AF_SPEC = 26;
@@ -12,7 +14,10 @@ const IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
  * Runs `remove` while the kernel promotes a secondary address in place of a removed primary one.
  * Otherwise it would remove the secondary addresses too, with their lifetimes and routes.
  */
-export function withPromotion<Value>({ index }: NetworkInterface, remove: () => Value): Value {
+export function withSecondaryPromotion<Value>(
+  { index }: NetworkInterface,
+  remove: () => Value,
+): Value {
   const isChanged = isDisabled(index) && set(index, 1);
   const result = remove();
   if (isChanged) set(index, 0);
@@ -23,26 +28,27 @@ export function withPromotion<Value>({ index }: NetworkInterface, remove: () => 
 function isDisabled(index: number): boolean {
   const link = netlinkQuery(RTM_GETLINK, header(index));
   const body = link.ok ? link.value[0]?.body : undefined;
-  const families = body && readAttributes(body, IFINFOMSG).get(IFLA_AF_SPEC);
+  const families = body && readNetlinkAttributes(body, SIZE_OF_IFINFOMSG).get(IFLA_AF_SPEC);
   const settings = nested(nested(families, AF_INET), IFLA_INET_CONF);
   // The kernel reports the settings as an array, whose first element is setting 1.
   return settings?.[4 * (IPV4_DEVCONF_PROMOTE_SECONDARIES - 1)] === 0;
 }
 
 const nested = (bytes: Bytes | undefined, type: number): Bytes | undefined =>
-  bytes && readAttributes(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0).get(type);
+  bytes &&
+  readNetlinkAttributes(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0).get(type);
 
 function set(index: number, value: 0 | 1): boolean {
   const attribute = [IPV4_DEVCONF_PROMOTE_SECONDARIES, IFLA_INET_CONF, AF_INET].reduce(
-    (inner: Bytes, type) => withAttributes(new Uint8Array(), [[type, inner]]),
+    (inner: Bytes, type) => buildNetlinkBody(new Uint8Array(), [[type, inner]]),
     Uint8Array.of(value, 0, 0, 0),
   );
-  return netlinkChange(RTM_SETLINK, 0, withAttributes(header(index), [[IFLA_AF_SPEC, attribute]]))
+  return netlinkChange(RTM_SETLINK, 0, buildNetlinkBody(header(index), [[IFLA_AF_SPEC, attribute]]))
     .ok;
 }
 
 function header(index: number): Bytes {
-  const bytes = new Uint8Array(IFINFOMSG);
+  const bytes = new Uint8Array(SIZE_OF_IFINFOMSG);
   new DataView(bytes.buffer).setInt32(4, index, true);
   return bytes;
 }

@@ -4,12 +4,12 @@ import { ok, parseIp, type Result } from "../../base/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, cInt, type SystemError } from "../system/libc.ts";
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
 import {
+  buildNetlinkBody,
   netlinkChange,
   netlinkDump,
   netlinkQuery,
   NLM_F_CREATE,
-  readAttributes,
-  withAttributes,
+  readNetlinkAttributes,
 } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
@@ -60,7 +60,7 @@ interface DefaultRoute {
  *
  * @returns false if the interface has no default route.
  */
-export function preferSource(index: number, source: number): Result<boolean, SystemError> {
+export function setDefaultRouteSource(index: number, source: number): Result<boolean, SystemError> {
   const routes = defaultRoutes(index);
   if (!routes.ok) return routes;
   const [first] = routes.value;
@@ -76,14 +76,14 @@ export function preferSource(index: number, source: number): Result<boolean, Sys
   // Keep only the ONLINK flag. The other route flags report the link's state, and the kernel
   // rejects them in a request.
   fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
-  const body = withAttributes(fixed, [...kept, [RTA_PREFSRC, wanted]]);
+  const body = buildNetlinkBody(fixed, [...kept, [RTA_PREFSRC, wanted]]);
   // Delete hb's earlier copies of the default route. They may have an outdated gateway, and an
   // identical one would cause EEXIST.
   for (const { fixed, attributes } of routes.value) {
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
       String(attributes.get(RTA_PRIORITY)) === String(first.attributes.get(RTA_PRIORITY));
-    if (isCopy) netlinkChange(RTM_DELROUTE, 0, withAttributes(fixed, [...attributes]));
+    if (isCopy) netlinkChange(RTM_DELROUTE, 0, buildNetlinkBody(fixed, [...attributes]));
   }
   const added = netlinkChange(RTM_NEWROUTE, NLM_F_CREATE, body);
   return added.ok ? ok(true) : added;
@@ -130,7 +130,7 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
   ];
   const encode = (value: string | number): Bytes =>
     typeof value === "number" ? cInt(value) : ipAddressBytes(parseIp(value) ?? 0);
-  return withAttributes(
+  return buildNetlinkBody(
     fixed,
     values.flatMap(([key, value]): [number, Bytes][] =>
       value === null ? [] : [[key, encode(value)]]
@@ -155,10 +155,10 @@ export function defaultRouteInterface(version: 4 | 6): Result<number | null, Sys
   const address = REMOTE[version];
   const asked = new Uint8Array(RTMSG);
   asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = netlinkQuery(RTM_GETROUTE, withAttributes(asked, [[RTA_DST, address]]));
+  const route = netlinkQuery(RTM_GETROUTE, buildNetlinkBody(asked, [[RTA_DST, address]]));
   if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
   const body = route.value[0]?.body;
-  return ok(body === undefined ? null : interfaceOf(readAttributes(body, RTMSG)));
+  return ok(body === undefined ? null : interfaceOf(readNetlinkAttributes(body, RTMSG)));
 }
 
 function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
@@ -174,7 +174,7 @@ function defaultRoutes(index: number): Result<readonly DefaultRoute[], SystemErr
   if (!routes.ok) return routes;
   return ok(routes.value.flatMap(({ type, body }) => {
     const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);
-    const attributes = readAttributes(body, RTMSG);
+    const attributes = readNetlinkAttributes(body, RTMSG);
     const isWanted = type === RTM_NEWROUTE && family === AF_INET && prefix === 0 &&
       table === RT_TABLE_MAIN && kind === RTN_UNICAST && interfaceOf(attributes) === index;
     const fixed = new Uint8Array(body.buffer, body.byteOffset, RTMSG);

@@ -28,7 +28,11 @@ export function openSocket(
  * Sends one datagram without blocking, and returns null on success. A null `to` uses the socket's
  * default destination.
  */
-export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): SystemError | null {
+export function sendSocketDatagram(
+  fd: number,
+  bytes: Uint8Array,
+  to: Bytes | null,
+): SystemError | null {
   const [lent, length] = [bytes as Bytes, BigInt(bytes.length)];
   const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
   const sent = libc().sendto(fd, lent, length, flags, to, to?.length ?? 0);
@@ -83,7 +87,11 @@ export function ownSockets(): readonly { readonly fd: number; readonly address: 
 export function sendToUnixSocket(path: string, text: string): SystemError | null {
   const opened = openSocket(AF_UNIX, SOCK_DGRAM);
   if (!opened.ok) return opened.problem;
-  const refusal = sendOn(opened.value, new TextEncoder().encode(text), unixAddress(path));
+  const refusal = sendSocketDatagram(
+    opened.value,
+    new TextEncoder().encode(text),
+    unixAddress(path),
+  );
   libc().close(opened.value);
   return refusal;
 }

@@ -19,21 +19,21 @@ export type BpfInstruction = readonly [
   operand: number,
 ];
 
-export const LOAD_BYTE = 0x30;
-export const LOAD_HALF = 0x28;
-export const LOAD_WORD = 0x20;
-export const LOAD_BYTE_AT_X = 0x50;
-export const LOAD_HALF_AT_X = 0x48;
-export const X_IS_IPV4_HEADER_LENGTH = 0xb1;
-export const JUMP_IF_EQUAL = 0x15;
+export const BPF_LOAD_BYTE = 0x30;
+export const BPF_LOAD_HALF = 0x28;
+export const BPF_LOAD_WORD = 0x20;
+export const BPF_LOAD_BYTE_AT_X = 0x50;
+export const BPF_LOAD_HALF_AT_X = 0x48;
+export const BPF_LOAD_IPV4_HEADER_LENGTH = 0xb1;
+export const BPF_JUMP_IF_EQUAL = 0x15;
 const RETURN = 0x06;
 
 /** SKF_NET_OFF, which makes an offset relative to the IP header instead of the socket's payload. */
-export const IN_IP_HEADER = 0x1_0000_0000 - 0x10_0000;
+export const BPF_IP_HEADER_OFFSET = 0x1_0000_0000 - 0x10_0000;
 
 /** The return instructions that accept and drop a packet. */
-export const ACCEPT_PACKET: BpfInstruction = [RETURN, 0, 0, 0xffffffff];
-export const DROP_PACKET: BpfInstruction = [RETURN, 0, 0, 0];
+export const BPF_ACCEPT_PACKET: BpfInstruction = [RETURN, 0, 0, 0xffffffff];
+export const BPF_DROP_PACKET: BpfInstruction = [RETURN, 0, 0, 0];
 
 /** Attaches a filter with SO_ATTACH_FILTER (socket(7)). Returns null on success. */
 export function attachFilter(

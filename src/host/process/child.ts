@@ -12,8 +12,9 @@
  * This module gives the child a real-time priority below the engine's until exec, so a start blocks
  * for about 1 ms. It starts one child per turn of the event loop.
  *
- * The module resets the child's priority after exec. The shell may already run on another processor,
- * so it waits on a pipe until then. Sources: posix_spawn(3), sched(7), vfork(2), wait(2).
+ * The module resets the child's priority after exec. The shell may already run on another
+ * processor, so it waits on a pipe until then. Sources: posix_spawn(3), sched(7), vfork(2),
+ * wait(2).
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../file/text_file.ts";
@@ -21,15 +22,15 @@ import {
   type Bytes,
   cInt,
   cString,
+  cStringArray,
   lastSystemError,
   libc,
   O_CLOEXEC,
   O_WRONLY,
-  pointerTable,
   type SystemError,
   systemErrorOf,
 } from "../system/libc.ts";
-import { childScheduling, resetChildPriority, type Scheduling } from "../system/realtime.ts";
+import { childScheduling, resetChildPriority, type SchedulingParams } from "../system/realtime.ts";
 import { startTimeOf } from "./start_time.ts";
 
 export interface SpawnSpec {
@@ -44,7 +45,7 @@ export interface SpawnSpec {
   readonly stderr: string;
 }
 
-export interface Child {
+export interface SpawnedChild {
   /** The child's PID, which is also its session and process group ID. */
   readonly pid: number;
   /** The process's start time; see `startTimeOf`. */
@@ -71,7 +72,7 @@ const queue: (() => void)[] = [];
 let isTaken = false;
 
 /** Starts a child process, after any spawns that were queued earlier. */
-export async function startChild(start: SpawnSpec): Promise<Result<Child, SystemError>> {
+export async function startChild(start: SpawnSpec): Promise<Result<SpawnedChild, SystemError>> {
   await turn();
   const gate = new Int32Array([-1, -1]);
   try {
@@ -98,9 +99,9 @@ function passOn(): void {
   else next();
 }
 
-function spawn(start: SpawnSpec, gate: number): Result<Child, SystemError> {
-  const argv = pointerTable([SHELL, "-c", AWAIT_GATE + start.script, ...start.operands]);
-  const envp = pointerTable(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
+function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError> {
+  const argv = cStringArray([SHELL, "-c", AWAIT_GATE + start.script, ...start.operands]);
+  const envp = cStringArray(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
   const actions = fileActions(start, gate);
   const pid = cInt(0);
   // Listen before the spawn, so that an immediate exit is not missed.
@@ -158,7 +159,7 @@ const PRIORITY_AT = 264;
 const POLICY_AT = 268;
 
 /** Builds spawn attributes for a new session, with no signal blocked or ignored. */
-function attributes(scheduling: Scheduling | null): Bytes {
+function attributes(scheduling: SchedulingParams | null): Bytes {
   const bytes = new Uint8Array(SIZE_OF_ATTRIBUTES);
   const [none, all] = [new Uint8Array(128), new Uint8Array(128).fill(0xff)];
   libc().posix_spawnattr_init(bytes);

@@ -1,7 +1,7 @@
 /** A temporary file that the user changes in a text editor. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
-export interface EditorDraft {
+export interface EditableTempFile {
   readonly path: string;
   /**
    * Runs the editor on the terminal and returns its exit status.
@@ -19,10 +19,10 @@ export interface EditorDraft {
  * Creates a temporary file for the user to edit. It gets its own directory of mode 0700, which also
  * protects the editor's swap and backup files.
  */
-export async function createDraft(
+export async function createEditableTempFile(
   name: string,
   text: string,
-): Promise<Result<EditorDraft, string>> {
+): Promise<Result<EditableTempFile, string>> {
   try {
     const directory = await Deno.makeTempDir({ prefix: "hb-edit-" });
     const path = `${directory}/${name}`;

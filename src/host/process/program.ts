@@ -4,17 +4,17 @@
 import type { AgentInvocation, Outcome } from "../../engine/executor/mod.ts";
 import { later, type Millis, redact } from "../../model/mod.ts";
 import { DEFAULT_OUTPUT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
-import { type Child, SHELL, type SpawnSpec, startChild } from "./child.ts";
+import { SHELL, type SpawnedChild, type SpawnSpec, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
 import { isResourceExhaustion } from "../system/libc.ts";
 import { killGroup, killMarkedProcesses, newRunMark, RUN_MARK_VARIABLE } from "./kill.ts";
 import { execProblem, isFile } from "./exec_problem.ts";
-import { within } from "../system/time_limit.ts";
+import { awaitWithTimeout } from "../system/time_limit.ts";
 
 export interface ProcessOptions {
   readonly timeout: Millis;
   /** Called when the process has been spawned. */
-  readonly spawned?: (child: Child) => void;
+  readonly spawned?: (child: SpawnedChild) => void;
   /**
    * The value of HB_RUN, the environment variable that identifies this run's descendants. If it is
    * given, a timeout spares descendants that have left the process group, because after a `start`
@@ -49,7 +49,7 @@ export async function retryTransientSpawn(
     const outcome = await run();
     const isBegun = outcome.kind !== "notSpawned" || outcome.transient !== true;
     if (isBegun || bootNow() >= until) return outcome;
-    await within(RETRY_DELAY, new Promise<never>(() => {}), signal);
+    await awaitWithTimeout(RETRY_DELAY, new Promise<never>(() => {}), signal);
     if (signal?.aborted) return outcome;
   }
 }
@@ -96,7 +96,7 @@ export async function runProgram(
  * Describes why a program failed, or returns null if it succeeded. @param timedOut the text for a
  * timeout.
  */
-export function describeFailure(outcome: Outcome, timedOut: string): string | null {
+export function describeProgramFailure(outcome: Outcome, timedOut: string): string | null {
   if (outcome.kind === "notSpawned") return outcome.why;
   if (outcome.kind === "timedOut") return timedOut;
   if (outcome.status === 0) return null;
@@ -178,7 +178,7 @@ function startOf(
 }
 
 async function ending(
-  child: Child,
+  child: SpawnedChild,
   invocation: AgentInvocation,
   { timeout, signal, keptBytes = DEFAULT_OUTPUT_BYTES, secrets = [] }: ProcessOptions,
   output: ProgramOutput,
@@ -188,7 +188,7 @@ async function ending(
     const text = output.read(keptBytes);
     return redact(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
   };
-  const status = await within(timeout, child.ended, signal);
+  const status = await awaitWithTimeout(timeout, child.ended, signal);
   if (status !== null) {
     const output = readOutput(true);
     const notBegun = await whyNotBegun(status, invocation, output);
@@ -196,7 +196,7 @@ async function ending(
   }
   const after = bootNow() - start;
   killGroup(child.pid);
-  const died = await within(DEATH_WITHIN, child.ended);
+  const died = await awaitWithTimeout(DEATH_WITHIN, child.ended);
   const stuck = died === null ? "\nthe process survived SIGKILL: it is blocked in the kernel" : "";
   return { kind: "timedOut", after, output: readOutput(false) + stuck };
 }

@@ -1,5 +1,5 @@
 /** Runs shell scripts as root on this host or, through the system's ssh, on another. */
-import { ok, refuse, type Result, shellWord } from "../../base/mod.ts";
+import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 
 export interface ScriptResult {
   readonly status: number;
@@ -75,7 +75,7 @@ export async function openRootShell(
   const run = async (script: string, input: ScriptInput = ""): Promise<ScriptResult> => {
     const bytes = typeof input === "string" ? encode(input) : await Deno.readFile(Deno.execPath());
     const text = `${PREAMBLE}input_bytes=${bytes.length}; ${script}`;
-    const command = `${sudo} sh -c ${shellWord(text)}`;
+    const command = `${sudo} sh -c ${quoteShellArgument(text)}`;
     const result = await execute([...argv, command], encode(`${password}${MARKER}\n`), bytes);
     return { ...result, stdout: result.stdout.replace(new RegExp(`^.*?${MARKER}\n`, "s"), "") };
   };

@@ -212,7 +212,7 @@ export const cInt = (value: number): Bytes => new Uint8Array(new Int32Array([val
  * Builds a null-terminated array of C strings, as execve(2) needs. The pointers and strings share
  * one buffer outside V8's heap, so they never move.
  */
-export function pointerTable(texts: readonly string[]): Bytes {
+export function cStringArray(texts: readonly string[]): Bytes {
   const strings = new TextEncoder().encode(texts.map((text) => `${text}\0`).join(""));
   const start = (texts.length + 1) * 8;
   const memory = new ArrayBuffer(start + strings.length);

@@ -1,11 +1,14 @@
 /** Handles the daemon's uncaught errors, and re-executes its process. */
-import { cString, lastSystemError, libc, pointerTable } from "./libc.ts";
+import { cString, cStringArray, lastSystemError, libc } from "./libc.ts";
 
 /**
  * Installs handlers for uncaught errors. An unhandled rejection, as when a client disconnects
  * during a response, is only logged. Any other error is a bug.
  */
-export function onUncaught(log: (text: string) => void, onBug: (error: unknown) => void): void {
+export function handleUncaughtErrors(
+  log: (text: string) => void,
+  onBug: (error: unknown) => void,
+): void {
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     log(`Background task failed: ${String(event.reason)}`);
@@ -20,7 +23,7 @@ export function onUncaught(log: (text: string) => void, onBug: (error: unknown) 
  * Returns the executable's path, without the " (deleted)" that the kernel appends after the file
  * was replaced (proc(5)).
  */
-export const ownProgram = (): string => Deno.execPath().replace(/ \(deleted\)$/, "");
+export const ownExecutablePath = (): string => Deno.execPath().replace(/ \(deleted\)$/, "");
 
 /**
  * Executes the program again in this process, with the same arguments (execve(2)).
@@ -29,6 +32,6 @@ export const ownProgram = (): string => Deno.execPath().replace(/ \(deleted\)$/,
 export function reexec(): string {
   const argv = Deno.readTextFileSync("/proc/self/cmdline").split("\0").slice(0, -1);
   const env = Object.entries(Deno.env.toObject()).map(([name, value]) => `${name}=${value}`);
-  libc().execve(cString(ownProgram()), pointerTable(argv), pointerTable(env));
+  libc().execve(cString(ownExecutablePath()), cStringArray(argv), cStringArray(env));
   return lastSystemError().text;
 }

@@ -19,8 +19,8 @@ const SCHED_RESET_ON_FORK = 0x40000000;
  * never preempts the engine.
  */
 const PRIORITY = 2;
-const UNTIL_EXEC: Scheduling = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
-const ORDINARY: Scheduling = { policy: SCHED_OTHER, priority: 0 };
+const UNTIL_EXEC: SchedulingParams = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
+const ORDINARY: SchedulingParams = { policy: SCHED_OTHER, priority: 0 };
 
 /** Locks each page at its first use, without reading the whole file now. */
 const MLOCK_ONFAULT = 1;
@@ -37,7 +37,9 @@ let isRealtime = false;
 const setRealtime = (thread: number): boolean =>
   libc().sched_setscheduler(thread, SCHED_RR, cInt(PRIORITY)) === 0;
 
-/** Lists this process's threads by their IDs in its own PID namespace, which /proc may not share. */
+/**
+ * Lists this process's threads by their IDs in its own PID namespace, which /proc may not share.
+ */
 const threadIds = (): readonly number[] =>
   Array.from(Deno.readDirSync("/proc/self/task")).flatMap(({ name }) => {
     try {
@@ -86,7 +88,7 @@ export const stayInMemory = (): string[] =>
 export async function prefetchProgram(): Promise<void> {
   mapShell();
   const buffer = new Uint8Array(PIECE);
-  for (const range of lockableRanges(ownMaps())) await readRange(range, buffer);
+  for (const range of lockableMemoryRanges(ownMaps())) await readRange(range, buffer);
 }
 
 async function readRange(
@@ -130,13 +132,13 @@ function mapShell(): void {
   libc().close(file);
 }
 
-export interface Scheduling {
+export interface SchedulingParams {
   readonly policy: number;
   readonly priority: number;
 }
 
 /** The scheduling that a child needs until its exec. Null if it can inherit this thread's. */
-export function childScheduling(): Scheduling | null {
+export function childScheduling(): SchedulingParams | null {
   if (!isRealtime) return null;
   // Test again whether real-time priority is permitted, because the permission can be revoked at
   // run time and the spawn would then fail.
@@ -155,7 +157,7 @@ export function resetChildPriority(pid: number): void {
 function lockImage(): string | null {
   let refused = 0;
   let why = "";
-  for (const { start, end } of lockableRanges(ownMaps())) {
+  for (const { start, end } of lockableMemoryRanges(ownMaps())) {
     if (libc().mlock2(start, end - start, MLOCK_ONFAULT) === 0) continue;
     refused++;
     why = lastSystemError().text;
@@ -180,7 +182,7 @@ interface LockableRange {
  * Parses /proc/PID/maps (proc(5)), and returns the readable ranges of files, the C heap and the
  * stack.
  */
-export function lockableRanges(maps: string): readonly LockableRange[] {
+export function lockableMemoryRanges(maps: string): readonly LockableRange[] {
   return maps.split("\n").flatMap((line) => {
     const [, start, end, readable, offset, name = ""] =
       /^([0-9a-f]+)-([0-9a-f]+) (.)\S+ (\S+) \S+ \S+\s*(.*)$/.exec(line) ?? [];

@@ -2,7 +2,7 @@
  * Lets periodic callers share a pending call. A name lookup or a file access cannot be cancelled,
  * and occupies one of the runtime's few I/O threads while it blocks.
  */
-export class SharedCalls<Value> {
+export class SingleFlight<Value> {
   readonly #pending = new Map<string, Promise<Value>>();
 
   run(key: string, call: () => Promise<Value>): Promise<Value> {

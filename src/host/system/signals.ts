@@ -1,8 +1,10 @@
-/** The daemon's signals. A signal that arrives during start-up is recorded and handled afterwards. */
+/**
+ * The daemon's signals. A signal that arrives during start-up is recorded and handled afterwards.
+ */
 import type { Millis } from "../../model/mod.ts";
 import { libc } from "./libc.ts";
 import { reexec } from "./own_process.ts";
-import { within } from "./time_limit.ts";
+import { awaitWithTimeout } from "./time_limit.ts";
 
 const SIGTERM = 15;
 /** The size of glibc's struct sigaction. A zeroed struct selects the default action. */
@@ -11,7 +13,7 @@ const SIZE_OF_SIGACTION = 152;
 /** Time for the runtime to pass a signal that it has already caught to its listener. */
 const DELIVERY: Millis = 20;
 
-export class Signals {
+export class DaemonSignals {
   readonly #shutdown = Promise.withResolvers<true>();
   #isReloadPending = false;
   #reload: () => void = () => this.#isReloadPending = true;
@@ -37,9 +39,9 @@ export class Signals {
   }
 
   /**
-   * Replaces this process, unless a shutdown was requested. An exec would discard a SIGTERM that was
-   * caught but not yet handled. So SIGTERM terminates the process from here on, as it does right
-   * after the exec, and hb-cleanup.service stops the resources.
+   * Replaces this process, unless a shutdown was requested. An exec would discard a SIGTERM that
+   * was caught but not yet handled. So SIGTERM terminates the process from here on, as it does
+   * right after the exec, and hb-cleanup.service stops the resources.
    *
    * @param prepare runs immediately before the exec.
    * @returns the reason why the process was not replaced.
@@ -48,7 +50,7 @@ export class Signals {
     const handler = new Uint8Array(SIZE_OF_SIGACTION);
     libc().sigaction(SIGTERM, new Uint8Array(SIZE_OF_SIGACTION), handler);
     try {
-      if (await within(DELIVERY, this.shutdown)) return "hb is shutting down";
+      if (await awaitWithTimeout(DELIVERY, this.shutdown)) return "hb is shutting down";
       prepare();
       return reexec();
     } finally {

@@ -2,7 +2,7 @@
 import type { Millis } from "../../model/mod.ts";
 
 /** Resolves to the promise's value, or to null if `limit` passes or `signal` is aborted first. */
-export async function within<Value>(
+export async function awaitWithTimeout<Value>(
   limit: Millis,
   value: Promise<Value>,
   signal?: AbortSignal,

@@ -2,8 +2,8 @@
  * Shares the engine's thread between heartbeats and work that grows with the number of resources.
  *
  * Promises do not yield to timers or sockets, so 1,000 operations that begin together would block
- * the thread until the last one ends. This queue runs tasks in short slices and sleeps between them.
- * A task that finds the queue idle runs without a timer.
+ * the thread until the last one ends. This queue runs tasks in short slices and sleeps between
+ * them. A task that finds the queue idle runs without a timer.
  */
 import { type AgentAction, type Instant, type Millis, since } from "../../model/mod.ts";
 import { bootNow } from "./clock.ts";

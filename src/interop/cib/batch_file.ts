@@ -18,7 +18,7 @@ import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
-export interface BatchFile {
+export interface PcsBatchFile {
   /** The digest of the cluster.toml that this batch file was copied from. */
   readonly base: string;
   /** The edited cluster.toml, with its secrets. */
@@ -31,7 +31,7 @@ export interface BatchFile {
  * Stands in for the embedded cluster.toml when a CIB is printed to standard output, where that file
  * usually cannot be included. It holds only digests that identify the configuration.
  */
-export interface BatchReference {
+export interface BatchConfigReference {
   /**
    * `shown` is the digest of the `ClusterConfig` from which the CIB was printed. `view` is the
    * digest of the CIB's `<configuration>` element.
@@ -45,13 +45,13 @@ export interface BatchReference {
  * Records what hb wrote to a batch file, so that edits can be detected: the digests of the base
  * configuration and of the embedded cluster.toml, and the XML itself.
  */
-export interface BatchStamp {
+export interface BatchFileStamp {
   readonly base: string;
   readonly source: string;
   readonly written: string;
 }
 
-export interface XmlBatch<Stamp = BatchStamp | BatchReference> {
+export interface XmlBatchFile<Stamp = BatchFileStamp | BatchConfigReference> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;
@@ -69,18 +69,18 @@ const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
 export const batchDigest = (text: string): string =>
   createHash("sha256").update(text.trimEnd()).digest("hex");
 
-export const formatTomlBatch = ({ base, text }: BatchFile): string =>
+export const formatTomlBatch = ({ base, text }: PcsBatchFile): string =>
   `${TOML_HEADER}${base}\n${text}`;
 
 /**
- * Encodes a batch file's metadata (`BatchStamp` or `BatchReference`) as gzipped base64. A `~`
- * between all characters keeps a script's substitution, such as `s/30/60/`, from matching inside
- * it.
+ * Encodes a batch file's metadata (`BatchFileStamp` or `BatchConfigReference`) as gzipped base64. A
+ * `~` between all characters keeps a script's substitution, such as `s/30/60/`, from matching
+ * inside it.
  */
-const encode = (stamp: XmlBatch["stamp"]): string =>
+const encode = (stamp: XmlBatchFile["stamp"]): string =>
   [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");
 
-function decode(encoded: string): XmlBatch["stamp"] | null {
+function decode(encoded: string): XmlBatchFile["stamp"] | null {
   try {
     return JSON.parse(gunzipSync(Buffer.from(encoded.replaceAll("~", ""), "base64")).toString());
   } catch {
@@ -88,7 +88,10 @@ function decode(encoded: string): XmlBatch["stamp"] | null {
   }
 }
 
-export function formatBatch(xml: readonly string[], batch: BatchFile | BatchReference): string {
+export function formatBatchFile(
+  xml: readonly string[],
+  batch: PcsBatchFile | BatchConfigReference,
+): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
   const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
@@ -96,7 +99,9 @@ export function formatBatch(xml: readonly string[], batch: BatchFile | BatchRefe
 }
 
 /** Returns null if the content is not a batch file. */
-export function parseBatch(content: string): Result<BatchFile | XmlBatch, string> | null {
+export function parseBatchFile(
+  content: string,
+): Result<PcsBatchFile | XmlBatchFile, string> | null {
   const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
   if (base !== undefined) return ok({ base, text, isToml: true });
   const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];

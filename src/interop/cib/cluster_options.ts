@@ -6,7 +6,7 @@ import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
 import { readInterval, readKeyword, readScore } from "./value.ts";
 
-export function readProperties(reading: CibReadContext): NvPairs {
+export function readClusterProperties(reading: CibReadContext): NvPairs {
   const element = elementAtPath(reading.configuration, "crm_config");
   const spec = { sets: "cluster_property_set", first: "cib-bootstrap-options" };
   return mergeNvSets(reading, element, spec, new Map());

@@ -32,14 +32,14 @@ export { type CibInput, readCib } from "./read_cib.ts";
 export { type CibProblem, CibReadContext } from "./reading.ts";
 export { readRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
-export { readInteger, readInterval, readMillis, readRole, readScore } from "./value.ts";
+export { readDurationMillis, readInteger, readInterval, readRole, readScore } from "./value.ts";
 export {
+  type BatchConfigReference,
   batchDigest,
-  type BatchFile,
-  type BatchReference,
-  type BatchStamp,
-  formatBatch,
+  type BatchFileStamp,
+  formatBatchFile,
   formatTomlBatch,
-  parseBatch,
-  type XmlBatch,
+  parseBatchFile,
+  type PcsBatchFile,
+  type XmlBatchFile,
 } from "./batch_file.ts";

@@ -4,7 +4,7 @@ import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, type Element, elementAtPath } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readInterval, readKeyword, readMillis, readRole } from "./value.ts";
+import { readDurationMillis, readInterval, readKeyword, readRole } from "./value.ts";
 
 /** An `op` element with its parsed name, interval and enabled flag. */
 export interface CibOperation {
@@ -93,7 +93,7 @@ export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "on
 
 /** Parses a timeout. A missing or invalid value gives Pacemaker's default of 20 s. */
 export function readTimeout(text: string | undefined): Millis {
-  const timeout = readMillis(text);
+  const timeout = readDurationMillis(text);
   return timeout === null || timeout < 0 ? 20_000 : timeout;
 }
 

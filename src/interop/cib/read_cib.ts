@@ -2,7 +2,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { isTrue, MAX_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
-import { readClusterOptions, readProperties } from "./cluster_options.ts";
+import { readClusterOptions, readClusterProperties } from "./cluster_options.ts";
 import { readConstraints } from "./constraint/constraints.ts";
 import { ConstraintReferences } from "./constraint/names.ts";
 import { readTickets } from "./constraint/ticket.ts";
@@ -88,7 +88,7 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
 
 function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposing"> {
   const unfencing = usesUnfencing(reading.configuration);
-  const options = readClusterOptions(cib, readProperties(reading), unfencing);
+  const options = readClusterOptions(cib, readClusterProperties(reading), unfencing);
   const nodes = readNodes(reading, cib, options);
   // Copy the nodes before interpreting the operation histories, which can mark nodes as unclean.
   // The scheduler marks them itself, in the order in which it processes the failures.

@@ -35,7 +35,7 @@ const UNITS: readonly (readonly [string, number])[] = [
 ];
 
 /** Parses a duration such as `20`, `20s`, `5min` or `100ms`. Null if it is invalid. */
-export function readMillis(text: string | undefined): Millis | null {
+export function readDurationMillis(text: string | undefined): Millis | null {
   const found = /^\s*([+-]?\d+)\s*(.*)$/s.exec(text ?? "");
   if (found === null) return null;
   const [, number = "", unit = ""] = found;
@@ -44,9 +44,12 @@ export function readMillis(text: string | undefined): Millis | null {
   return known === undefined ? null : Math.trunc(Number(number) * known[1]);
 }
 
-/** Parses an interval like `readMillis`, or in ISO 8601 format (`PT5M`). An invalid value is 0. */
+/**
+ * Parses an interval like `readDurationMillis`, or in ISO 8601 format (`PT5M`). An invalid value is
+ * 0.
+ */
 export const readInterval = (text: string | undefined): Millis =>
-  Math.max(0, (text?.startsWith("P") ? readIsoDuration(text) : readMillis(text)) ?? 0);
+  Math.max(0, (text?.startsWith("P") ? readIsoDuration(text) : readDurationMillis(text)) ?? 0);
 
 /**
  * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.

@@ -2,19 +2,19 @@
  * Runs the converters for all source formats, and renders cluster.toml with remarks on the
  * conversion.
  */
-import { generateKeys, parseConfig } from "../../config/mod.ts";
+import { generateKeysFileText, parseConfig } from "../../config/mod.ts";
 import { describeFenceConflict, fenceConflicts } from "../../model/mod.ts";
 import { ConfigDraft, type GeneratedFile, tomlCommentLines, wrapTomlComment } from "./draft.ts";
-import { formatOldSecrets } from "./heartbeat/authkeys.ts";
+import { formatHeartbeatSecrets } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
 import type { PcsAgents } from "./pcs/agents.ts";
 import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
-import { type ConversionRemark, OutcomeLedger, type StatementOutcome } from "./statement.ts";
+import { ConversionOutcomes, type ConversionRemark, type StatementOutcome } from "./statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts } from "./task.ts";
 
-export interface Conversion {
+export interface ConversionResult {
   /** The text of cluster.toml. Empty if no input file was recognized. */
   readonly config: string;
   /** The text of the keys file, with a new key for all nodes. */
@@ -46,8 +46,8 @@ export function convertConfigFiles(
   randomBytes: ConversionTask["randomBytes"],
   host: LocalHostFacts | null,
   agents: PcsAgents = new Map(),
-): Conversion {
-  const account = new OutcomeLedger();
+): ConversionResult {
+  const account = new ConversionOutcomes();
   const draft = new ConfigDraft(account);
   const scripts = files.filter(isPcsScript);
   const task = {
@@ -64,7 +64,7 @@ export function convertConfigFiles(
   convertHeartbeat(task, host);
   convertPacemaker(task);
   convertKeepalived(task, host);
-  const keys = generateKeys(randomBytes) + formatOldSecrets(task);
+  const keys = generateKeysFileText(randomBytes) + formatHeartbeatSecrets(task);
   const lines = convertPcsScripts(task, scripts, agents);
   for (const statement of account.unhandled) {
     account.left(statement, "hb convert does not recognize this setting");
@@ -113,7 +113,7 @@ function inOrder(
 }
 
 /** Returns an error message for each non-empty file that no converter recognized. */
-const unread = (files: readonly InputFile[], account: OutcomeLedger): readonly string[] => {
+const unread = (files: readonly InputFile[], account: ConversionOutcomes): readonly string[] => {
   const read = new Set(account.statements.map(({ file }) => file));
   return files.flatMap(({ name, text }) =>
     read.has(name) || !/^[ \t]*[^\s#]/m.test(text) ? [] : [
@@ -147,7 +147,7 @@ const TITLES: Partial<Readonly<Record<StatementOutcome, string>>> = {
 function remarksAsComments(
   remarks: readonly ConversionRemark[],
   fates: readonly StatementOutcome[],
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
 ): readonly string[] {
   return fates.flatMap((fate) => {
     const those = Map.groupBy(remarks.filter((each) => each.fate === fate), ({ text }) => text);

@@ -4,7 +4,7 @@
  */
 import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
 import { isPrototypeKey, printable } from "../../base/mod.ts";
-import type { OutcomeLedger, SourceStatement } from "./statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "./statement.ts";
 
 /**
  * The source of a value in the generated cluster.toml: the input statements that it comes from, or
@@ -72,7 +72,7 @@ export class ConfigDraft {
   readonly attachments: GeneratedFile[] = [];
   readonly #tables: DraftTable[] = [];
 
-  constructor(readonly account: OutcomeLedger) {}
+  constructor(readonly account: ConversionOutcomes) {}
 
   /**
    * Adds a table. A `[single]` table can occur only once, so a second call returns the existing
@@ -138,7 +138,7 @@ export class DraftTable {
   readonly #notes: string[] = [];
   readonly #inner: DraftTable[] = [];
 
-  constructor(readonly header: string, readonly account: OutcomeLedger) {}
+  constructor(readonly header: string, readonly account: ConversionOutcomes) {}
 
   /**
    * Sets a key and marks its input statements as converted. Setting a key again replaces its value,

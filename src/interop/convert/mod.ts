@@ -16,37 +16,42 @@
  * The output is built in a `ConfigDraft` instead of a `ClusterConfig`, because administrators will
  * edit it. It keeps only their own settings, in their order, and records the source of each key.
  */
-export { type Conversion, convertConfigFiles, convertibleFileNames } from "./convert.ts";
+export { type ConversionResult, convertConfigFiles, convertibleFileNames } from "./convert.ts";
 export type { ConversionRemark } from "./statement.ts";
 export type { InputFile, LocalHostFacts } from "./task.ts";
 export type { CibChange, NvPairUpdates } from "./edit/cib_change.ts";
-export { applyCibChanges, cibEdit } from "./edit/apply_changes.ts";
+export { applyCibChanges, cibChangesToConfigEdit } from "./edit/apply_changes.ts";
 export { applyBatchEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
 export { configuredProperties } from "./pacemaker/properties.ts";
-export { defaultOperations, findAgent, type PcsAgent, type PcsAgents } from "./pcs/agents.ts";
+export {
+  defaultOperationsOfAgent,
+  findAgent,
+  type PcsAgent,
+  type PcsAgents,
+} from "./pcs/agents.ts";
 export {
   checkUsage,
   findSubcommand,
   parseCommandLine,
+  parseNameValueWords,
   type PcsCommandLine,
   PcsError,
   type PcsSubcommand,
   type PcsSyntax,
-  requirePairs,
   throwPcsError,
 } from "./pcs/command_line.ts";
-export { readIntermediateConfig } from "./pcs/intermediate.ts";
+export { readUnfinishedConfig } from "./pcs/intermediate.ts";
 export { agentOfPcsCommand } from "./pcs/resources.ts";
 export { agentsInScripts, summarizePcsCommand } from "./pcs/script.ts";
 export { type PcsNode, readClusterSetup, readPcsNodes, SETUP_USAGE } from "./pcs/setup.ts";
 export {
-  applyPcs,
-  findListing,
-  PCS_EDITS,
-  PCS_LISTINGS,
-  type PcsEdit,
+  applyPcsCommand,
+  findListingSubcommand,
+  PCS_EDIT_SUBCOMMANDS,
+  PCS_LISTING_SUBCOMMANDS,
+  type PcsEditSubcommand,
   type PcsListing,
-  rejectUnsupported,
+  rejectUnsupportedPcsCommand,
 } from "./pcs/subcommands.ts";
 export { readCrmArguments, readCrmScript } from "./edit/crm_changes.ts";
-export { ipaddrParams } from "./pacemaker/agent.ts";
+export { toIpaddr2Params } from "./pacemaker/agent.ts";

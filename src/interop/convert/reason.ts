@@ -5,8 +5,8 @@ export interface OmissionReason {
   readonly text: string;
 }
 
-export const notNeeded = (text: string): OmissionReason => ({ fate: "needless", text });
-export const notConverted = (text: string): OmissionReason => ({ fate: "left", text });
+export const reasonNotNeeded = (text: string): OmissionReason => ({ fate: "needless", text });
+export const reasonNotConverted = (text: string): OmissionReason => ({ fate: "left", text });
 
 /** Builds a map from keywords to reasons. A key may list several keywords, separated by spaces. */
 export const omissionReasonsByKeyword = (
@@ -14,7 +14,9 @@ export const omissionReasonsByKeyword = (
   ofLeft: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, OmissionReason> =>
   new Map(
-    ([[ofNeedless, notNeeded], [ofLeft, notConverted]] as const).flatMap(([texts, reason]) =>
+    ([[ofNeedless, reasonNotNeeded], [ofLeft, reasonNotConverted]] as const).flatMap((
+      [texts, reason],
+    ) =>
       Object.entries(texts).flatMap(([words, text]) =>
         words.split(" ").map((word) => [word, reason(text)] as const)
       )

@@ -32,7 +32,7 @@ export interface ConversionRemark {
 }
 
 /** Records the outcomes of all statements, so that no setting is dropped silently. */
-export class OutcomeLedger {
+export class ConversionOutcomes {
   readonly #fates = new Map<SourceStatement, Set<StatementOutcome>>();
   readonly #remarks: ConversionRemark[] = [];
   readonly #changes = new Map<SourceStatement, readonly string[]>();

@@ -2,17 +2,17 @@
 import { ToolExit } from "./tool.ts";
 
 /** The query string that marks a control request as coming from a resource agent. */
-export const AGENT_QUERY = "?agent";
+export const AGENT_CALL_QUERY_STRING = "?agent";
 
 /**
  * The control socket path to which `hb tool` reports that an agent's tool call failed, so that the
  * daemon logs it.
  */
-export const REFUSAL_PATH = "/tool/refused";
+export const TOOL_REFUSAL_CONTROL_PATH = "/tool/refused";
 
 /**
  * Returns true if a tool call failed with an error message. "No such object" does not count,
  * because it is the normal answer to a query for an unset attribute.
  */
-export const isRefusal = (status: number, errors: readonly string[]): boolean =>
+export const isRefusedToolCall = (status: number, errors: readonly string[]): boolean =>
   status !== ToolExit.ok && status !== ToolExit.noSuch && errors.length > 0;

@@ -1,5 +1,10 @@
 /** Lists and describes the installed agents, for `pcs resource`, `pcs stonith` and `crm ra`. */
-import { defaultOperations, findAgent, type PcsAgent, throwPcsError } from "../convert/mod.ts";
+import {
+  defaultOperationsOfAgent,
+  findAgent,
+  type PcsAgent,
+  throwPcsError,
+} from "../convert/mod.ts";
 import { requirePcsHost } from "./pcs/host.ts";
 import type { ToolCall } from "./tool.ts";
 
@@ -98,7 +103,7 @@ export async function describeAgent(
     return `  ${name}${marks}: ${oneLine(longdesc || shortdesc)}`;
   });
   if (isFence) options.push(...FENCER_OPTIONS);
-  const operations = defaultOperations(agent, true).filter(({ name = "" }) =>
+  const operations = defaultOperationsOfAgent(agent, true).filter(({ name = "" }) =>
     !isFence && !/^(?:meta-?data|validate-all|status|methods)$/.test(name)
   ).flatMap(({ name, interval = "0s", ...values }) => [
     `  ${name}:`,

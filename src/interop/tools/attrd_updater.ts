@@ -7,9 +7,9 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
-import { failTool, sendChangeRequest, type ToolCall, ToolExit, withStatus } from "./tool.ts";
+import { failTool, sendChangeRequest, type ToolCall, ToolExit, withClusterStatus } from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
   "name=": "n name",
@@ -28,7 +28,7 @@ const SPELLINGS: OptionSpellings = {
   verbose: "V verbose",
 };
 
-export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promise<number> => {
+export const attrdUpdater = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
   // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
   if (command === "refresh") return ToolExit.ok;
@@ -59,7 +59,7 @@ async function write(
     sendChangeRequest(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
   const node = optionValue(options, "node") ?? call.environment("HB_NODE");
   return node === undefined
-    ? await withStatus(call, ({ snapshot }) => ask(snapshot.node))
+    ? await withClusterStatus(call, ({ snapshot }) => ask(snapshot.node))
     : await ask(node);
 }
 
@@ -70,25 +70,27 @@ async function write(
 async function delayOf(options: Options, call: ToolCall): Promise<{ readonly delay?: Millis }> {
   const text = optionValue(options, "delay");
   if (text === undefined) return {};
-  const delay = (await import("../cib/mod.ts")).readMillis(text);
+  const delay = (await import("../cib/mod.ts")).readDurationMillis(text);
   if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
-  call.complain(`WARNING: ${call.name}: ignoring the invalid delay ${text}; use a time such as 5s`);
+  call.printError(
+    `WARNING: ${call.name}: ignoring the invalid delay ${text}; use a time such as 5s`,
+  );
   return {};
 }
 
 const updateDelay = (name: string, options: Options, call: ToolCall): Promise<number> =>
-  withStatus(call, ({ snapshot }) => {
+  withClusterStatus(call, ({ snapshot }) => {
     const wanted = optionValue(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
     const value = getOwn(node?.attributes.transient ?? {}, name);
     if (value !== undefined) return write(name, value, options, call);
-    call.complain(`${call.name}: ignoring the delay, because ${name} is not set on ${wanted}`);
+    call.printError(`${call.name}: ignoring the delay, because ${name} is not set on ${wanted}`);
     return ToolExit.ok;
   });
 
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
 function query(name: string, options: Options, call: ToolCall): Promise<number> {
-  return withStatus(call, ({ snapshot }) => {
+  return withClusterStatus(call, ({ snapshot }) => {
     const wanted = optionValue(options, "node") ?? snapshot.node;
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {

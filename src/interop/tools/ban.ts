@@ -2,11 +2,11 @@
  * Creates and clears bans. `crm_resource` returns without waiting for resources to move, because
  * resource agents call it.
  */
-import { removeObjects } from "../../config/mod.ts";
+import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
-import { commandConstraints } from "../../model/mod.ts";
+import { cliConstraintIdsOf } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
-import { forceField, nodeToBan } from "../../views/status/mod.ts";
+import { forceRequestField, nodeToBan } from "../../views/status/mod.ts";
 import { hasOption, type Options, optionValue } from "./options.ts";
 import {
   failTool,
@@ -14,7 +14,7 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
+  withActiveConfig,
 } from "./tool.ts";
 
 export async function banResource(
@@ -39,7 +39,7 @@ export async function banResource(
   const node = named === undefined ? nodeToBan(unit, snapshot) : ok(named);
   if (!node.ok) return failTool(call, ToolExit.usage, node.problem);
   const body = { resource, nodes: [node.value], promoted: hasOption(options, "promoted"), lasts };
-  const force = forceField(hasOption(options, "force"), snapshot);
+  const force = forceRequestField(hasOption(options, "force"), snapshot);
   const status = await sendChangeRequest(call, "/control/ban", { ...body, ...force });
   if (status === ToolExit.ok && !hasOption(options, "quiet")) {
     call.print(
@@ -75,10 +75,10 @@ export const clearMovesAndBans = (
   call: ToolCall,
   lift?: () => Promise<ToolOutcome>,
 ): Promise<ToolOutcome> =>
-  withConfig(call, (config) => {
-    const ids = commandConstraints(config, resource, node, promoted);
+  withActiveConfig(call, (config) => {
+    const ids = cliConstraintIdsOf(config, resource, node, promoted);
     const hb = [["clear", resource, ...node ? [node] : [], ...promoted ? ["--promoted"] : []]];
     return ids.length === 0
       ? lift?.() ?? { hb }
-      : { what: `clear ${resource}`, edit: removeObjects(ids, ["location"]), afterwards: hb };
+      : { what: `clear ${resource}`, edit: removeConfigObjects(ids, ["location"]), afterwards: hb };
   });

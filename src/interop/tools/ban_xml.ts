@@ -1,9 +1,9 @@
 /** Formats resource bans as the XML that cibadmin and crm_mon print. */
 import type { Element } from "../../base/xml/mod.ts";
-import { hasDefaultId, isLiftedFor, type ResourceBan } from "../../model/mod.ts";
+import { hasDefaultId, isBanLiftedFor, type ResourceBan } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
-import { element, elementUnlessEmpty } from "./xml.ts";
+import { element, elementIfHasChildren } from "./xml.ts";
 
 const score = "-INFINITY";
 
@@ -12,9 +12,9 @@ const score = "-INFINITY";
  * the CIB, so such a ban is hidden while it is unconfirmed and could still be lost.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
-  bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));
+  bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isBanLiftedFor(ban, node));
 
-export function banConstraint(ban: ResourceBan): Element {
+export function banConstraintElement(ban: ResourceBan): Element {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
   const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
   if (!except && nodes.length === 1) {
@@ -28,8 +28,8 @@ export function banConstraint(ban: ResourceBan): Element {
   return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
 }
 
-export const bansXml = (snapshot: Snapshot): readonly Element[] =>
-  elementUnlessEmpty(
+export const crmMonBanElements = (snapshot: Snapshot): readonly Element[] =>
+  elementIfHasChildren(
     "bans",
     {},
     bansByNode(snapshot).map(({ id, resource, node, promoted }) =>

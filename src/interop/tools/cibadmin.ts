@@ -2,8 +2,8 @@
 import type { Element } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { nodeStateElement, transientNvpairs } from "./cib_writer/node_state.ts";
-import { warnOfOmissions } from "./cib_writer/omissions.ts";
-import { resourceElement } from "./cib_writer/resources.ts";
+import { warnOfCibOmissions } from "./cib_writer/omissions.ts";
+import { findResourceElement } from "./cib_writer/resources.ts";
 import { cibSectionOf, writeCib } from "./cib_writer/write_cib.ts";
 import {
   hasOption,
@@ -22,8 +22,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 import { element, printXml } from "./xml.ts";
 
@@ -90,13 +90,16 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
   }
   const attributeQuery = path === null ? null : readPath(path);
   if (attributeQuery !== null) {
-    return await withStatus(call, (document) => printMatches(find(attributeQuery, document), call));
+    return await withClusterStatus(
+      call,
+      (document) => printMatches(find(attributeQuery, document), call),
+    );
   }
-  return await withConfig(call, async (active) => {
+  return await withActiveConfig(call, async (active) => {
     const config = await configForDisplay(call, active, hasOption(options, "secrets"));
     if (path === null) {
-      if (section !== "status") warnOfOmissions(config, call);
-      return withStatus(
+      if (section !== "status") warnOfCibOmissions(config, call);
+      return withClusterStatus(
         call,
         ({ snapshot }) => printSection(writeCib(config, snapshot), section, call),
       );
@@ -105,7 +108,7 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
     if (named === undefined) {
       return failTool(call, ToolExit.unimplemented, `hb does not support the XPath query ${path}`);
     }
-    const found = resourceElement(named, config);
+    const found = findResourceElement(named, config);
     return printMatches(found === null ? [] : [found], call);
   });
 }

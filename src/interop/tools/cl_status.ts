@@ -15,8 +15,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 
 /** The exit statuses, as observed with Heartbeat 3.0.6. */
@@ -96,7 +96,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
       "hb does not support Heartbeat API clients; use hb status to list nodes and resources",
     ),
   rscstatus: ({ call, snapshot, options }) =>
-    withConfig(call, (config) => {
+    withActiveConfig(call, (config) => {
       const answer = resourceStatusOf(snapshot, config);
       call.print(
         hasOption(options, "sentence") ? `This node is holding ${answer} resources.` : answer,
@@ -127,7 +127,7 @@ export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
     return Status.no;
   }
   const options = read.value;
-  const outcome = await withStatus(
+  const outcome = await withClusterStatus(
     { ...call, status: () => Promise.resolve(document) },
     ({ snapshot }) => run({ call, snapshot, options, operands: options.operands }),
   );
@@ -233,7 +233,9 @@ function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
   const isBusy = ({ node, busy }: typeof resources[number]["on"][number]) =>
     node === snapshot.node && (busy === "start" || busy === "stop");
   if (resources.some(({ on }) => on.some(isBusy))) return "transition";
-  const here = unitPlacementsOf(snapshot, config).filter(({ holder }) => holder === snapshot.node);
+  const here = unitPlacementsOf(snapshot, config).filter(({ activeNode }) =>
+    activeNode === snapshot.node
+  );
   const kinds = new Set(here.map(({ locality }) => locality));
   return kinds.size > 1 ? "all" : [...kinds][0] ?? "none";
 }
@@ -248,7 +250,7 @@ async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolO
   if (!read.ok || name === undefined) {
     return failTool(call, Status.wrong, "parameter name required");
   }
-  return await withConfig(call, (config) => {
+  return await withActiveConfig(call, (config) => {
     const values: Readonly<Record<string, string>> = {
       keepalive: `${config.keepalive}ms`,
       deadtime: `${config.deadtime}ms`,

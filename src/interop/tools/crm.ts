@@ -5,10 +5,10 @@ import { getOwn } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { clearMovesAndBans } from "./ban.ts";
 import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
-import { crmObjects } from "./crm_configure.ts";
+import { formatCrmConfigObjects } from "./crm_configure.ts";
 import { runCrmConfigure, runCrmConfigureLoad } from "./crm_edit.ts";
 import { crmMon } from "./crm_mon.ts";
-import type { AgentQuery } from "./crm_ra.ts";
+import type { CrmRaSubcommand } from "./crm_ra.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate } from "./crm_simulate.ts";
 import { configForDisplay } from "./shown_config.ts";
@@ -19,8 +19,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 
 interface CrmSubcommand {
@@ -155,8 +155,11 @@ const byPcs = (verb: string): CrmSubcommand =>
  * Builds a `crm ra` subcommand. crm_ra.ts is imported on demand, so that the daemon, which loads
  * this file, does not also load the configuration converter.
  */
-const agentSubcommand = (query: AgentQuery, usage: string): CrmSubcommand =>
-  subcommand(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
+const agentSubcommand = (query: CrmRaSubcommand, usage: string): CrmSubcommand =>
+  subcommand(
+    usage,
+    async (words, call) => (await import("./crm_ra.ts")).runCrmRa(query, words, call),
+  );
 
 const FAILCOUNT: CrmSubcommand = subcommand("RESOURCE show|delete|set NODE [0]", (words, call) => {
   const [resource = "", how, node = "", value] = words;
@@ -223,7 +226,7 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "node show": subcommand(
     "[NODE]",
     ([name], call) =>
-      withStatus(call, ({ snapshot: { nodes } }) => {
+      withClusterStatus(call, ({ snapshot: { nodes } }) => {
         nodes.forEach((node, index) => {
           if (name !== undefined && node.name as string !== name) return;
           const gone = node.standing === "offline" ? "(offline)" : "";
@@ -259,12 +262,12 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "configure show": subcommand(
     "[NAME]… [--show-secrets]",
     (words, call) =>
-      withConfig(call, (config) =>
-        withStatus(call, async ({ snapshot }) => {
+      withActiveConfig(call, (config) =>
+        withClusterStatus(call, async ({ snapshot }) => {
           if (words[0] === "xml") return failTool(call, ToolExit.usage, "use cibadmin --query");
           const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
           const shown = await configForDisplay(call, config, words.includes("--show-secrets"));
-          const found = crmObjects(shown, snapshot)
+          const found = formatCrmConfigObjects(shown, snapshot)
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));
           if (lost !== undefined) {
@@ -394,7 +397,7 @@ function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promi
   }
   if (first === "configure") return runCrmConfigure(words.slice(1), call);
   const near = usages((name) => name.startsWith(`${first} `));
-  call.complain([
+  call.printError([
     `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
     ...near.length > 0 ? near : usages(() => true),
   ]);
@@ -412,7 +415,7 @@ function nodeSubcommand(command: (node: string) => readonly string[]): CrmSubcom
     "[NODE]",
     ([node], call) =>
       node === undefined
-        ? withStatus(call, ({ snapshot }) => ({ hb: [command(snapshot.node)] }))
+        ? withClusterStatus(call, ({ snapshot }) => ({ hb: [command(snapshot.node)] }))
         : { hb: [command(node)] },
   );
 }

@@ -14,7 +14,7 @@ import {
   type OptionSpellings,
   optionValue,
   readOptions,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
@@ -25,7 +25,7 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withStatus,
+  withClusterStatus,
 } from "./tool.ts";
 
 const COMMON: OptionSpellings = {
@@ -61,19 +61,22 @@ interface Target {
   readonly name: string;
 }
 
-export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
-  const target = targetOf(options, call);
-  if (typeof target === "string") return failTool(call, ToolExit.usage, target);
-  switch (lastOptionOf(options, ["update", "delete", "query"])) {
-    case "update":
-      return await write(target, optionValue(options, "update") ?? "", call);
-    case "delete":
-      return await write(target, null, call);
-    case "query":
-    case undefined:
-      return await withStatus(call, (document) => query(target, document, options, call));
-  }
-});
+export const crmAttribute = toolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<ToolOutcome> => {
+    const target = targetOf(options, call);
+    if (typeof target === "string") return failTool(call, ToolExit.usage, target);
+    switch (lastOptionOf(options, ["update", "delete", "query"])) {
+      case "update":
+        return await write(target, optionValue(options, "update") ?? "", call);
+      case "delete":
+        return await write(target, null, call);
+      case "query":
+      case undefined:
+        return await withClusterStatus(call, (document) => query(target, document, options, call));
+    }
+  },
+);
 
 /** Returns the attribute that the options select, or an error message. */
 function targetOf(options: Options, { environment }: ToolCall): Target | string {
@@ -128,7 +131,7 @@ async function write(target: Target, value: string | null, call: ToolCall): Prom
   if (scope === "crm_config") return await writeProperty(name, value, call);
   const at = node ?? call.environment("HB_NODE");
   return at === undefined
-    ? await withStatus(
+    ? await withClusterStatus(
       call,
       ({ snapshot }) => writeNodeAttribute(snapshot.node, target, value, call),
     )
@@ -200,7 +203,7 @@ function query(
   const fallback = optionValue(options, "default");
   const values = valuesOf(target, document);
   if (values === null && fallback === undefined) {
-    call.complain(`${call.name}: Could not map name=${node} to a UUID`);
+    call.printError(`${call.name}: Could not map name=${node} to a UUID`);
     return failNoSuchObject(call);
   }
   const names = name === "" ? Object.keys(values ?? {}) : [name];
@@ -250,11 +253,11 @@ export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
   });
 }
 
-export const crmStandby = withOptions(
+export const crmStandby = toolWithOptions(
   RESOURCE_SPELLINGS,
   async (options, call): Promise<number> => {
     const command = lastOptionOf(options, ["query", "update", "delete"]) ?? "query";
-    return await withStatus(call, async ({ snapshot }) => {
+    return await withClusterStatus(call, async ({ snapshot }) => {
       const node = optionValue(options, "node") ?? snapshot.node;
       const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
       if (seen === undefined) return failTool(call, ToolExit.noSuch, `Unknown node ${node}`);
@@ -276,20 +279,20 @@ const FAILCOUNT_SPELLINGS: OptionSpellings = {
   "interval=": "I interval",
 };
 
-export const crmFailcount = withOptions(
+export const crmFailcount = toolWithOptions(
   FAILCOUNT_SPELLINGS,
   async (options, call): Promise<number> => {
     const resource = optionValue(options, "resource");
     if (resource === undefined) return failTool(call, ToolExit.usage, "No resource name specified");
     const node = optionValue(options, "node");
     if (lastOptionOf(options, ["query", "delete"]) === "delete") {
-      return await withStatus(
+      return await withClusterStatus(
         call,
         ({ snapshot }) =>
           sendChangeRequest(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
       );
     }
-    return await withStatus(call, (document) => {
+    return await withClusterStatus(call, (document) => {
       const count = countFailures(resource, node, options, document);
       const operation = optionValue(options, "operation");
       const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;

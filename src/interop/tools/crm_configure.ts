@@ -1,7 +1,7 @@
 /** Formats the active configuration in crm's syntax, as `crm configure show` prints it. */
 import {
   type ClusterConfig,
-  deviceBans,
+  fenceDeviceBans,
   type FenceDeviceConfig,
   formatAgentRef,
   formatScore,
@@ -13,10 +13,10 @@ import { printRule } from "../../config/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import {
   capitalizeFirst,
-  metaOfResource,
   metaPairs,
   type NameValuePairs,
   pacemakerOperationsOf,
+  resourceMetaPairs,
   type ResourceTree,
   resourceTreesOf,
   utilizationPairs,
@@ -28,14 +28,17 @@ interface CrmObject {
   readonly lines: readonly string[];
 }
 
-export function crmObjects(config: ClusterConfig, { properties }: Snapshot): readonly CrmObject[] {
+export function formatCrmConfigObjects(
+  config: ClusterConfig,
+  { properties }: Snapshot,
+): readonly CrmObject[] {
   const { defaults, fencing, locations, colocations, orders } = config;
   const others = [...config.colocationSets, ...config.orderSets];
   return [
-    ...crmNodeObjects(config),
+    ...formatCrmNodeObjects(config),
     ...resourceTreesOf(config).flatMap(treeObjects),
     ...fencing.devices.map(deviceObject),
-    ...[...locations, ...deviceBans(config)].map(location),
+    ...[...locations, ...fenceDeviceBans(config)].map(location),
     ...colocations.map(({ id, resource, resourceRole, with: other, withRole, score }) => {
       const both = `${withRoleSuffix(resource, resourceRole)} ${withRoleSuffix(other, withRole)}`;
       return object(id, `colocation ${id} ${formatScore(score)}: ${both}`);
@@ -57,7 +60,7 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
   ];
 }
 
-export const crmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
+export const formatCrmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
   nodes.map(({ name, attributes, utilization }, index) =>
     object(name, `node ${index + 1}: ${name}`, [
       ["attributes", Object.entries(attributes)],
@@ -117,7 +120,7 @@ function primitive(resource: ResourceConfig): CrmObject {
   ]);
   return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
     ["params", paramPairs(params)],
-    ["meta", metaOfResource(resource)],
+    ["meta", resourceMetaPairs(resource)],
     ["utilization", utilizationPairs(utilization)],
     ...operations,
   ]);

@@ -3,7 +3,7 @@ import type { CibChange } from "../convert/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
 import { readBoolean, stripInstanceSuffix } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { crmNodeObjects } from "./crm_configure.ts";
+import { formatCrmNodeObjects } from "./crm_configure.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
   failTool,
@@ -11,8 +11,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 
 /**
@@ -54,16 +54,16 @@ export function runCrmConfigureLoad(
 }
 
 const runScript = (path: string, replace: boolean, call: ToolCall): Promise<ToolOutcome> =>
-  withConfig(call, async (config) => {
+  withActiveConfig(call, async (config) => {
     const file = path === "-" ? "stdin" : path;
     if (path === "-" && call.watched) {
-      call.complain("crm: Reading commands until end of input (Ctrl-D)");
+      call.printError("crm: Reading commands until end of input (Ctrl-D)");
     }
     const text = await call.host?.readFile(path === "-" ? "/dev/stdin" : path) ??
       refuse("the daemon does not read files for commands");
     if (!text.ok) return failTool(call, ToolExit.error, `Cannot read ${file}: ${text.problem}`);
     const { readCrmScript } = await import("../convert/mod.ts");
-    const nodeLines = crmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
+    const nodeLines = formatCrmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
     const changes = readCrmScript({ file, text: text.value, replace, nodeLines });
     return await request(`run the crm commands in ${file}`, changes, call);
   });
@@ -78,7 +78,7 @@ function request(
     return failTool(call, ToolExit.usage, "the input contains no changes");
   }
   const isForced = call.args.includes("-F") || call.args.includes("--force");
-  return withStatus(call, ({ snapshot }) => {
+  return withClusterStatus(call, ({ snapshot }) => {
     const active = changes.value
       .flatMap((change) => change.kind === "delete-only" && !change.force ? change.ids : [])
       .find((id) => mayBeRunning(id, snapshot));

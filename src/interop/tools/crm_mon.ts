@@ -3,18 +3,18 @@ import type { Element } from "../../base/xml/mod.ts";
 import { getOwn, printableData } from "../../base/mod.ts";
 import { countWithNoun, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
 import { type MonSection, selectMonSections } from "./mon/sections.ts";
-import { monText } from "./mon/text.ts";
-import { type MonView, monView, PACEMAKER_VERSION } from "./mon/view.ts";
-import { monXml } from "./mon/xml.ts";
+import { formatCrmMonText } from "./mon/text.ts";
+import { buildCrmMonView, type CrmMonView, PACEMAKER_VERSION } from "./mon/view.ts";
+import { buildCrmMonXml } from "./mon/xml.ts";
 import {
   hasOption,
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import { failTool, failUnsupported, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
-import { element, elementUnlessEmpty, printXml } from "./xml.ts";
+import { element, elementIfHasChildren, printXml } from "./xml.ts";
 
 const SPELLINGS: OptionSpellings = {
   once: "1 one-shot",
@@ -47,7 +47,7 @@ const SPELLINGS: OptionSpellings = {
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
 };
 
-export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+export const crmMon = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
   if (hasOption(options, "daemon")) {
     const instead = "the status page, /metrics or hb status --nagios";
     return failUnsupported(call, "running crm_mon in the background", instead, ToolExit.usage);
@@ -64,7 +64,7 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Tool
   if (call.watched && format === "text" && !hasOption(options, "once") && isPlain(options)) {
     return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
   }
-  const document = await call.status(NOT_RUNNING_ERROR);
+  const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
   if (!document.ok) return disconnected(document.problem, format, call);
   // Escape control characters in the status data first, because `tabulate` prints tabs unchanged
   // and only crm_mon's column separators may remain tabs.
@@ -74,22 +74,22 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Tool
 });
 
 /** The error that Pacemaker's crm_mon prints if the cluster is not running. */
-export const NOT_RUNNING_ERROR = "Could not connect to launcher: Connection refused";
+export const CLUSTER_NOT_RUNNING_MESSAGE = "Could not connect to launcher: Connection refused";
 const NO_CONNECTION = "Connection to cluster failed: Connection refused";
 
 /**
  * Returns crm_mon's two error lines for a failed connection. The first gives the cause; the second
  * is the fixed text that monitoring plugins search for.
  */
-export const connectionErrors = (cause: string): readonly string[] => [
+export const formatConnectionErrors = (cause: string): readonly string[] => [
   `error: ${cause}`,
   `crm_mon: ${NO_CONNECTION}`,
 ];
 
 function disconnected(cause: string, format: Format, call: ToolCall): number {
-  const errors = connectionErrors(cause);
+  const errors = formatConnectionErrors(cause);
   if (format === "xml") {
-    const list = elementUnlessEmpty(
+    const list = elementIfHasChildren(
       "errors",
       {},
       errors.map((text) => ({ ...element("error"), text })),
@@ -102,8 +102,8 @@ function disconnected(cause: string, format: Format, call: ToolCall): number {
     call.print(xmlResult([status], call));
   } else if (format === "old xml") {
     call.print(oldXmlResult([]));
-    call.complain(["Not connected", ...errors]);
-  } else call.complain(errors);
+    call.printError(["Not connected", ...errors]);
+  } else call.printError(errors);
   return ToolExit.disconnected;
 }
 
@@ -112,13 +112,13 @@ function disconnected(cause: string, format: Format, call: ToolCall): number {
  * the same results, but prints another line first and exits with 0 after a warning.
  */
 async function simple(call: ToolCall): Promise<number> {
-  const document = await call.status(NOT_RUNNING_ERROR);
+  const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
   if (!document.ok) {
     call.print(`CLUSTER CRIT: ${NO_CONNECTION}`);
-    call.complain(`error: ${document.problem}`);
+    call.printError(`error: ${document.problem}`);
     return 2;
   }
-  const { snapshot, nodes, counts } = monView(document.value);
+  const { snapshot, nodes, counts } = buildCrmMonView(document.value);
   const problems = [
     ...snapshot.coordinator === null ? ["No DC"] : [],
     ...nodes.flatMap(({ name, online }) => online ? [] : `offline node: ${name}`),
@@ -176,8 +176,8 @@ function show(
   call: ToolCall,
 ): readonly string[] {
   const byNode = hasOption(options, "by node");
-  const view = (): MonView =>
-    monView(document, {
+  const view = (): CrmMonView =>
+    buildCrmMonView(document, {
       node: optionValue(options, "node"),
       resource: optionValue(options, "resource"),
     });
@@ -185,7 +185,7 @@ function show(
     case "none":
       return [];
     case "text":
-      return monText(view(), {
+      return formatCrmMonText(view(), {
         sections,
         byNode,
         inactive: hasOption(options, "inactive"),
@@ -197,10 +197,10 @@ function show(
     case "cgi":
       return ["Content-Type: text/html", "", ...renderHtml(document).split("\n")];
     case "old xml":
-      return oldXmlResult(monXml(view(), sections, byNode));
+      return oldXmlResult(buildCrmMonXml(view(), sections, byNode));
     case "xml": {
       const status = element("status", { code: ToolExit.ok, message: "OK" });
-      return xmlResult([...monXml(view(), sections, byNode), status], call);
+      return xmlResult([...buildCrmMonXml(view(), sections, byNode), status], call);
     }
   }
 }

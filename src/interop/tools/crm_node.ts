@@ -6,9 +6,9 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
-import { failTool, ToolExit, withStatus } from "./tool.ts";
+import { failTool, ToolExit, withClusterStatus } from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
   id: "i cluster-id",
@@ -23,7 +23,7 @@ const SPELLINGS: OptionSpellings = {
 
 const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as const;
 
-export const crmNode = withOptions(SPELLINGS, async (options, call): Promise<number> => {
+export const crmNode = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOptionOf(options, COMMANDS);
   if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
   const own = call.environment("HB_NODE");
@@ -31,7 +31,7 @@ export const crmNode = withOptions(SPELLINGS, async (options, call): Promise<num
     call.print(own);
     return ToolExit.ok;
   }
-  return await withStatus(call, (document) => {
+  return await withClusterStatus(call, (document) => {
     const answer = answerOf(command, document, options);
     if (answer === null) return failTool(call, ToolExit.noSuch, "There is no such node");
     if (answer !== "") call.print(answer);

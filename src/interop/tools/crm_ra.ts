@@ -8,10 +8,10 @@ import {
 } from "./agent_catalog.ts";
 import { failTool, type ToolCall, ToolExit } from "./tool.ts";
 
-export type AgentQuery = "classes" | "list" | "providers" | "info";
+export type CrmRaSubcommand = "classes" | "list" | "providers" | "info";
 
-export async function crmRa(
-  query: AgentQuery,
+export async function runCrmRa(
+  query: CrmRaSubcommand,
   words: readonly string[],
   call: ToolCall,
 ): Promise<number> {
@@ -25,7 +25,7 @@ export async function crmRa(
 }
 
 async function answer(
-  query: AgentQuery,
+  query: CrmRaSubcommand,
   words: readonly string[],
   call: ToolCall,
 ): Promise<readonly string[]> {

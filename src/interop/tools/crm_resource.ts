@@ -6,16 +6,16 @@ import { getOwn, printableData } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
-  activePlaces,
-  forceField,
-  partlyActiveOn,
+  activeReportsOf,
+  forceRequestField,
+  partlyActiveNodesOf,
   resourceNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { banResource, clearResource } from "./ban.ts";
-import { resourceElement } from "./cib_writer/resources.ts";
-import { resourceInventory } from "./mon/text.ts";
-import { monView } from "./mon/view.ts";
+import { findResourceElement } from "./cib_writer/resources.ts";
+import { formatCrmResourceList } from "./mon/text.ts";
+import { buildCrmMonView } from "./mon/view.ts";
 import { operationLines } from "./operation_lines.ts";
 import {
   hasOption,
@@ -23,12 +23,12 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import {
   capitalizeFirst,
-  metaOfResource,
   metaPairs,
+  resourceMetaPairs,
   utilizationPairs,
 } from "./pacemaker_format.ts";
 import { requestCibChanges } from "./request_changes.ts";
@@ -40,8 +40,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 import { printXml } from "./xml.ts";
 
@@ -115,82 +115,85 @@ const COMMANDS = [
   "restart",
 ] as const;
 
-export const crmResource = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
-  const missing = lastOptionOf(options, Object.keys(ALTERNATIVES));
-  if (missing !== undefined) {
-    return failUnsupported(
-      call,
-      `crm_resource ${missing}`,
-      getOwn(ALTERNATIVES, missing) ?? "hb help",
-    );
-  }
-  const resource = optionValue(options, "resource") ?? null;
-  const node = optionValue(options, "node") ?? null;
-  const command = lastOptionOf(options, COMMANDS);
-  switch (command) {
-    case "set":
-    case "unset":
-      return await set(resource ?? "", command, options, call);
-    case "cleanup":
-      return await sendChangeRequest(call, "/control/cleanup", { resource, node });
-    case "move":
-      if (hasOption(options, "lifetime")) {
-        return failUnsupported(
+export const crmResource = toolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<ToolOutcome> => {
+    const missing = lastOptionOf(options, Object.keys(ALTERNATIVES));
+    if (missing !== undefined) {
+      return failUnsupported(
+        call,
+        `crm_resource ${missing}`,
+        getOwn(ALTERNATIVES, missing) ?? "hb help",
+      );
+    }
+    const resource = optionValue(options, "resource") ?? null;
+    const node = optionValue(options, "node") ?? null;
+    const command = lastOptionOf(options, COMMANDS);
+    switch (command) {
+      case "set":
+      case "unset":
+        return await set(resource ?? "", command, options, call);
+      case "cleanup":
+        return await sendChangeRequest(call, "/control/cleanup", { resource, node });
+      case "move":
+        if (hasOption(options, "lifetime")) {
+          return failUnsupported(
+            call,
+            "a lifetime for a move",
+            "hb move, which leaves no constraint behind",
+          );
+        }
+        if (!hasOption(options, "force")) {
+          return await sendChangeRequest(call, "/control/move", { resource, node });
+        }
+        return await withClusterStatus(
           call,
-          "a lifetime for a move",
-          "hb move, which leaves no constraint behind",
+          ({ snapshot }) =>
+            sendChangeRequest(call, "/control/move", {
+              resource,
+              node,
+              ...forceRequestField(true, snapshot),
+            }),
         );
-      }
-      if (!hasOption(options, "force")) {
-        return await sendChangeRequest(call, "/control/move", { resource, node });
-      }
-      return await withStatus(
-        call,
-        ({ snapshot }) =>
-          sendChangeRequest(call, "/control/move", {
-            resource,
-            node,
-            ...forceField(true, snapshot),
-          }),
-      );
-    case "ban":
-    case "clear":
-      // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
-      if (command === "clear" && hasOption(options, "expired")) return ToolExit.ok;
-      if (resource === null) {
-        return failTool(call, ToolExit.usage, "Must supply a resource id with -r");
-      }
-      return await withStatus(call, (document) => {
-        const { snapshot } = document;
-        const unit = snapshot.units.find((one) =>
-          resourceNames({ units: [one] }).includes(stripInstanceSuffix(resource))
+      case "ban":
+      case "clear":
+        // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
+        if (command === "clear" && hasOption(options, "expired")) return ToolExit.ok;
+        if (resource === null) {
+          return failTool(call, ToolExit.usage, "Must supply a resource id with -r");
+        }
+        return await withClusterStatus(call, (document) => {
+          const { snapshot } = document;
+          const unit = snapshot.units.find((one) =>
+            resourceNames({ units: [one] }).includes(stripInstanceSuffix(resource))
+          );
+          if (unit === undefined) return notFound(resource, call);
+          return command === "ban"
+            ? banResource(resource, unit, snapshot, options, call)
+            : clearResource(resource, options, call);
+        });
+      case "restart":
+        return { hb: [["restart", resource ?? ""]] };
+      case "get":
+        return await get(resource, options, call);
+      case "xml":
+        return await withActiveConfig(call, async (config) => {
+          const shown = await configForDisplay(call, config, hasOption(options, "secrets"));
+          const element = findResourceElement(resource ?? "", shown);
+          if (element === null) return notFound(resource, call);
+          call.print(["Resource XML:", ...printXml(element)]);
+          return ToolExit.ok;
+        });
+      case undefined:
+        return failTool(call, ToolExit.usage, "Must specify a command option");
+      default:
+        return await withClusterStatus(
+          call,
+          (document) => runQuery(command, resource, options, document, call),
         );
-        if (unit === undefined) return notFound(resource, call);
-        return command === "ban"
-          ? banResource(resource, unit, snapshot, options, call)
-          : clearResource(resource, options, call);
-      });
-    case "restart":
-      return { hb: [["restart", resource ?? ""]] };
-    case "get":
-      return await get(resource, options, call);
-    case "xml":
-      return await withConfig(call, async (config) => {
-        const shown = await configForDisplay(call, config, hasOption(options, "secrets"));
-        const element = resourceElement(resource ?? "", shown);
-        if (element === null) return notFound(resource, call);
-        call.print(["Resource XML:", ...printXml(element)]);
-        return ToolExit.ok;
-      });
-    case undefined:
-      return failTool(call, ToolExit.usage, "Must specify a command option");
-    default:
-      return await withStatus(
-        call,
-        (document) => runQuery(command, resource, options, document, call),
-      );
-  }
-});
+    }
+  },
+);
 
 /** Runs the read-only commands, which need only the cluster status. */
 function runQuery(
@@ -209,7 +212,7 @@ function runQuery(
       for (const { id } of snapshot.units.flatMap(({ resources }) => resources)) call.print(id);
       return ToolExit.ok;
     case "list":
-      call.tabulate(resourceInventory(monView(printableData(document))));
+      call.tabulate(formatCrmResourceList(buildCrmMonView(printableData(document))));
       return ToolExit.ok;
     case "operations":
     case "all operations": {
@@ -225,7 +228,7 @@ function runQuery(
 }
 
 function whyLine(unit: UnitView, { snapshot }: StatusDocument): string {
-  if (partlyActiveOn(unit, snapshot).length > 0) return `Resource ${unit.name} is running`;
+  if (partlyActiveNodesOf(unit, snapshot).length > 0) return `Resource ${unit.name} is running`;
   const why = unit.targetRole === "stopped" ? "it is disabled" : unit.blocked;
   return `Resource ${unit.name} is not running${why === null ? "" : `: ${why}`}`;
 }
@@ -287,9 +290,9 @@ function locate(
 ): number {
   const found = find(name, document);
   if (found === null) return notFound(name, call);
-  const places = activePlaces(found, document.snapshot);
+  const places = activeReportsOf(found, document.snapshot);
   if (places.length === 0) {
-    call.complain(`resource ${name} is NOT running`);
+    call.printError(`resource ${name} is NOT running`);
     return ToolExit.ok;
   }
   for (const { node, promoted } of places) {
@@ -307,7 +310,7 @@ function locate(
  */
 async function get(name: string | null, options: Options, call: ToolCall): Promise<ToolOutcome> {
   const attribute = optionValue(options, "get") ?? "";
-  return await withStatus(call, (document) => {
+  return await withClusterStatus(call, (document) => {
     const found = find(name, document);
     if (found === null) return notFound(name, call);
     const now = hasOption(options, "meta") ? metaOf(found, attribute) : undefined;
@@ -315,9 +318,9 @@ async function get(name: string | null, options: Options, call: ToolCall): Promi
       call.print(now);
       return ToolExit.ok;
     }
-    return withConfig(call, async (config) => {
+    return withActiveConfig(call, async (config) => {
       const value = getOwn(await configuredOf(name ?? "", options, config), attribute);
-      if (value === undefined) call.complain(`Attribute '${attribute}' not found for '${name}'`);
+      if (value === undefined) call.printError(`Attribute '${attribute}' not found for '${name}'`);
       else call.print(value);
       return ToolExit.ok;
     });
@@ -338,7 +341,7 @@ async function configuredOf(
       each.name as string === name || each.of === (group?.name ?? resource?.id)
     );
     return Object.fromEntries([
-      ...resource === undefined ? [] : metaOfResource(resource),
+      ...resource === undefined ? [] : resourceMetaPairs(resource),
       ...metaPairs({ ...defaults, ...clone?.meta, ...group?.meta, ...resource?.meta }),
     ]);
   }
@@ -346,8 +349,8 @@ async function configuredOf(
     return Object.fromEntries(utilizationPairs(resource?.utilization ?? {}));
   }
   if (resource === undefined || !isVirtualIp(resource.agent)) return resource?.params ?? {};
-  const { ipaddrParams } = await import("../convert/mod.ts");
-  return { ...Object.fromEntries(ipaddrParams(resource.params) ?? []), ...resource.params };
+  const { toIpaddr2Params } = await import("../convert/mod.ts");
+  return { ...Object.fromEntries(toIpaddr2Params(resource.params) ?? []), ...resource.params };
 }
 
 interface Found {
@@ -382,6 +385,6 @@ function metaOf({ unit, resources: [resource] }: Found, name: string): string | 
 }
 
 function notFound(name: string | null, call: ToolCall): number {
-  call.complain(`${call.name}: Resource '${name}' not found`);
+  call.printError(`${call.name}: Resource '${name}' not found`);
   return failTool(call, ToolExit.noSuch, "Error performing operation: No such object");
 }

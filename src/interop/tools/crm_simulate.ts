@@ -5,7 +5,7 @@ import {
   type OptionSpellings,
   optionValue,
   readOptions,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import { failTool, failUnsupported, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
 
@@ -58,7 +58,7 @@ export function crmSimulate(call: ToolCall): ToolOutcome {
 
 const VERIFY: OptionSpellings = { ...SOURCE, "text=": "X xml-text", "save=": "S save-xml" };
 
-export const crmVerify = withOptions(VERIFY, (options, call): ToolOutcome => {
+export const crmVerify = toolWithOptions(VERIFY, (options, call): ToolOutcome => {
   if (hasOption(options, "text") || hasOption(options, "save")) {
     return failUnsupported(call, "this crm_verify option", "crm_verify --xml-file FILE");
   }

@@ -6,7 +6,7 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import {
@@ -15,7 +15,7 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withStatus,
+  withClusterStatus,
 } from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
@@ -33,7 +33,7 @@ const SPELLINGS: OptionSpellings = {
 
 const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as const;
 
-export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+export const crmadmin = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
   const command = lastOptionOf(options, COMMANDS);
   if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
   if (command === "election") {
@@ -43,7 +43,7 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<To
     return failUnsupported(call, "crmadmin --kill", "systemctl stop hb on that node");
   }
   if (command === "status") return await ping(options, call);
-  return await withStatus(call, ({ snapshot }) => {
+  return await withClusterStatus(call, ({ snapshot }) => {
     const printAnswer = (quiet: string, full: string) =>
       call.print(hasOption(options, "quiet") ? quiet : full);
     const { coordinator, nodes } = snapshot;

@@ -8,8 +8,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 
 /**
@@ -20,7 +20,7 @@ type Locality = "local" | "foreign";
 
 export interface UnitPlacement {
   readonly unit: UnitView;
-  readonly holder: NodeName;
+  readonly activeNode: NodeName;
   readonly locality: Locality;
 }
 
@@ -37,7 +37,7 @@ export function unitPlacementsOf(
     const holder = unit.clone === null ? firstActiveNodeOf(unit, snapshot) : null;
     if (holder === null) return [];
     const at = preferred.get(unit.name) ?? holder;
-    return [{ unit, holder, locality: at === holder ? "local" : "foreign" }];
+    return [{ unit, activeNode: holder, locality: at === holder ? "local" : "foreign" }];
   });
 }
 
@@ -61,7 +61,7 @@ async function handOver(
   const wanted = getOwn(LOCALITIES, which);
   if (wanted === undefined || more.length > 0) {
     const why = more.length > 0 ? "too many arguments" : `wrong resources(${which}).`;
-    call.complain([
+    call.printError([
       `${call.name}: ${why}`,
       `usage: ${call.name} [${Object.keys(LOCALITIES).join("|")}]`,
     ]);
@@ -70,7 +70,9 @@ async function handOver(
   const choose = (snapshot: Snapshot, config: ClusterConfig): ToolOutcome => {
     const self = snapshot.node;
     const moving = unitPlacementsOf(snapshot, config)
-      .filter(({ holder, locality }) => isSourceNode(holder, self) && wanted.includes(locality));
+      .filter(({ activeNode, locality }) =>
+        isSourceNode(activeNode, self) && wanted.includes(locality)
+      );
     if (moving.length > 0) {
       return {
         hb: moving.map(({ unit }) => ["move", unit.name, ...to(self)]),
@@ -80,9 +82,9 @@ async function handOver(
     call.print(`There are no resources to move (${which})`);
     return ToolExit.ok;
   };
-  const outcome = await withConfig(
+  const outcome = await withActiveConfig(
     call,
-    (config) => withStatus(call, ({ snapshot }) => choose(snapshot, config)),
+    (config) => withClusterStatus(call, ({ snapshot }) => choose(snapshot, config)),
   );
   return outcome === ToolExit.disconnected ? ToolExit.error : outcome;
 }

@@ -12,7 +12,11 @@
  * - An unsupported request fails and names the command to use instead.
  * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
-export { AGENT_QUERY, isRefusal, REFUSAL_PATH } from "./agent_calls.ts";
-export type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
-export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
-export type { EditRequest, HbCommands, ToolOutcome, ToolWorld } from "./tool.ts";
+export {
+  AGENT_CALL_QUERY_STRING,
+  isRefusedToolCall,
+  TOOL_REFUSAL_CONTROL_PATH,
+} from "./agent_calls.ts";
+export type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
+export { runTool, TOOL_NAMES, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
+export type { EditRequest, HbCommands, ToolDependencies, ToolOutcome } from "./tool.ts";

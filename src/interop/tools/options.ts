@@ -38,7 +38,7 @@ export function readOptions(
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const withOptions = <End extends ToolOutcome>(
+export const toolWithOptions = <End extends ToolOutcome>(
   spellings: OptionSpellings,
   run: (options: Options, call: ToolCall) => End | Promise<End>,
   usageStatus: number = ToolExit.usage,

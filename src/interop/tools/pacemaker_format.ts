@@ -3,6 +3,7 @@
  * crm's syntax.
  */
 import {
+  ACTIONS_WITH_TIMEOUT,
   type AgentRef,
   type CloneConfig,
   type ClusterConfig,
@@ -12,7 +13,6 @@ import {
   type Millis,
   type ResourceConfig,
   type ResourceMeta,
-  TIMED_ACTIONS,
 } from "../../model/mod.ts";
 
 /** Name-value pairs in Pacemaker's spelling. */
@@ -30,7 +30,7 @@ interface PacemakerOperation {
  * Returns a resource's meta attributes in Pacemaker's spelling, including those inherited from
  * `[defaults]` in cluster.toml. Values that equal Pacemaker's defaults are omitted.
  */
-export function metaOfResource(resource: ResourceConfig): NameValuePairs {
+export function resourceMetaPairs(resource: ResourceConfig): NameValuePairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
   return metaPairs({
     ...meta,
@@ -41,9 +41,11 @@ export function metaOfResource(resource: ResourceConfig): NameValuePairs {
 }
 
 export const metaPairs = (meta: ResourceMeta): NameValuePairs =>
-  Object.entries(meta).map(([name, value]) => [pacemakerName(name), valueOf(name, value)]);
+  Object.entries(meta).map((
+    [name, value],
+  ) => [pacemakerMetaAttributeName(name), valueOf(name, value)]);
 
-export const pacemakerName = (name: string): string => NAMES[name] ?? dashed(name);
+export const pacemakerMetaAttributeName = (name: string): string => NAMES[name] ?? dashed(name);
 
 /** The meta attributes whose Pacemaker name is not simply hb's name in kebab-case. */
 const NAMES: Readonly<Record<string, string>> = {
@@ -76,7 +78,7 @@ export function pacemakerOperationsOf(resource: ResourceConfig): readonly Pacema
     Object.entries(options).flatMap(([name, value]) => value ? [[name, value] as const] : []);
   const timeOf = (time: Millis | undefined) =>
     time === undefined ? undefined : formatPacemakerTime(time);
-  const once = TIMED_ACTIONS.filter((action) => action !== "monitor").flatMap((name) => {
+  const once = ACTIONS_WITH_TIMEOUT.filter((action) => action !== "monitor").flatMap((name) => {
     const options = pairs({ timeout: timeOf(timeouts[name]), "on-fail": onFail[name] });
     return options.length === 0 ? [] : [{ name, interval: "0s", options, params: [] }];
   });
@@ -99,7 +101,7 @@ export function pacemakerOperationsOf(resource: ResourceConfig): readonly Pacema
  * Returns the `class`, `provider` and `type` of an agent. The class `hb` is returned unchanged,
  * although Pacemaker has no such class.
  */
-export const agentPairs = (agent: AgentRef): Readonly<Record<string, string>> => ({
+export const agentXmlAttributes = (agent: AgentRef): Readonly<Record<string, string>> => ({
   class: agent.class,
   ...agent.class === "ocf" ? { provider: agent.provider } : {},
   type: agent.type,

@@ -8,8 +8,8 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "./tool.ts";
 
 /**
@@ -23,9 +23,9 @@ export const requestCibChanges = (
   what: string,
   changes: readonly CibChange[],
 ): Promise<ToolOutcome> =>
-  withConfig(call, async (_, text) => {
+  withActiveConfig(call, async (_, text) => {
     // Imported on demand, because the daemon loads this module but never needs the converter.
-    const { applyCibChanges, cibEdit } = await import("../convert/mod.ts");
+    const { applyCibChanges, cibChangesToConfigEdit } = await import("../convert/mod.ts");
     const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {
       return failTool(
@@ -34,12 +34,12 @@ export const requestCibChanges = (
         `Cannot ${what}: ${applied.problem}; nothing was changed`,
       );
     }
-    call.complain(applied.value.notes.map((note) => `${call.name}: ${note}`));
+    call.printError(applied.value.notes.map((note) => `${call.name}: ${note}`));
     const remaining = listConfigObjects(applied.value.text).map(({ name }) => name);
-    return await withStatus(call, ({ snapshot: { wishes } }) => ({
+    return await withClusterStatus(call, ({ snapshot: { wishes } }) => ({
       what,
-      edit: cibEdit(changes),
-      afterwards: overrideSyncCommands(changes, remaining, wishes),
+      edit: cibChangesToConfigEdit(changes),
+      afterwards: commandsToSyncRuntimeSettings(changes, remaining, wishes),
     }));
   });
 
@@ -49,7 +49,7 @@ export const requestCibChanges = (
  * target-role or is-managed.
  * @param remaining the resources that still exist after the change.
  */
-export function overrideSyncCommands(
+export function commandsToSyncRuntimeSettings(
   changes: readonly CibChange[],
   remaining: readonly string[],
   overrides: Snapshot["wishes"],

@@ -13,7 +13,13 @@ import { crmadmin } from "./crmadmin.ts";
 import { haresources2cib, hbStandby, hbTakeover, heartbeatTool } from "./heartbeat.ts";
 import { PACEMAKER_VERSION } from "./mon/view.ts";
 import { stonithAdmin } from "./stonith_admin.ts";
-import { type Tool, type ToolCall, ToolExit, type ToolOutcome, type ToolWorld } from "./tool.ts";
+import {
+  type Tool,
+  type ToolCall,
+  type ToolDependencies,
+  ToolExit,
+  type ToolOutcome,
+} from "./tool.ts";
 
 /** Tools that resource agents find on their PATH. */
 const FOR_AGENTS: Readonly<Record<string, Tool>> = {
@@ -48,25 +54,25 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
 };
 
-export const AGENT_TOOLS: readonly string[] = Object.keys(FOR_AGENTS);
+export const TOOL_NAMES_FOR_AGENTS: readonly string[] = Object.keys(FOR_AGENTS);
 export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
 
 /** Runs the named tool. Returns null if there is no such tool. */
 export async function runTool(
   name: string,
   args: readonly string[],
-  world: ToolWorld,
+  world: ToolDependencies,
 ): Promise<ToolOutcome | null> {
   const tool = getOwn(TOOLS, name);
   if (tool === undefined) return null;
-  const { print, complain } = world;
+  const { print, printError } = world;
   const call: ToolCall = {
     ...world,
     name,
     args,
     print: (lines) => printableLines(lines).forEach((line) => print(line)),
     tabulate: (lines) => lines.forEach((line) => print(line.split("\t").map(printable).join("\t"))),
-    complain: (lines) => printableLines(lines).forEach((line) => complain(line)),
+    printError: (lines) => printableLines(lines).forEach((line) => printError(line)),
   };
   // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
   const asksVersion = (args.length === 1 || name === "crmadmin") &&

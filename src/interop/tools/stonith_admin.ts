@@ -7,7 +7,7 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  withOptions,
+  toolWithOptions,
 } from "./options.ts";
 import {
   failTool,
@@ -15,7 +15,7 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withStatus,
+  withClusterStatus,
 } from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
@@ -56,44 +56,51 @@ const COMMANDS = [
   "register",
 ] as const;
 
-export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
-  const command = lastOptionOf(options, COMMANDS);
-  const name = command === undefined ? "" : optionValue(options, command) ?? "";
-  switch (command) {
-    case "devices":
-    case "devices for":
-      return await devices(call, command === "devices" ? null : name);
-    case "targets":
-      return await targets(call, name);
-    case "history":
-      return { hb: [["fence", "list", ...name === "*" ? [] : [name]]] };
-    case "query":
-      return { hb: [["fence", "test", name]] };
-    case "off":
-    case "reboot":
-    case "on":
-      return { hb: [["fence", name, "--action", command, ...timeoutOption(options)]] };
-    case "confirm":
-      // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
-      return { hb: [["fence", "confirm", name, "--yes", ...timeoutOption(options)]] };
-    case "metadata": {
-      const agent = optionValue(options, "agent") ?? "fence_…";
-      return failUnsupported(call, "stonith_admin --metadata", `${agent} -o metadata`);
+export const stonithAdmin = toolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<ToolOutcome> => {
+    const command = lastOptionOf(options, COMMANDS);
+    const name = command === undefined ? "" : optionValue(options, command) ?? "";
+    switch (command) {
+      case "devices":
+      case "devices for":
+        return await devices(call, command === "devices" ? null : name);
+      case "targets":
+        return await targets(call, name);
+      case "history":
+        return { hb: [["fence", "list", ...name === "*" ? [] : [name]]] };
+      case "query":
+        return { hb: [["fence", "test", name]] };
+      case "off":
+      case "reboot":
+      case "on":
+        return { hb: [["fence", name, "--action", command, ...timeoutOption(options)]] };
+      case "confirm":
+        // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
+        return { hb: [["fence", "confirm", name, "--yes", ...timeoutOption(options)]] };
+      case "metadata": {
+        const agent = optionValue(options, "agent") ?? "fence_…";
+        return failUnsupported(call, "stonith_admin --metadata", `${agent} -o metadata`);
+      }
+      case "installed":
+        return failUnsupported(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
+      case "validate":
+        return failUnsupported(
+          call,
+          "stonith_admin --validate",
+          "hb check and hb fence test DEVICE",
+        );
+      case "register":
+        return failUnsupported(
+          call,
+          "registering fence devices with this command",
+          "a [[fence]] in cluster.toml",
+        );
+      case undefined:
+        return failTool(call, ToolExit.usage, "Must specify a command option");
     }
-    case "installed":
-      return failUnsupported(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
-    case "validate":
-      return failUnsupported(call, "stonith_admin --validate", "hb check and hb fence test DEVICE");
-    case "register":
-      return failUnsupported(
-        call,
-        "registering fence devices with this command",
-        "a [[fence]] in cluster.toml",
-      );
-    case undefined:
-      return failTool(call, ToolExit.usage, "Must specify a command option");
-  }
-});
+  },
+);
 
 const timeoutOption = (options: Options): readonly string[] => {
   const timeout = optionValue(options, "timeout");
@@ -103,7 +110,7 @@ const timeoutOption = (options: Options): readonly string[] => {
 
 /** Lists the devices that can fence `node`, or all devices if it is null. */
 const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
-  withStatus(call, ({ snapshot }) => {
+  withClusterStatus(call, ({ snapshot }) => {
     const found = snapshot.fencing.devices.filter((device) =>
       node === null || device.targets.some((target) => target as string === node)
     );
@@ -113,7 +120,7 @@ const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
   });
 
 const targets = (call: ToolCall, name: string): Promise<ToolOutcome> =>
-  withStatus(call, ({ snapshot }) => {
+  withClusterStatus(call, ({ snapshot }) => {
     const device = snapshot.fencing.devices.find((each) => each.name as string === name);
     if (device === undefined) {
       return failTool(call, ToolExit.noSuch, `Unknown fence device ${name}`);

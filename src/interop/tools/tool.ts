@@ -12,13 +12,13 @@ import type { PcsAgents } from "../convert/mod.ts";
 import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { describeMissingQuorum, type StatusDocument } from "../../views/status/mod.ts";
-import type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
+import type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
 
-export interface ToolWorld {
+export interface ToolDependencies {
   /** Writes one line to standard output, and appends a newline. */
   readonly print: (line: string) => void;
   /** Writes one line to standard error, and appends a newline. */
-  readonly complain: (line: string) => void;
+  readonly printError: (line: string) => void;
   readonly environment: (name: string) => string | undefined;
   /**
    * The status from this node's daemon, or the reason why it is unavailable.
@@ -57,7 +57,7 @@ export interface PcsHost {
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
   readonly listAgents: () => Promise<readonly string[]>;
   /** Runs the request on the hosts over SSH. Returns the exit status. */
-  readonly administer: (request: NodesRequest | SetupRequest) => Promise<number>;
+  readonly administer: (request: NodeAdminRequest | ClusterSetupRequest) => Promise<number>;
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
   readonly run: (request: HbCommands | EditRequest) => Promise<number>;
   /**
@@ -89,7 +89,7 @@ export interface EditRequest extends Pick<HbCommands, "failed"> {
   readonly afterwards?: HbCommands["hb"];
 }
 
-export interface ToolCall extends ToolWorld {
+export interface ToolCall extends ToolDependencies {
   /** The name by which the tool was invoked. */
   readonly name: string;
   readonly args: readonly string[];
@@ -99,7 +99,7 @@ export interface ToolCall extends ToolWorld {
   readonly print: (lines: TextLines) => void;
   /** Like `print`, but keeps tabs. The caller must escape tabs in untrusted text. */
   readonly tabulate: (lines: readonly string[]) => void;
-  readonly complain: (lines: TextLines) => void;
+  readonly printError: (lines: TextLines) => void;
 }
 
 /**
@@ -124,8 +124,8 @@ export const ToolExit = {
 } as const;
 
 /** Prints `NAME: WHY` as an error. @returns `status`. */
-export function failTool({ name, complain }: ToolCall, status: number, why: string): number {
-  complain(`${name}: ${why}`);
+export function failTool({ name, printError }: ToolCall, status: number, why: string): number {
+  printError(`${name}: ${why}`);
   return status;
 }
 
@@ -133,7 +133,7 @@ export const failNoSuchObject = (call: ToolCall): number =>
   failTool(call, ToolExit.noSuch, "Error performing operation: No such device or address");
 
 /** Calls `next` with the cluster status, or fails if the status is unavailable. */
-export async function withStatus<End extends ToolOutcome>(
+export async function withClusterStatus<End extends ToolOutcome>(
   call: ToolCall,
   next: (document: StatusDocument) => End | Promise<End>,
 ): Promise<End | number> {
@@ -152,7 +152,7 @@ export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommands => ({
  * Calls `next` with the active configuration. Inside the daemon, defers the whole call to a
  * separate process instead.
  */
-export async function withConfig(
+export async function withActiveConfig(
   call: ToolCall,
   next: (
     config: ClusterConfig,
@@ -182,7 +182,7 @@ export async function sendChangeRequest(
   if (problem !== null) return failTool(call, ToolExit.error, problem);
   const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
   const unknown = status?.ok ? describeMissingQuorum(status.value.snapshot) : null;
-  if (unknown !== null) call.complain(`${call.name}: warning: ${unknown}`);
+  if (unknown !== null) call.printError(`${call.name}: warning: ${unknown}`);
   return ToolExit.ok;
 }
 

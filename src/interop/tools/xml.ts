@@ -20,7 +20,7 @@ export const element = (
  * Returns a list with one element that has these children, or an empty list if there are no
  * children.
  */
-export const elementUnlessEmpty = (
+export const elementIfHasChildren = (
   name: string,
   attributes: XmlAttributeValues,
   children: readonly Element[],

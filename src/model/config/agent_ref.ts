@@ -3,14 +3,14 @@ import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Infer } from "../schema.ts";
 
-export const AGENT_REF = v.variant("class", [
+export const AGENT_REF_SCHEMA = v.variant("class", [
   v.object({ class: v.literal("hb"), type: v.literal("vip") }),
   v.object({ class: v.literal("ocf"), provider: v.string(), type: v.string() }),
   v.object({ class: v.literal("lsb"), type: v.string() }),
   v.object({ class: v.literal("systemd"), type: v.string() }),
   v.object({ class: v.literal("heartbeat"), type: v.string(), args: v.array(v.string()) }),
 ]);
-export type AgentRef = Infer<typeof AGENT_REF>;
+export type AgentRef = Infer<typeof AGENT_REF_SCHEMA>;
 
 /** Whether the daemon performs the agent's actions itself, without starting a program. */
 export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>

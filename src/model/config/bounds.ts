@@ -15,7 +15,7 @@ export const MAX_INSTANCES = 10_000;
  * The largest number of resource instances that hb is tested with. A configuration with more gets a
  * warning; see docs/reference/limitations.md.
  */
-export const TESTED_INSTANCES = 2000;
+export const MAX_TESTED_INSTANCES = 2000;
 
 /** The maximum length of an attribute's or setting's name. Receivers reject longer ones. */
 export const MAX_NAME_LENGTH = 255;

@@ -36,7 +36,9 @@ export interface ClusterConfig {
    * immediate failback.
    */
   readonly failbackDelay: Millis | null;
-  /** If true, a resource that no node can run because of earlier failures is retried with back-off. */
+  /**
+   * If true, a resource that no node can run because of earlier failures is retried with back-off.
+   */
   readonly retryFailed: boolean;
   /** The path of the file with the shared cluster keys. */
   readonly keysFile: string;
@@ -106,7 +108,7 @@ export interface AlertConfig {
 }
 
 /** The standard path of sendmail. Source: Linux Standard Base 5, sendmail. */
-export const SENDMAIL = "/usr/sbin/sendmail";
+export const SENDMAIL_PATH = "/usr/sbin/sendmail";
 
 /**
  * A program that hb keeps running on every node, independently of the cluster's state (ha.cf:
@@ -210,7 +212,9 @@ export interface ClusterOptionsConfig {
   readonly nodeActionLimit: number;
 }
 
-/** The effect of node attributes named `#health…`, which hold a score or `red`, `yellow`, `green`. */
+/**
+ * The effect of node attributes named `#health…`, which hold a score or `red`, `yellow`, `green`.
+ */
 export interface NodeHealthConfig {
   readonly strategy: "none" | "only-green" | "migrate-on-red" | "progressive" | "custom";
   /** The base score of the `progressive` strategy. */

@@ -1,5 +1,5 @@
 /** Location, colocation, order and ticket constraints, with Pacemaker's names and defaults. */
-import { attributesIn, type Rule } from "./rule.ts";
+import { attributeNamesInRule, type Rule } from "./rule.ts";
 import type { Score } from "../score.ts";
 
 /** A resource's current or target role. Only a promotable clone is `unpromoted` or `promoted`. */
@@ -113,6 +113,6 @@ export interface TicketConstraint {
 /** The node attributes on which the constraint's score depends. */
 export const attributesReadBy = ({ where }: LocationConstraint): readonly string[] =>
   where.kind !== "rule" ? [] : [
-    ...attributesIn(where.rule),
+    ...attributeNamesInRule(where.rule),
     ...typeof where.score === "object" ? [where.score.attribute] : [],
   ];

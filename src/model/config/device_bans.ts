@@ -4,7 +4,7 @@ import type { LocationConstraint } from "./constraint.ts";
 import { INFINITY } from "../score.ts";
 
 /** Returns the constraint ID that `pcs constraint location DEVICE avoids NODE` would generate. */
-export const deviceBanId = (device: string, node: string): string =>
+export const fenceDeviceBanId = (device: string, node: string): string =>
   `location-${device}-${node}--INFINITY`;
 
 /**
@@ -12,12 +12,12 @@ export const deviceBanId = (device: string, node: string): string =>
  * device is split over several [[fence]] tables (`NAME.part2`, …), only the first is used, because
  * all have the same `from`.
  */
-export const deviceBans = ({ fencing, nodes }: ClusterConfig): readonly LocationConstraint[] =>
+export const fenceDeviceBans = ({ fencing, nodes }: ClusterConfig): readonly LocationConstraint[] =>
   fencing.devices.filter(({ name }) => !/\.part\d+$/.test(name)).flatMap((device) =>
     nodes.filter(({ name, witness }) =>
       !device.from.includes(name) && !(witness && device.unfencing)
     ).map(({ name: node }) => ({
-      id: deviceBanId(device.name, node),
+      id: fenceDeviceBanId(device.name, node),
       resource: device.name,
       where: { kind: "node", node, score: -INFINITY },
       role: null,

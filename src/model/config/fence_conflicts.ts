@@ -51,7 +51,7 @@ export const fenceConflicts = (fencing: FencingConfig): readonly FenceConflict[]
   });
 
 /** The reason why the device must not be called for the target, or null. */
-export function fenceRefusal(
+export function reasonToRefuseFencing(
   fencing: FencingConfig,
   device: FenceDeviceName,
   target: NodeName,

@@ -1,10 +1,10 @@
 /** A health check tests a service the way that a client uses it. */
 import * as v from "valibot";
-import { CERTIFICATE_VALIDITY, type CertificateValidity } from "../state/certificate.ts";
-import { BOUNDED_TEXT, type Infer, recordByName, SAVED_STRICTNESS } from "../schema.ts";
+import { CERTIFICATE_VALIDITY_SCHEMA, type CertificateValidity } from "../state/certificate.ts";
+import { BOUNDED_TEXT_SCHEMA, type Infer, recordByName, SAVED_FIELD_SCHEMAS } from "../schema.ts";
 
 /** The schema of a health check. Exactly one of `http`, `tcp` and `command` is set. */
-export const HEALTH_CHECK = v.object({
+export const HEALTH_CHECK_SCHEMA = v.object({
   /** An HTTP or HTTPS URL. */
   http: v.optional(v.string()),
   /** HOST:PORT, with an IPv6 address in brackets. */
@@ -12,7 +12,7 @@ export const HEALTH_CHECK = v.object({
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),
   /** The accepted HTTP status codes. The default is 200 to 399. */
-  status: v.optional(v.pipe(v.array(SAVED_STRICTNESS.number), v.readonly())),
+  status: v.optional(v.pipe(v.array(SAVED_FIELD_SCHEMAS.number), v.readonly())),
   /** Text that the response body must contain. */
   body: v.optional(v.string()),
   /** Replaces the URL's host in the Host header and in TLS. */
@@ -21,12 +21,12 @@ export const HEALTH_CHECK = v.object({
   caFile: v.optional(v.string()),
   /** Limits the check to one role of a promotable clone. */
   role: v.optional(v.picklist(["promoted", "unpromoted"])),
-  interval: SAVED_STRICTNESS.duration,
-  timeout: SAVED_STRICTNESS.duration,
-  rise: SAVED_STRICTNESS.number,
-  fall: SAVED_STRICTNESS.number,
+  interval: SAVED_FIELD_SCHEMAS.duration,
+  timeout: SAVED_FIELD_SCHEMAS.duration,
+  rise: SAVED_FIELD_SCHEMAS.number,
+  fall: SAVED_FIELD_SCHEMAS.number,
 });
-export interface HealthCheck extends Infer<typeof HEALTH_CHECK> {}
+export interface HealthCheck extends Infer<typeof HEALTH_CHECK_SCHEMA> {}
 
 /** The settings that are needed to run a health check once. */
 export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
@@ -68,13 +68,13 @@ export type CheckResult =
   };
 
 /** A check's status in a node's report. `unknown` means that the check cannot run. */
-export const CHECK_STATUS = v.object({
-  name: BOUNDED_TEXT,
+export const CHECK_STATUS_SCHEMA = v.object({
+  name: BOUNDED_TEXT_SCHEMA,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),
-  detail: BOUNDED_TEXT,
-  certificate: v.optional(CERTIFICATE_VALIDITY),
+  detail: BOUNDED_TEXT_SCHEMA,
+  certificate: v.optional(CERTIFICATE_VALIDITY_SCHEMA),
 });
-export interface CheckStatus extends Infer<typeof CHECK_STATUS> {}
+export interface CheckStatus extends Infer<typeof CHECK_STATUS_SCHEMA> {}
 
 export interface CheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
@@ -83,7 +83,7 @@ export interface CheckEndpoint {
 }
 
 /** The host and port that a check connects to. Null for a command check or an invalid target. */
-export function checkEndpoint(
+export function healthCheckEndpoint(
   { http, tcp }: Pick<HealthCheck, "http" | "tcp">,
 ): CheckEndpoint | null {
   const url = URL.parse(http ?? `http://${tcp ?? ""}`);
@@ -97,12 +97,12 @@ export function checkEndpoint(
  * Returns the name of a health check for messages. It omits the URL's query string and the
  * command's arguments, which may contain secrets.
  */
-export const checkName = (
+export const healthCheckName = (
   { http, tcp, command }: Pick<HealthCheck, "http" | "tcp" | "command">,
 ): string => http?.replace(/\?.*/, "") ?? command?.[0] ?? `tcp://${tcp}`;
 
 /** Tracks a health check's consecutive results against its `rise` and `fall` thresholds. */
-export interface CheckCount {
+export interface RiseFallCounter {
   readonly healthy: boolean;
   /** The number of consecutive results that contradict `healthy`. */
   readonly streak: number;
@@ -113,10 +113,10 @@ export interface CheckCount {
  * `fall` consecutive failures. An unknown result changes nothing.
  */
 export function countCheckResult(
-  count: CheckCount,
+  count: RiseFallCounter,
   { verdict }: Pick<CheckResult, "verdict">,
   { rise, fall }: Pick<HealthCheck, "rise" | "fall">,
-): CheckCount {
+): RiseFallCounter {
   if (verdict === "unknown") return count;
   const passed = verdict === "passed";
   const streak = count.streak + 1;

@@ -8,7 +8,10 @@ export interface ClusterKey {
   readonly secret: Uint8Array;
 }
 
-/** At least one key. The first signs this node's messages; messages signed by any of them are accepted. */
+/**
+ * At least one key. The first signs this node's messages; messages signed by any of them are
+ * accepted.
+ */
 export type ClusterKeys = readonly [ClusterKey, ...ClusterKey[]];
 
 /** Splits a keys file into lines, ignoring a byte order mark. */
@@ -24,7 +27,7 @@ export const decodeHexSecret = (digits: string): Uint8Array =>
   Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 
 /** Returns the first key of a valid keys file, or null if it has none. */
-export function firstKey(text: string): ClusterKey | null {
+export function firstClusterKey(text: string): ClusterKey | null {
   const [id, secret] = keyFileLines(text).map(keyLineFields).find(({ length }) => length > 0) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret: decodeHexSecret(secret) };
 }

@@ -4,10 +4,10 @@ import type { LinkName, NodeName } from "../names.ts";
 import { getOwn } from "../../base/mod.ts";
 import {
   type Infer,
-  NAME,
+  NAME_SCHEMA,
   nameSchema,
   recordByName,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
   wholeNumberUpTo,
 } from "../schema.ts";
 import type { Millis } from "../time.ts";
@@ -15,12 +15,12 @@ import type { Millis } from "../time.ts";
 const NETWORK_LINK = {
   name: nameSchema<LinkName>(),
   /** The network interface for nodes that `interfaces` does not list; see `linkInterface`. */
-  interface: NAME,
-  interfaces: v.optional(recordByName(NAME, nameSchema<NodeName>())),
+  interface: NAME_SCHEMA,
+  interfaces: v.optional(recordByName(NAME_SCHEMA, nameSchema<NodeName>())),
   port: wholeNumberUpTo(65535),
 };
 
-export const LINK_CONFIG = v.variant("kind", [
+export const LINK_CONFIG_SCHEMA = v.variant("kind", [
   v.object({ kind: v.literal("bcast"), ...NETWORK_LINK }),
   v.object({
     kind: v.literal("mcast"),
@@ -41,10 +41,10 @@ export const LINK_CONFIG = v.variant("kind", [
     name: nameSchema<LinkName>(),
     /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
     devices: recordByName(v.string(), nameSchema<NodeName>()),
-    baud: WHOLE_NUMBER,
+    baud: WHOLE_NUMBER_SCHEMA,
   }),
 ]);
-export type LinkConfig = Infer<typeof LINK_CONFIG>;
+export type LinkConfig = Infer<typeof LINK_CONFIG_SCHEMA>;
 type LinkOf<Kind extends LinkConfig["kind"]> = Extract<LinkConfig, { readonly kind: Kind }>;
 /** True if the node is attached to the link. A serial link connects only two nodes. */
 export const isAttachedToLink = (link: LinkConfig, node: NodeName): boolean =>
@@ -58,7 +58,7 @@ export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
  * The name of the loopback interface. A `ucast` link that is configured with it follows the routing
  * table instead of using one interface.
  */
-export const LOOPBACK = "lo";
+export const LOOPBACK_INTERFACE = "lo";
 
 export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
   getOwn(link.interfaces ?? {}, node) ?? link.interface;

@@ -24,7 +24,9 @@ export const detectsIsolation = (config: ClusterConfig): boolean =>
  * Formats the warning that a takeover is held back because a virtual IP still answers pings. The
  * status and the log share it.
  */
-export const addressHoldText = ({ node, address }: { node: NodeName; address: string }): string =>
+export const formatHeldTakeoverWarning = (
+  { node, address }: { node: NodeName; address: string },
+): string =>
   `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +
   `although no heartbeat has arrived from it. Start hb on ${node}, or check the firewall and the ` +
   `keys on both nodes. If ${node} is powered off, run: hb fence confirm ${node}`;

@@ -8,11 +8,11 @@ import { MAX_EPOCH } from "./bounds.ts";
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from "./cluster.ts";
 import type { LinkConfig, UcastLinkConfig } from "./link_config.ts";
 import type { LinkName } from "../names.ts";
-import { type Infer, NAME, wholeNumberUpTo } from "../schema.ts";
+import { type Infer, NAME_SCHEMA, wholeNumberUpTo } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 /** The keys of `ClusterConfig` that all nodes must change together. */
-export const QUORUM_KEYS = [
+export const QUORUM_CONFIG_KEYS = [
   "name",
   "nodes",
   "links",
@@ -34,20 +34,20 @@ export interface QuorumConfig {
 }
 
 /** The quorum configuration that a node advertises in its heartbeats. */
-export const ADVERTISED_QUORUM_CONFIG = v.object({
+export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
   /** The digest of the active quorum configuration. */
-  inForce: NAME,
+  inForce: NAME_SCHEMA,
   /**
    * The version number of the quorum configuration, which increases with each change. 0 means that
    * no majority has used the file yet.
    */
   number: wholeNumberUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
-  next: v.nullable(NAME),
+  next: v.nullable(NAME_SCHEMA),
   /** True if the node needs a majority under both configurations (Raft: joint consensus). */
   joint: v.boolean(),
 });
-export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG> {}
+export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG_SCHEMA> {}
 
 /**
  * Returns the data from which the digest of the quorum configuration is computed. For nodes and the
@@ -55,7 +55,7 @@ export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_C
  */
 export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
-    ...Object.fromEntries(QUORUM_KEYS.map((key) => [key, config[key]])),
+    ...Object.fromEntries(QUORUM_CONFIG_KEYS.map((key) => [key, config[key]])),
     nodes: config.nodes.map(({ name, votes, witness }) => ({ name, votes, witness })),
     arbiter: config.arbiter === null
       ? null
@@ -64,7 +64,11 @@ export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string
 }
 
 /** A quorum configuration under which no node ever has a majority. */
-export const NO_MAJORITY: Omit<QuorumConfig, "deadtime"> = { digest: "", nodes: [], arbiter: null };
+export const NO_MAJORITY_QUORUM_CONFIG: Omit<QuorumConfig, "deadtime"> = {
+  digest: "",
+  nodes: [],
+  arbiter: null,
+};
 
 /**
  * True if a node's vote counts under this quorum configuration, because it is the node's active or

@@ -3,24 +3,28 @@
  * must be stopped with the definition that started it, even after a daemon restart.
  */
 import * as v from "valibot";
-import { AGENT_REF } from "./agent_ref.ts";
-import { HEALTH_CHECK } from "./health_check.ts";
+import { AGENT_REF_SCHEMA } from "./agent_ref.ts";
+import { HEALTH_CHECK_SCHEMA } from "./health_check.ts";
 import type { NodeName, ResourceId } from "../names.ts";
-import { OPERATION_ROLE, TIMED_ACTIONS, type TimedAction } from "../state/report.ts";
+import {
+  ACTIONS_WITH_TIMEOUT,
+  type ActionWithTimeout,
+  OPERATION_ROLE_SCHEMA,
+} from "../state/report.ts";
 import type { OnFail, ResourceMeta } from "./resource_options.ts";
-import { type Infer, narrowSchema, recordByName, SAVED_STRICTNESS } from "../schema.ts";
+import { type Infer, narrowSchema, recordByName, SAVED_FIELD_SCHEMAS } from "../schema.ts";
 
 /** A record keyed by action. Actions that this version does not know are dropped. */
 const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
   v.pipe(
     v.record(v.string(), v.unknown()),
     v.transform((all) =>
-      Object.fromEntries(TIMED_ACTIONS.flatMap((key) => key in all ? [[key, all[key]]] : []))
+      Object.fromEntries(ACTIONS_WITH_TIMEOUT.flatMap((key) => key in all ? [[key, all[key]]] : []))
     ),
-    narrowSchema<Partial<Record<TimedAction, Value>>>(v.record(v.string(), value)),
+    narrowSchema<Partial<Record<ActionWithTimeout, Value>>>(v.record(v.string(), value)),
   );
 
-const { number, duration, addedLater } = SAVED_STRICTNESS;
+const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
 /**
  * The schema of `on_fail`. It accepts any string, because the parser already validates
  * cluster.toml, and a later hb may have saved other values.
@@ -37,7 +41,7 @@ const MONITOR_CONFIG = v.object({
   /** OCF_CHECK_LEVEL; 0 is the ordinary monitor. */
   depth: duration,
   /** The role of a promotable clone in which the monitor runs. Null means started or unpromoted. */
-  role: addedLater(OPERATION_ROLE),
+  role: addedLater(OPERATION_ROLE_SCHEMA),
   /** If absent, the resource's monitor timeout or its default applies. */
   timeout: v.optional(duration),
   onFail: v.optional(ON_FAIL),
@@ -48,9 +52,9 @@ const MONITOR_CONFIG = v.object({
 });
 export interface MonitorConfig extends Infer<typeof MONITOR_CONFIG> {}
 
-export const RESOURCE_CONFIG = v.object({
+export const RESOURCE_CONFIG_SCHEMA = v.object({
   id: narrowSchema<ResourceId>(v.string()),
-  agent: AGENT_REF,
+  agent: AGENT_REF_SCHEMA,
   params: recordByName(v.string()),
   /** The preferred nodes, best first. Ignored for a group member. */
   prefer: v.array(narrowSchema<NodeName>(v.string())),
@@ -87,8 +91,8 @@ export const RESOURCE_CONFIG = v.object({
   stickiness: number,
   /** If true, the resource may run on two nodes while it moves. */
   overlap: v.optional(v.boolean()),
-  check: v.optional(HEALTH_CHECK),
+  check: v.optional(HEALTH_CHECK_SCHEMA),
   /** A command that tests whether a node could start the resource. Never empty. */
   preflight: v.optional(v.array(v.string())),
 });
-export interface ResourceConfig extends Infer<typeof RESOURCE_CONFIG> {}
+export interface ResourceConfig extends Infer<typeof RESOURCE_CONFIG_SCHEMA> {}

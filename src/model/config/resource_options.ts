@@ -59,7 +59,10 @@ export interface ResourceMeta {
 /** The consequence of a failed operation. */
 export type OnFail = "ignore" | "block" | "stop" | "restart" | "standby" | "fence" | "demote";
 
-/** One `op` of a resource, without its timeout. An absent option has the cluster's or Pacemaker's default. */
+/**
+ * One `op` of a resource, without its timeout. An absent option has the cluster's or Pacemaker's
+ * default.
+ */
 export interface OperationOptions {
   /** `monitor`, `start`, `stop`, `promote`, `demote`, `notify`, `migrate_to`, … */
   readonly name: string;

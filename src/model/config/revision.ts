@@ -3,30 +3,30 @@ import * as v from "valibot";
 import { MAX_SAVED_STAMP } from "./bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  BOUNDED_TEXT,
+  BOUNDED_TEXT_SCHEMA,
   type Infer,
-  NAME,
+  NAME_SCHEMA,
   nameSchema,
-  WALL_TIME,
+  WALL_TIME_SCHEMA,
   wholeNumberUpTo,
 } from "../schema.ts";
 
-export const REVISION = v.object({
+export const REVISION_SCHEMA = v.object({
   /**
    * The revision number, which is higher than that of the parent revision. The file that a node
    * first starts with is revision 1.
    */
   number: wholeNumberUpTo(MAX_SAVED_STAMP),
   /** A digest of the text, keyed with the cluster key of that time. */
-  digest: NAME,
+  digest: NAME_SCHEMA,
   /** The digest of the revision that this one was based on, or null for the first revision. */
-  parent: v.nullable(NAME),
+  parent: v.nullable(NAME_SCHEMA),
   /** The user who made the change, or null if unknown, as for a reload. */
-  who: v.nullable(BOUNDED_TEXT),
+  who: v.nullable(BOUNDED_TEXT_SCHEMA),
   /** The node on which the change was made. */
   node: nameSchema<NodeName>(),
-  when: WALL_TIME,
+  when: WALL_TIME_SCHEMA,
   /** A summary of the command, such as "set defaults.stickiness" or "reload". */
-  what: BOUNDED_TEXT,
+  what: BOUNDED_TEXT_SCHEMA,
 });
-export interface Revision extends Infer<typeof REVISION> {}
+export interface Revision extends Infer<typeof REVISION_SCHEMA> {}

@@ -45,7 +45,7 @@ export interface DateRule {
 }
 
 /** The names of the node attributes that the rule reads. */
-export function attributesIn(rule: Rule): readonly string[] {
-  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(attributesIn);
+export function attributeNamesInRule(rule: Rule): readonly string[] {
+  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(attributeNamesInRule);
   return rule.kind === "attribute" ? [rule.attribute] : [];
 }

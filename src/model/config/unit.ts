@@ -58,7 +58,7 @@ export const isUniqueClone = ({ clone, members }: Unit): boolean =>
  */
 const PREFER_STEP: Score = 1000;
 
-export interface Preference {
+export interface NodePreference {
   /** The resource, group or clone that has the `prefer` key. */
   readonly owner: string;
   /** The unit that the score applies to. */
@@ -72,7 +72,7 @@ export interface Preference {
  * resource in an anonymous clone applies to the clone. Any other list inside a group or clone has
  * no effect.
  */
-export function preferencesOf(config: ClusterConfig): readonly Preference[] {
+export function preferencesOf(config: ClusterConfig): readonly NodePreference[] {
   const units = unitsOf(config);
   // The order of the constraints is visible in the CIB: groups, clones, then lone resources.
   const position = ({ clone, isGroup }: Unit): number => clone !== null ? 1 : isGroup ? 0 : 2;

@@ -1,6 +1,6 @@
 /** The watchdog device, which resets the host if hb stops feeding it. */
 import * as v from "valibot";
-import { BOUNDED_TEXT, type Infer } from "../schema.ts";
+import { BOUNDED_TEXT_SCHEMA, type Infer } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 export interface WatchdogConfig {
@@ -18,13 +18,13 @@ export interface WatchdogConfig {
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
-export const WATCHDOG_REPORT = v.object({
+export const WATCHDOG_REPORT_SCHEMA = v.object({
   armed: v.boolean(),
   /** The timeout that the kernel's watchdog driver actually uses. */
   timeout: v.number(),
   /** The configured timeout, if the driver has set a longer one. */
   requested: v.optional(v.number()),
   /** Why the watchdog is not armed, or null if it is. */
-  problem: v.nullable(BOUNDED_TEXT),
+  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface WatchdogReport extends Infer<typeof WATCHDOG_REPORT> {}
+export interface WatchdogReport extends Infer<typeof WATCHDOG_REPORT_SCHEMA> {}

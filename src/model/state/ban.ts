@@ -1,12 +1,12 @@
 /** A ban is a location constraint with the score -INFINITY that a command adds at runtime. */
 import type { ClusterConfig } from "../config/cluster.ts";
 import * as v from "valibot";
-import { nodesLacking } from "../features.ts";
+import { nodesLackingFeature } from "../features.ts";
 import type { NodeName } from "../names.ts";
 import { type Infer, nameSchema } from "../schema.ts";
 import type { Unit } from "../config/unit.ts";
 
-export const BAN_SCOPE = v.object({
+export const BAN_SCOPE_SCHEMA = v.object({
   nodes: v.array(nameSchema<NodeName>()),
   /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
   except: v.boolean(),
@@ -20,9 +20,9 @@ export const BAN_SCOPE = v.object({
   /** A node has announced that it will lift the ban. The ban is still in effect. */
   lifting: v.optional(v.boolean()),
 });
-export interface BanScope extends Infer<typeof BAN_SCOPE> {}
+export interface BanScope extends Infer<typeof BAN_SCOPE_SCHEMA> {}
 
-export const RESOURCE_BAN = v.object({
+export const RESOURCE_BAN_SCHEMA = v.object({
   id: v.string(),
   /** A resource, group or clone. */
   resource: v.string(),
@@ -31,9 +31,9 @@ export const RESOURCE_BAN = v.object({
    * been renamed since.
    */
   storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
-  ...BAN_SCOPE.entries,
+  ...BAN_SCOPE_SCHEMA.entries,
 });
-export interface ResourceBan extends Infer<typeof RESOURCE_BAN> {}
+export interface ResourceBan extends Infer<typeof RESOURCE_BAN_SCHEMA> {}
 
 /** The constraint ID that Pacemaker's `crm_resource --ban` uses. */
 export const defaultBanId = (resource: string, node: string): string =>
@@ -49,7 +49,7 @@ export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =
  * True if the ban's removal was announced and the ban does not apply to `node`. That node must then
  * no longer rely on the ban to keep other nodes off.
  */
-export const isLiftedFor = (ban: BanScope, node: NodeName): boolean =>
+export const isBanLiftedFor = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !bansNode(ban, node);
 
 /** True if two bans cover the same nodes and role. Null stands for a ban that does not exist. */
@@ -67,7 +67,7 @@ export const bansAgainst = (
     bansNode(ban, node) && (ban.resource === name || members.some(({ id }) => id === ban.resource))
   );
 
-export const clearCommand = (ban: ResourceBan): string =>
+export const formatClearBanCommand = (ban: ResourceBan): string =>
   `hb clear ${ban.resource} ${hasDefaultId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;
 
 export const describeBan = (resource: string, { nodes, except, promoted }: BanScope): string =>
@@ -79,9 +79,9 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
  * returns null.
  */
 export function whyBansUnsupported(
-  nodes: Parameters<typeof nodesLacking<NodeName>>[1],
+  nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],
 ): string | null {
-  const older = nodesLacking("bans", nodes);
+  const older = nodesLackingFeature("bans", nodes);
   return older.length === 0
     ? null
     : `a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`;
@@ -91,7 +91,7 @@ export function whyBansUnsupported(
  * Returns the IDs of the resource's `cli-ban-…` and `cli-prefer-…` constraints. Pacemaker's ban and
  * move commands leave them in a converted CIB or a batch file.
  */
-export const commandConstraints = (
+export const cliConstraintIdsOf = (
   { locations }: Pick<ClusterConfig, "locations">,
   resource: string,
   node: string | undefined,

@@ -10,7 +10,7 @@ import type { Overrides } from "./overrides.ts";
 import type { ReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
 import type { OrderAction, ResourceReport } from "./report.ts";
-import type { Departure } from "./stop_evidence.ts";
+import type { AbsentNodeEvidence } from "./stop_evidence.ts";
 
 export interface ClusterState {
   readonly config: ClusterConfig;
@@ -60,7 +60,9 @@ export interface ClusterNodeState {
   readonly standing: NodeState;
   /** True if the node has the same configuration as the observing node. */
   readonly sameConfig: boolean;
-  /** The node's configuration is older than the committed revision, so it must not start resources. */
+  /**
+   * The node's configuration is older than the committed revision, so it must not start resources.
+   */
   readonly outdated?: "installing" | "failed";
   /**
    * The resource states from the node's last report. Empty if the node is off, and null if no
@@ -68,7 +70,7 @@ export interface ClusterNodeState {
    */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
   /** The evidence that resources are stopped, if the node no longer sends reports. */
-  readonly departure?: Departure;
+  readonly departure?: AbsentNodeEvidence;
   /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: UncleanReason | null;
   /** Why fencing the node has failed so far, or null if it has not. */

@@ -6,23 +6,27 @@ import * as v from "valibot";
 import { MAX_EPOCH } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  GENERATION,
+  type FieldSchemas,
+  GENERATION_SCHEMA,
   type Infer,
-  type SchemaStrictness,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
   wholeNumberUpTo,
-  WIRE_STRICTNESS,
+  WIRE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
-const epoch = ({ name }: SchemaStrictness) =>
-  v.object({ counter: wholeNumberUpTo(MAX_EPOCH), node: name<NodeName>(), generation: GENERATION });
+const epoch = ({ name }: FieldSchemas) =>
+  v.object({
+    counter: wholeNumberUpTo(MAX_EPOCH),
+    node: name<NodeName>(),
+    generation: GENERATION_SCHEMA,
+  });
 
-export const EPOCH = epoch(WIRE_STRICTNESS);
-export interface Epoch extends Infer<typeof EPOCH> {}
+export const EPOCH_SCHEMA = epoch(WIRE_FIELD_SCHEMAS);
+export interface Epoch extends Infer<typeof EPOCH_SCHEMA> {}
 
 /** Identifies an order for a resource or a fence device. Later orders have greater serials. */
-export const orderIdSchema = (strictness: SchemaStrictness) =>
-  v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER });
+export const orderIdSchema = (strictness: FieldSchemas) =>
+  v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER_SCHEMA });
 export interface OrderId extends Infer<ReturnType<typeof orderIdSchema>> {}
 
 /**

@@ -1,7 +1,7 @@
 /** The results of health checks that standby nodes send to a virtual IP. */
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
-import { BOUNDED_TEXT, type Infer, nameSchema, WHOLE_NUMBER } from "../schema.ts";
+import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema, WHOLE_NUMBER_SCHEMA } from "../schema.ts";
 
 /**
  * A health check of a virtual IP that failed from a standby node. It causes a warning only after
@@ -10,30 +10,30 @@ import { BOUNDED_TEXT, type Infer, nameSchema, WHOLE_NUMBER } from "../schema.ts
 const EXTERNAL_FAILURE = v.object({
   resource: nameSchema<ResourceId>(),
   active: nameSchema<NodeName>(),
-  detail: BOUNDED_TEXT,
+  detail: BOUNDED_TEXT_SCHEMA,
   /**
    * The number of consecutive failed attempts. It stops rising once the active node has confirmed
    * the failure, to avoid report traffic.
    */
-  attempts: WHOLE_NUMBER,
+  attempts: WHOLE_NUMBER_SCHEMA,
 });
-export interface ExternalFailure extends Infer<typeof EXTERNAL_FAILURE> {}
+export interface ExternalCheckFailure extends Infer<typeof EXTERNAL_FAILURE> {}
 
 /**
  * A service whose health check passes on its active node, but fails from the standby node `from`.
  */
 const UNREACHABLE_SERVICE = v.object({
   resource: nameSchema<ResourceId>(),
-  check: BOUNDED_TEXT,
+  check: BOUNDED_TEXT_SCHEMA,
   from: nameSchema<NodeName>(),
-  detail: BOUNDED_TEXT,
+  detail: BOUNDED_TEXT_SCHEMA,
   /** The likely cause and its remedy. */
-  advice: BOUNDED_TEXT,
+  advice: BOUNDED_TEXT_SCHEMA,
 });
 export interface UnreachableService extends Infer<typeof UNREACHABLE_SERVICE> {}
 
-export const EXTERNAL_CHECK_REPORT = v.object({
+export const EXTERNAL_CHECK_REPORT_SCHEMA = v.object({
   failures: v.array(EXTERNAL_FAILURE),
   unreachable: v.array(UNREACHABLE_SERVICE),
 });
-export interface ExternalCheckReport extends Infer<typeof EXTERNAL_CHECK_REPORT> {}
+export interface ExternalCheckReport extends Infer<typeof EXTERNAL_CHECK_REPORT_SCHEMA> {}

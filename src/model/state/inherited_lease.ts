@@ -1,10 +1,16 @@
 /**
- * The lease that a daemon passes to its successor in the same boot. See docs/internals/safety.md, "Lease
- * inheritance".
+ * The lease that a daemon passes to its successor in the same boot. See docs/internals/safety.md,
+ * "Lease inheritance".
  */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
-import { GENERATION, type Infer, nameSchema, recordByName, WHOLE_NUMBER } from "../schema.ts";
+import {
+  GENERATION_SCHEMA,
+  type Infer,
+  nameSchema,
+  recordByName,
+  WHOLE_NUMBER_SCHEMA,
+} from "../schema.ts";
 import { instant, NEVER } from "../time.ts";
 
 const NEVER_IN_JSON = "never";
@@ -22,9 +28,9 @@ export const neverReplacer = (_key: string, value: unknown): unknown =>
  * The expiry times of the previous daemon process's leases. The next process inherits them and does
  * not extend them.
  */
-export const INHERITED_LEASE = v.object({
+export const INHERITED_LEASE_SCHEMA = v.object({
   /** The generation of the daemon that saved the lease. */
-  generation: GENERATION,
+  generation: GENERATION_SCHEMA,
   /** The expiry of each peer's lease. A peer that is not listed granted none. */
   peers: recordByName(EXPIRY, nameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
@@ -43,12 +49,12 @@ export const INHERITED_LEASE = v.object({
    * replay, even if the peer does not receive from this node.
    */
   heard: recordByName(
-    v.object({ generation: GENERATION, seq: WHOLE_NUMBER }),
+    v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),
 });
-export interface InheritedLease extends Infer<typeof INHERITED_LEASE> {}
-export type LastReceived = InheritedLease["heard"][NodeName];
+export interface InheritedLease extends Infer<typeof INHERITED_LEASE_SCHEMA> {}
+export type LastReceivedMessage = InheritedLease["heard"][NodeName];
 
 /**
  * True if the lease never expires, which is the case only for the survivor of a two-node cluster.

@@ -3,7 +3,7 @@
  * docs/internals/safety.md, "Node entries".
  */
 import * as v from "valibot";
-import { GENERATION, type Infer } from "../schema.ts";
+import { GENERATION_SCHEMA, type Infer } from "../schema.ts";
 
 /**
  * The reason why a node is known not to start resources in its last generation, from the weakest
@@ -14,15 +14,15 @@ import { GENERATION, type Infer } from "../schema.ts";
  * - `fenced`: it was fenced, possibly only by a watchdog or from its storage.
  * - `off`: a fence device or an administrator confirmed that it was powered off.
  */
-export const NODE_ENDING = v.picklist(["added", "left", "fenced", "off"]);
-export type NodeEnding = Infer<typeof NODE_ENDING>;
+export const NODE_ENDING_SCHEMA = v.picklist(["added", "left", "fenced", "off"]);
+export type NodeEnding = Infer<typeof NODE_ENDING_SCHEMA>;
 
-export const NODE_ENTRY = v.object({
+export const NODE_ENTRY_SCHEMA = v.object({
   /** The node's last known generation, or 0 if none is known. */
-  generation: GENERATION,
+  generation: GENERATION_SCHEMA,
   /**
    * How that generation ended, such as by shutdown or fencing. Absent if it may still be running.
    */
-  ending: v.optional(NODE_ENDING),
+  ending: v.optional(NODE_ENDING_SCHEMA),
 });
-export interface NodeEntry extends Infer<typeof NODE_ENTRY> {}
+export interface NodeEntry extends Infer<typeof NODE_ENTRY_SCHEMA> {}

@@ -3,11 +3,11 @@ import * as v from "valibot";
 import type { ResourceMeta } from "../config/resource_options.ts";
 import { type Infer, recordByName } from "../schema.ts";
 
-export const TARGET_ROLE = v.picklist(["started", "stopped"]);
+export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
 
 /** The overrides, keyed by the name of a resource, group or clone. */
-export const OVERRIDES = v.object({
-  targetRoles: recordByName(TARGET_ROLE),
+export const OVERRIDES_SCHEMA = v.object({
+  targetRoles: recordByName(TARGET_ROLE_SCHEMA),
   managed: recordByName(v.boolean()),
   /**
    * The resources, groups and clones that must stop now, and start again as soon as they have
@@ -17,7 +17,7 @@ export const OVERRIDES = v.object({
   /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),
 });
-export interface Overrides extends Infer<typeof OVERRIDES> {}
+export interface Overrides extends Infer<typeof OVERRIDES_SCHEMA> {}
 
 export const NO_OVERRIDES: Overrides = {
   targetRoles: {},

@@ -2,17 +2,17 @@
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
 import {
-  BOUNDED_TEXT,
-  GENERATION,
+  BOUNDED_TEXT_SCHEMA,
+  GENERATION_SCHEMA,
   type Infer,
   nameSchema,
   recordByName,
-  WHOLE_NUMBER,
+  WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
 
-const REASONS = recordByName(BOUNDED_TEXT, nameSchema<ResourceId>());
+const REASONS = recordByName(BOUNDED_TEXT_SCHEMA, nameSchema<ResourceId>());
 
-export const READINESS_REPORT = v.object({
+export const READINESS_REPORT_SCHEMA = v.object({
   /**
    * The state of the verification: `starting` if the daemon has no result yet, and `outdated` if
    * the result predates the active configuration.
@@ -25,14 +25,14 @@ export const READINESS_REPORT = v.object({
    */
   inconclusive: REASONS,
   /** The node increments this number to ask all nodes to verify their readiness again. */
-  request: WHOLE_NUMBER,
+  request: WHOLE_NUMBER_SCHEMA,
   /**
    * For each node, its latest `request` number that had arrived before this readiness verification
    * began.
    */
   answered: recordByName(
-    v.object({ generation: GENERATION, request: WHOLE_NUMBER }),
+    v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),
 });
-export interface ReadinessReport extends Infer<typeof READINESS_REPORT> {}
+export interface ReadinessReport extends Infer<typeof READINESS_REPORT_SCHEMA> {}

@@ -1,28 +1,28 @@
 /** A node's report of its own resources (Pacemaker: resource history). Only that node writes it. */
 import * as v from "valibot";
-import { EPOCH, orderIdSchema } from "./epoch.ts";
-import { EXTERNAL_CHECK_REPORT } from "./external_check.ts";
-import { FENCING_REPORT } from "../fencing.ts";
-import { CHECK_STATUS } from "../config/health_check.ts";
+import { EPOCH_SCHEMA, orderIdSchema } from "./epoch.ts";
+import { EXTERNAL_CHECK_REPORT_SCHEMA } from "./external_check.ts";
+import { FENCING_REPORT_SCHEMA } from "../fencing.ts";
+import { CHECK_STATUS_SCHEMA } from "../config/health_check.ts";
 import type { NodeName, PingName, ResourceId } from "../names.ts";
 import {
-  BOUNDED_TEXT,
-  GENERATION,
+  BOUNDED_TEXT_SCHEMA,
+  type FieldSchemas,
+  GENERATION_SCHEMA,
   type Infer,
-  NAME,
+  NAME_SCHEMA,
   nameSchema,
   recordByName,
-  type SchemaStrictness,
-  WALL_TIME,
-  WHOLE_NUMBER,
-  WIRE_STRICTNESS,
+  WALL_TIME_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+  WIRE_FIELD_SCHEMAS,
 } from "../schema.ts";
-import { NODE_ENDING } from "./node_entry.ts";
-import { READINESS_REPORT } from "./readiness.ts";
-import { RETRY_STATUS } from "./retry.ts";
-import { SBD_REPORT } from "../sbd.ts";
-import { STRAY } from "./stray.ts";
-import { WATCHDOG_REPORT } from "../config/watchdog.ts";
+import { NODE_ENDING_SCHEMA } from "./node_entry.ts";
+import { READINESS_REPORT_SCHEMA } from "./readiness.ts";
+import { RETRY_STATUS_SCHEMA } from "./retry.ts";
+import { SBD_REPORT_SCHEMA } from "../sbd.ts";
+import { STRAY_SCHEMA } from "./stray.ts";
+import { WATCHDOG_REPORT_SCHEMA } from "../config/watchdog.ts";
 
 /**
  * - unknown: not probed yet.
@@ -33,7 +33,7 @@ const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "s
 export type ResourceState = Infer<typeof RESOURCE_STATE>;
 
 /** The actions that have a configurable timeout. */
-export const TIMED_ACTIONS = [
+export const ACTIONS_WITH_TIMEOUT = [
   "start",
   "stop",
   "monitor",
@@ -44,40 +44,40 @@ export const TIMED_ACTIONS = [
   "migrate_to",
   "migrate_from",
 ] as const;
-export type TimedAction = typeof TIMED_ACTIONS[number];
+export type ActionWithTimeout = typeof ACTIONS_WITH_TIMEOUT[number];
 
 /** The actions that the DC can order. They are Pacemaker's, except for `announce`. */
-export const ORDER_ACTION = v.picklist([
-  ...TIMED_ACTIONS.filter((action) => action !== "monitor"),
+export const ORDER_ACTION_SCHEMA = v.picklist([
+  ...ACTIONS_WITH_TIMEOUT.filter((action) => action !== "monitor"),
   "announce",
 ]);
-export type OrderAction = Infer<typeof ORDER_ACTION>;
+export type OrderAction = Infer<typeof ORDER_ACTION_SCHEMA>;
 
 /**
  * `probe` is a monitor for which "stopped" is not a failure. `announce` sends gratuitous ARP for a
  * virtual IP, and does nothing for agents other than the built-in one.
  */
-const AGENT_ACTION = v.picklist(["probe", "monitor", ...ORDER_ACTION.options]);
+const AGENT_ACTION = v.picklist(["probe", "monitor", ...ORDER_ACTION_SCHEMA.options]);
 export type AgentAction = Infer<typeof AGENT_ACTION>;
 
-export const OPERATION_ROLE = v.picklist(["promoted", "unpromoted"]);
+export const OPERATION_ROLE_SCHEMA = v.picklist(["promoted", "unpromoted"]);
 /** The role that an operation applies to, or null if it does not depend on the role. */
-export type OperationRole = Infer<typeof OPERATION_ROLE> | null;
+export type OperationRole = Infer<typeof OPERATION_ROLE_SCHEMA> | null;
 
 /** The schema of one finished operation in the history that administrators read. */
-export const historyEntrySchema = ({ sentence, number, duration, addedLater }: SchemaStrictness) =>
+export const historyEntrySchema = ({ sentence, number, duration, addedLater }: FieldSchemas) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
     /** For a monitor, the role that it expected. */
-    role: addedLater(OPERATION_ROLE),
+    role: addedLater(OPERATION_ROLE_SCHEMA),
     /** The agent's exit status. Null if it timed out or the host could not run it. */
     status: v.nullable(number),
     /** The result as crm_mon prints it: `ok`, `not running`, `timed out`. */
     meaning: sentence,
     /** The agent's exit reason: one line, truncated. */
     reason: sentence,
-    wall: WALL_TIME,
+    wall: WALL_TIME_SCHEMA,
     took: number,
     /** The agent is missing or not executable, so `status` is not its own. */
     notExecuted: v.optional(v.boolean()),
@@ -87,29 +87,29 @@ export const historyEntrySchema = ({ sentence, number, duration, addedLater }: S
      */
     checkInterval: v.optional(duration),
   });
-export const HISTORY_ENTRY = historyEntrySchema(WIRE_STRICTNESS);
-export interface HistoryEntry extends Infer<typeof HISTORY_ENTRY> {}
+export const HISTORY_ENTRY_SCHEMA = historyEntrySchema(WIRE_FIELD_SCHEMAS);
+export interface HistoryEntry extends Infer<typeof HISTORY_ENTRY_SCHEMA> {}
 
 /** The failures of one operation since the last cleanup or expiry. */
-export const operationFailuresSchema = ({ duration, addedLater }: SchemaStrictness) =>
+export const operationFailuresSchema = ({ duration, addedLater }: FieldSchemas) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
-    role: addedLater(OPERATION_ROLE),
+    role: addedLater(OPERATION_ROLE_SCHEMA),
     /** The fail count. INFINITY marks a failure that a retry cannot fix. */
-    count: WHOLE_NUMBER,
+    count: WHOLE_NUMBER_SCHEMA,
     /** The time of the last failure. */
-    wall: WALL_TIME,
+    wall: WALL_TIME_SCHEMA,
   });
-const OPERATION_FAILURES = operationFailuresSchema(WIRE_STRICTNESS);
+const OPERATION_FAILURES = operationFailuresSchema(WIRE_FIELD_SCHEMAS);
 export interface OperationFailures extends Infer<typeof OPERATION_FAILURES> {}
 
 /** A live migration in progress on this node, to or from `node`. */
-export const migrationSchema = ({ name }: SchemaStrictness) =>
+export const migrationSchema = ({ name }: FieldSchemas) =>
   v.object({ kind: v.picklist(["to", "from"]), node: name<NodeName>() });
 export interface Migration extends Infer<ReturnType<typeof migrationSchema>> {}
 
-export const RESOURCE_REPORT = v.object({
+export const RESOURCE_REPORT_SCHEMA = v.object({
   state: RESOURCE_STATE,
   /** True while the resource is, or may be, promoted. */
   promoted: v.boolean(),
@@ -117,42 +117,42 @@ export const RESOURCE_REPORT = v.object({
    * The resource's live migration, or null. It is kept until the next start or stop on this node
    * has finished.
    */
-  migration: v.nullable(migrationSchema(WIRE_STRICTNESS)),
+  migration: v.nullable(migrationSchema(WIRE_FIELD_SCHEMAS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
   /** The last order accepted for the resource, and whether it has finished. */
   instruction: v.nullable(
-    v.object({ ...orderIdSchema(WIRE_STRICTNESS).entries, finished: v.boolean() }),
+    v.object({ ...orderIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
   ),
   /** The failures since the last cleanup or expiry. INFINITY bans the resource from this node. */
-  failcount: WHOLE_NUMBER,
+  failcount: WHOLE_NUMBER_SCHEMA,
   /** The failures per operation, ordered by each operation's first failure. */
   failures: v.array(OPERATION_FAILURES),
-  lastFailure: v.nullable(HISTORY_ENTRY),
+  lastFailure: v.nullable(HISTORY_ENTRY_SCHEMA),
   /**
    * The most recent operations, oldest first. A recurring monitor appears only when its result
    * changes.
    */
-  history: v.array(HISTORY_ENTRY),
+  history: v.array(HISTORY_ENTRY_SCHEMA),
   /** The digest of the definition that started the resource. Null while it is stopped. */
-  definition: v.nullable(NAME),
+  definition: v.nullable(NAME_SCHEMA),
   /** The digest of the definition that a reload would apply without a restart, or null. */
-  reloadsTo: v.nullable(NAME),
+  reloadsTo: v.nullable(NAME_SCHEMA),
   /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
   /** A warning about a running resource, for example that another host answers for its address. */
-  remark: v.nullable(BOUNDED_TEXT),
+  remark: v.nullable(BOUNDED_TEXT_SCHEMA),
   /** The status of the resource's health check. Absent unless one is active. */
-  check: v.optional(CHECK_STATUS),
+  check: v.optional(CHECK_STATUS_SCHEMA),
   /** The back-off before hb retries the failed resource. Absent if there is no such failure. */
-  retry: v.optional(RETRY_STATUS),
+  retry: v.optional(RETRY_STATUS_SCHEMA),
   /**
    * A token that is present if an administrator may have started or stopped the resource unnoticed
    * (`engine/node/resources/manual_control.ts`).
    */
-  manualControl: v.optional(NAME),
+  manualControl: v.optional(NAME_SCHEMA),
 });
-export interface ResourceReport extends Infer<typeof RESOURCE_REPORT> {}
+export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
 
 /** True if the resource runs or has run on the node. A failed probe alone does not show that. */
 export const isKnownToRun = (
@@ -167,8 +167,9 @@ export const isServing = ({ state, busy }: Pick<ResourceReport, "state" | "busy"
   state === "started" && busy !== "stop";
 
 /** The resource's own health check fails, although hb may keep it running. */
-export const failsCheck = ({ check, retry }: Pick<ResourceReport, "check" | "retry">): boolean =>
-  check?.state === "failing" && retry?.cause === "check";
+export const isHealthCheckFailing = (
+  { check, retry }: Pick<ResourceReport, "check" | "retry">,
+): boolean => check?.state === "failing" && retry?.cause === "check";
 
 /** The report of a stopped resource without any history. */
 export const STOPPED_REPORT: ResourceReport = {
@@ -192,86 +193,89 @@ const UNSAVED = v.object({
   /**
    * The keys of the unsaved runtime settings. Absent if the daemon has not saved any settings yet.
    */
-  settings: v.optional(v.array(NAME)),
+  settings: v.optional(v.array(NAME_SCHEMA)),
   /** The nodes that have returned, but that the disk may still record as shut down or fenced. */
   returns: v.array(nameSchema<NodeName>()),
   /** Why the write failed, or null while it is in progress. */
-  problem: v.nullable(BOUNDED_TEXT),
+  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
 export interface UnsavedRecord extends Infer<typeof UNSAVED> {}
 
-export const NODE_REPORT = v.object({
+export const NODE_REPORT_SCHEMA = v.object({
   node: nameSchema<NodeName>(),
-  generation: GENERATION,
+  generation: GENERATION_SCHEMA,
   /** The report's version, which increases with every change within one generation. */
-  version: WHOLE_NUMBER,
-  configDigest: NAME,
+  version: WHOLE_NUMBER_SCHEMA,
+  configDigest: NAME_SCHEMA,
   /** The DC and epoch that the node followed when it wrote this report, or null. */
-  follows: v.nullable(v.object({ node: nameSchema<NodeName>(), epoch: EPOCH })),
+  follows: v.nullable(v.object({ node: nameSchema<NodeName>(), epoch: EPOCH_SCHEMA })),
   /**
    * The time since the node was last partitioned, with all links down or without a quorum lease.
    * Null if it never was.
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
-  attributes: recordByName(BOUNDED_TEXT),
+  attributes: recordByName(BOUNDED_TEXT_SCHEMA),
   /**
    * The dampening delay of each transient attribute, in milliseconds. Absent if the delays are
    * unchanged, or if there are none.
    */
-  delays: v.optional(recordByName(WHOLE_NUMBER)),
+  delays: v.optional(recordByName(WHOLE_NUMBER_SCHEMA)),
   /**
    * Acknowledges the attribute updates from each peer: the peer's generation, and the serial number
    * of its last update that was applied.
    */
   written: recordByName(
-    v.object({ generation: GENERATION, serial: WHOLE_NUMBER }),
+    v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),
-  fencing: FENCING_REPORT,
+  fencing: FENCING_REPORT_SCHEMA,
   /**
    * The nodes that were fenced or confirmed off, each with the last generation that this covers.
    */
-  fenced: recordByName(GENERATION, nameSchema<NodeName>()),
+  fenced: recordByName(GENERATION_SCHEMA, nameSchema<NodeName>()),
   /**
    * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
    * there is none.
    */
-  left: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
+  left: v.optional(recordByName(GENERATION_SCHEMA, nameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
-  unreachable: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
+  unreachable: v.optional(recordByName(GENERATION_SCHEMA, nameSchema<NodeName>())),
   /**
    * For each unreachable node, how its last generation ended (such as by shutdown or fencing)
    * according to the sender's records. Absent if there are none.
    */
-  endings: v.optional(recordByName(NODE_ENDING, nameSchema<NodeName>())),
+  endings: v.optional(recordByName(NODE_ENDING_SCHEMA, nameSchema<NodeName>())),
   /**
    * The state that the node has not saved to disk yet. Absent if everything is saved, or if the
    * node runs an older hb.
    */
   unsaved: v.optional(UNSAVED),
-  /** Why the last write of the state failed. Absent if it succeeded, or if the node runs an older hb. */
-  saveProblem: v.optional(BOUNDED_TEXT),
+  /**
+   * Why the last write of the state failed. Absent if it succeeded, or if the node runs an older
+   * hb.
+   */
+  saveProblem: v.optional(BOUNDED_TEXT_SCHEMA),
   /** The state of the node's watchdog device. Null if none is configured. */
-  watchdog: v.nullable(WATCHDOG_REPORT),
+  watchdog: v.nullable(WATCHDOG_REPORT_SCHEMA),
   /** One entry for each SBD device that can fence the node. */
-  sbd: v.optional(v.array(SBD_REPORT)),
+  sbd: v.optional(v.array(SBD_REPORT_SCHEMA)),
   /**
    * Whether the node could start each resource. Absent if that is unchanged, or if the node runs an
    * older hb.
    */
-  readiness: v.optional(READINESS_REPORT),
+  readiness: v.optional(READINESS_REPORT_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */
-  externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
+  externalChecks: v.optional(EXTERNAL_CHECK_REPORT_SCHEMA),
   /**
    * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older
    * hb.
    */
-  strays: v.optional(v.array(STRAY)),
+  strays: v.optional(v.array(STRAY_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
   pings: recordByName(v.boolean(), nameSchema<PingName>()),
-  resources: recordByName(RESOURCE_REPORT, nameSchema<ResourceId>()),
+  resources: recordByName(RESOURCE_REPORT_SCHEMA, nameSchema<ResourceId>()),
 });
-export interface NodeReport extends Infer<typeof NODE_REPORT> {}
+export interface NodeReport extends Infer<typeof NODE_REPORT_SCHEMA> {}
 export type FollowedDc = NonNullable<NodeReport["follows"]>;
 export type LastAttributeWrite = NodeReport["written"][NodeName];

@@ -3,9 +3,9 @@
  * on the retry.
  */
 import * as v from "valibot";
-import { type Infer, WALL_TIME } from "../schema.ts";
+import { type Infer, WALL_TIME_SCHEMA } from "../schema.ts";
 
-export const RETRY_STATUS = v.object({
+export const RETRY_STATUS_SCHEMA = v.object({
   /**
    * Why the resource is kept off this node:
    * - `failures`: its fail count is too high.
@@ -21,7 +21,7 @@ export const RETRY_STATUS = v.object({
    */
   stage: v.picklist(["waiting", "due", "overdue"]),
   /** When the `due` and `overdue` stages begin, for display. Null if `retry_failed` is off. */
-  dueAt: v.nullable(WALL_TIME),
-  overdueAt: v.nullable(WALL_TIME),
+  dueAt: v.nullable(WALL_TIME_SCHEMA),
+  overdueAt: v.nullable(WALL_TIME_SCHEMA),
 });
-export interface RetryStatus extends Infer<typeof RETRY_STATUS> {}
+export interface RetryStatus extends Infer<typeof RETRY_STATUS_SCHEMA> {}

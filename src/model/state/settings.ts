@@ -7,9 +7,9 @@ import * as v from "valibot";
 import { jsonBytes, MAX_SETTINGS_BYTES, MAX_STAMP } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  BOUNDED_TEXT,
+  BOUNDED_TEXT_SCHEMA,
   type Infer,
-  NAME,
+  NAME_SCHEMA,
   narrowSchema,
   recordByName,
   wholeNumberUpTo,
@@ -40,7 +40,7 @@ export const settingSchema = (
      */
     user: v.optional(name),
   });
-const SETTING = settingSchema(BOUNDED_TEXT, NAME, wholeNumberUpTo(MAX_STAMP));
+const SETTING = settingSchema(BOUNDED_TEXT_SCHEMA, NAME_SCHEMA, wholeNumberUpTo(MAX_STAMP));
 export interface Setting extends Infer<typeof SETTING> {}
 export type SettingStamp = Setting["stamp"];
 
@@ -48,8 +48,8 @@ export type SettingStamp = Setting["stamp"];
  * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
  * that this hb knows.
  */
-export const SETTINGS = recordByName(SETTING);
-export type Settings = Infer<typeof SETTINGS>;
+export const SETTINGS_SCHEMA = recordByName(SETTING);
+export type Settings = Infer<typeof SETTINGS_SCHEMA>;
 
 const compareStamps = (one: SettingStamp, other: SettingStamp): number =>
   one.counter - other.counter || (one.by < other.by ? -1 : one.by > other.by ? 1 : 0);
@@ -64,7 +64,7 @@ export function mergeSettings(mine: Settings, theirs: Settings): Settings {
 }
 
 /** Records `user` as the author of every setting in `mine` that differs from `before`. */
-export function attributeSettingsTo(mine: Settings, before: Settings, user: string): Settings {
+export function recordSettingsAuthor(mine: Settings, before: Settings, user: string): Settings {
   if (mine === before) return mine;
   const signed = Object.entries(mine).map(([key, setting]) =>
     [key, setting === before[key] ? setting : { ...setting, user }] as const
@@ -114,4 +114,4 @@ export function settingsWithinLimits(saved: Settings): Settings {
  * message.
  */
 const isValidOnWire = ([key, setting]: readonly [string, Setting]): boolean =>
-  v.is(SETTINGS, { [key]: setting });
+  v.is(SETTINGS_SCHEMA, { [key]: setting });

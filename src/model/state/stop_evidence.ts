@@ -22,7 +22,7 @@ export type StopEvidence =
   | "assumed";
 
 /** The evidence that a node which no longer sends reports has stopped its resources. */
-export interface Departure {
+export interface AbsentNodeEvidence {
   readonly evidence: StopEvidence;
   /** The resources and clone instances that the evidence does not cover. */
   readonly except: readonly ResourceId[];
@@ -31,7 +31,7 @@ export interface Departure {
 interface NodeFacts {
   readonly standing: NodeState;
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
-  readonly departure?: Departure;
+  readonly departure?: AbsentNodeEvidence;
 }
 
 /** The evidence that the resource is stopped on the node, or null if it may be running. */

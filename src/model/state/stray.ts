@@ -1,9 +1,11 @@
-/** Strays: copies of a resource that run outside of hb's control, and units that would start one. */
+/**
+ * Strays: copies of a resource that run outside of hb's control, and units that would start one.
+ */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import { BOUNDED_TEXT, type Infer, nameSchema } from "../schema.ts";
+import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "../schema.ts";
 
-export const STRAY = v.object({
+export const STRAY_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   /**
    * - `unit`, `address`: the resource's systemd unit or virtual IP is active.
@@ -13,11 +15,11 @@ export const STRAY = v.object({
    */
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
   /** The name of the systemd unit, or the IP address with its prefix length. */
-  name: BOUNDED_TEXT,
+  name: BOUNDED_TEXT_SCHEMA,
   /** The interface of an address. */
-  interface: v.optional(BOUNDED_TEXT),
+  interface: v.optional(BOUNDED_TEXT_SCHEMA),
 });
-export interface Stray extends Infer<typeof STRAY> {}
+export interface Stray extends Infer<typeof STRAY_SCHEMA> {}
 
 /**
  * True if the systemd unit would start at boot, outside of hb's control. That is a problem on every

@@ -3,7 +3,7 @@
  * Pacemaker 2.1.5, lib/pengine.
  */
 import type { Role } from "../../model/mod.ts";
-import type { CloneRow, GroupRow, NodeRow, ResourceRow, RowCondition } from "./rows.ts";
+import type { CloneRow, GroupRow, NodeRow, ResourceRow, RowSeverity } from "./rows.ts";
 
 export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   unknown: "Unknown",
@@ -20,10 +20,10 @@ export const MAINTENANCE_BANNER = [
 ] as const;
 
 /** Formats names as `[ node1 node2 ]`. */
-export const inBrackets = (names: readonly string[]): string => `[ ${names.join(" ")} ]`;
+export const formatBracketedList = (names: readonly string[]): string => `[ ${names.join(" ")} ]`;
 
 /** Formats flags as ` (disabled, unmanaged)`. Returns an empty string for an empty list. */
-export const inParentheses = (words: readonly string[]): string =>
+export const formatParenthesizedList = (words: readonly string[]): string =>
   words.length === 0 ? "" : ` (${words.join(", ")})`;
 
 /**
@@ -33,15 +33,15 @@ export const inParentheses = (words: readonly string[]): string =>
 export function nodeStateLabel(node: NodeRow): string {
   const { online, pending, standby, maintenance, active, remarks = [] } = node;
   if (node.unclean) return `UNCLEAN (${online ? "online" : pending ? "pending" : "offline"})`;
-  if (pending) return `pending${inParentheses(remarks)}`;
+  if (pending) return `pending${formatParenthesizedList(remarks)}`;
   if (standby === "on-fail") return "standby (on-fail)";
   const set = standby === true ? ["standby"] : maintenance ? ["maintenance"] : [];
-  if (!online) return `OFFLINE${inParentheses([...remarks, ...set])}`;
+  if (!online) return `OFFLINE${formatParenthesizedList([...remarks, ...set])}`;
   const busy = standby === true && active ? ["with active resources"] : [];
-  return `${set[0] ?? "online"}${inParentheses([...remarks, ...busy])}`;
+  return `${set[0] ?? "online"}${formatParenthesizedList([...remarks, ...busy])}`;
 }
 
-export function nodeCondition(node: NodeRow): RowCondition {
+export function nodeRowSeverity(node: NodeRow): RowSeverity {
   if (node.unclean || !node.online && !node.pending) return "bad";
   return nodeStateLabel(node) === "online" ? "good" : "moving";
 }
@@ -55,8 +55,8 @@ export function resourceStateLabel(row: ResourceRow): string {
   const several = nodes.length > 1;
   const words = [...row.orphaned ? ["ORPHANED"] : [], roleLabel(row), ...several ? [] : nodes];
   const failure = probeFailure ? ` (${probeFailure}) ` : "";
-  const places = several ? ` ${inBrackets(nodes)}` : "";
-  return `${words.join(" ")}${failure}${inParentheses(flagsOf(row))}${places}`;
+  const places = several ? ` ${formatBracketedList(nodes)}` : "";
+  return `${words.join(" ")}${failure}${formatParenthesizedList(flagsOf(row))}${places}`;
 }
 
 const PENDING_LABELS: ReadonlyMap<string | null, string> = new Map([
@@ -91,7 +91,7 @@ const flagsOf = (row: ResourceRow): readonly string[] => [
   ...row.unmonitored && row.active ? ["not monitored"] : [],
 ];
 
-export function resourceCondition(row: ResourceRow): RowCondition {
+export function resourceRowSeverity(row: ResourceRow): RowSeverity {
   if (row.failed || row.nodes.length > 1) return "bad";
   if (row.role === "unknown" || pendingTaskLabel(row.pending) !== undefined) return "moving";
   return row.active ? "good" : "off";
@@ -112,5 +112,5 @@ export function unitTitle(unit: GroupRow | CloneRow, hidden = 0): string {
   const name = unit.kind === "clone"
     ? `Clone Set: ${unit.id} [${unit.of}]`
     : `Resource Group: ${unit.id}`;
-  return `${name}${inParentheses(flags)}`;
+  return `${name}${formatParenthesizedList(flags)}`;
 }

@@ -1,5 +1,5 @@
 /** Renders the node and resource rows of the status as text in crm_mon's format. */
-import { CONDITION_COLOURS, type Paint } from "../../base/mod.ts";
+import { type Colourizer, CONDITION_COLOURS } from "../../base/mod.ts";
 import { compareNames } from "../../model/mod.ts";
 import {
   type CloneRow,
@@ -11,10 +11,10 @@ import {
   type UnitRow,
 } from "./rows.ts";
 import {
-  inBrackets,
-  nodeCondition,
+  formatBracketedList,
+  nodeRowSeverity,
   nodeStateLabel,
-  resourceCondition,
+  resourceRowSeverity,
   resourceStateLabel,
   unitTitle,
 } from "./labels.ts";
@@ -22,7 +22,7 @@ import {
 export interface CrmMonLayout {
   /** Indentation of the outermost lines, in steps of two columns. */
   readonly depth: number;
-  readonly paint: Paint;
+  readonly paint: Colourizer;
   /** Whether stopped resources are shown, as with `crm_mon -r`. */
   readonly inactive: boolean;
   /** Column widths, or null to separate columns with tabs as Pacemaker does. */
@@ -79,7 +79,7 @@ function listFor(node: NodeRow): typeof LISTS[number] | null {
 
 function nodeLine(node: NodeRow, { paint }: CrmMonLayout): string {
   const healthNote = node.health ? ` (health is ${node.health.toUpperCase()})` : "";
-  const label = paint(nodeStateLabel(node), CONDITION_COLOURS[nodeCondition(node)]);
+  const label = paint(nodeStateLabel(node), CONDITION_COLOURS[nodeRowSeverity(node)]);
   return `${node.witness ? "Witness" : "Node"} ${node.name}: ${label}${healthNote}`;
 }
 
@@ -89,11 +89,11 @@ const listLine = (
 ): string =>
   bulletLine(
     depth,
-    `${label}: ${inBrackets([paint(names.join(" "), CONDITION_COLOURS[condition])])}`,
+    `${label}: ${formatBracketedList([paint(names.join(" "), CONDITION_COLOURS[condition])])}`,
   );
 
 /** Lists each node with the resources that `active` returns for it, as `crm_mon -n` does. */
-export const nodesWithResources = (
+export const nodeLinesWithResources = (
   nodes: readonly NodeRow[],
   active: (node: string) => readonly ResourceRow[],
   layout: CrmMonLayout,
@@ -127,7 +127,7 @@ function unitLines(unit: UnitRow | NodeList, layout: CrmMonLayout): readonly str
       ];
     }
     case "clone": {
-      const lines = cloneItems(unit).flatMap((each) => unitLines(each, inside));
+      const lines = summarizeCloneInstances(unit).flatMap((each) => unitLines(each, inside));
       const isIdle = lines.length === 0 && !layout.inactive;
       return isIdle ? [] : [bulletLine(layout.depth, `${unitTitle(unit)}:`), ...lines];
     }
@@ -136,7 +136,7 @@ function unitLines(unit: UnitRow | NodeList, layout: CrmMonLayout): readonly str
 
 function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout): string {
   const { id, agent } = row;
-  const state = paint(resourceStateLabel(row), CONDITION_COLOURS[resourceCondition(row)]);
+  const state = paint(resourceStateLabel(row), CONDITION_COLOURS[resourceRowSeverity(row)]);
   if (columns === null) return bulletLine(depth, `${id}\t(${agent}):\t ${state}`);
   // An ungrouped resource is indented one level less than a group member, so it needs more padding.
   const width = columns.id + (depth === 1 ? 2 : 0);
@@ -152,7 +152,7 @@ type Instance = ResourceRow | GroupRow;
  * Returns the items of crm_mon's short form of a clone set: each instance in an unusual state,
  * followed by lists of nodes by role.
  */
-export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
+export function summarizeCloneInstances(clone: CloneRow): readonly (Instance | NodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;
   const plain = clone.unique ? [] : instances.filter(isPlain);
   const isPromoted = (instance: Instance) =>

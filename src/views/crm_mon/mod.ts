@@ -13,12 +13,12 @@
  */
 export {
   bulletLine,
-  cloneItems,
   columnWidthsOf,
   type CrmMonLayout,
   nodeLines,
-  nodesWithResources,
+  nodeLinesWithResources,
   resourceLines,
+  summarizeCloneInstances,
 } from "./lines.ts";
 export { inactiveUnitRows, resourceRowsIn } from "./rows.ts";
 export type {
@@ -28,17 +28,17 @@ export type {
   NodeList,
   NodeRow,
   ResourceRow,
-  RowCondition,
+  RowSeverity,
   UnitRow,
   UnmanagedLabel,
 } from "./rows.ts";
 export {
-  inParentheses,
+  formatParenthesizedList,
   MAINTENANCE_BANNER,
-  nodeCondition,
+  nodeRowSeverity,
   nodeStateLabel,
   pendingTaskLabel,
-  resourceCondition,
+  resourceRowSeverity,
   resourceStateLabel,
   ROLE_LABELS,
   unitTitle,

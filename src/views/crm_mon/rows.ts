@@ -5,7 +5,7 @@
 import type { CONDITION_COLOURS } from "../../base/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type RowCondition = keyof typeof CONDITION_COLOURS;
+export type RowSeverity = keyof typeof CONDITION_COLOURS;
 
 export interface NodeRow {
   readonly name: string;
@@ -110,7 +110,7 @@ export interface NodeList {
   readonly kind: "nodes";
   readonly word: string;
   readonly names: readonly string[];
-  readonly condition: RowCondition;
+  readonly condition: RowSeverity;
 }
 
 /** The number of resource instances in total, and how many of them are disabled or blocked. */

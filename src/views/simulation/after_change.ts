@@ -3,7 +3,7 @@
  * it loads the new configuration.
  */
 import type { ClusterNodeState, ResourceReport } from "../../model/mod.ts";
-import { forecast, type ScheduleInput } from "../../engine/scheduler/mod.ts";
+import { forecastPlan, type ScheduleInput } from "../../engine/scheduler/mod.ts";
 
 type Redefinition = "reload" | "restart" | null;
 
@@ -24,7 +24,7 @@ export function inputAfterConfigChange(
   after: ScheduleInput,
   redefinitionOf: (resource: string) => Redefinition,
 ): ScheduleInput {
-  const { outcome } = forecast(before);
+  const { outcome } = forecastPlan(before);
   const nodes = after.nodes.map((node): ClusterNodeState => {
     const reports = outcome.nodes.find(({ name }) => name === node.name)?.resources ?? {};
     const resources = Object.entries(reports)

@@ -1,6 +1,6 @@
 /** Classifies the change that a plan makes to a resource, with crm_simulate's verbs. */
 import {
-  activeNode,
+  currentNodeOf,
   type GraphAction,
   type Primitive,
   roleRank,
@@ -60,7 +60,7 @@ export const plannedChangesOf = (resource: Primitive): readonly PlannedChange[] 
 
 function scheduledChanges(resource: Primitive): readonly PlannedChange[] {
   const { managed, assignedTo: to, nextRole, meta, runningOn } = resource;
-  const from = activeNode(resource);
+  const from = currentNodeOf(resource);
   if (!managed || (from === null && to === null)) return [];
   const start = actionOn(resource, "start", to);
   const stop = actionOn(resource, "stop", start?.runnable ? from : null) ??

@@ -3,9 +3,9 @@ import { bulletLine } from "../crm_mon/mod.ts";
 import {
   childrenOf,
   type GraphAction,
-  HistoryNames,
-  recordedName,
+  nameInOperationHistory,
   type Resource,
+  ResourceHistoryNames,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
@@ -69,11 +69,11 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
 }
 
 export function executionLines(working: WorkingSet): readonly string[] {
-  const names = new HistoryNames(working);
+  const names = new ResourceHistoryNames(working);
   return executionOrder(working).map((action) => bulletLine(1, lineOf(action, names)));
 }
 
-function lineOf(action: GraphAction, names: HistoryNames): string {
+function lineOf(action: GraphAction, names: ResourceHistoryNames): string {
   const { task, node, resource } = action;
   if (task === "stonith") return `Fencing ${node?.name} (${action.meta.get("stonith_action")})`;
   if (task === "do_shutdown") return `Cluster action:  do_shutdown on ${node?.name}`;
@@ -94,7 +94,7 @@ function lineOf(action: GraphAction, names: HistoryNames): string {
  * operation history records the resource, if there is one.
  */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
-  const name = resource === null ? null : recordedName(resource);
+  const name = resource === null ? null : nameInOperationHistory(resource);
   if (name === null) return key;
   if (task !== "notify") return `${name}_${task}_${interval}`;
   return `${name}_${meta.get("notify_type")}_notify_${meta.get("notify_operation")}_0`;

@@ -4,7 +4,7 @@
  */
 import { addScores, INFINITY, type Role, type Score } from "../../model/mod.ts";
 import {
-  isOutranked,
+  hasWorseRankThanAssignedNode,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
@@ -139,7 +139,7 @@ function assessNode(plan: WorkingSet, resource: Primitive, node: SchedulerNode):
   const ban = bans.map(({ name }) => name).join(", ");
   const banned = score <= -INFINITY;
   const isCandidate = !away && !banned && best !== null && !chosen;
-  const outranked = isCandidate && isOutranked(plan, resource, node);
+  const outranked = isCandidate && hasWorseRankThanAssignedNode(plan, resource, node);
   const behind = isCandidate && !outranked;
   return {
     node: node.name,

@@ -3,9 +3,10 @@
  *
  *     SchedulerInput ─► unpack ─────────────────────────────► status before
  *                  └──► runScheduler ─► summary · actions in order
- *                                   └─► afterPlan ─► unpack ─► status after
+ *                                   └─► inputAfterPlan ─► unpack ─► status after
  *
- * For an hb cluster, `simulateLive` replaces `runScheduler` with the daemon's planner (`forecast`).
+ * For an hb cluster, `simulateHbCluster` replaces `runScheduler` with the daemon's planner
+ * (`forecast`).
  *
  * The scheduler makes all decisions, and the output keeps its order of actions. The text matches
  * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
@@ -16,8 +17,8 @@ export { type SimulationDocument, simulationDocument } from "./document.ts";
 export { explainPlacement, type NodeAssessment, type PlacementExplanation } from "./explain.ts";
 export {
   describeOrderingCycle,
-  simulate,
-  simulateLive,
+  simulateHbCluster,
+  simulatePacemakerCluster,
   type Simulation,
   simulationLines,
 } from "./simulation.ts";

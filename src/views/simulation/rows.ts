@@ -10,18 +10,18 @@ import type {
 import { nodeStateLabel } from "../crm_mon/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
 import {
-  ABSENT,
-  activeNode,
   type AgentName,
   type Clone,
   type ClusterOptions,
+  currentNodeOf,
   type Group,
   healthScores,
   type Primitive,
   primitivesOf,
   type Resource,
   type SchedulerNode,
-  topLevelOf,
+  SCORE_NOT_ALLOWED,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
@@ -113,7 +113,7 @@ const rowOf = (resource: Primitive | Group, pending: boolean): ResourceRow | Gro
   };
 
 const isPromotable = (resource: Resource): boolean => {
-  const top = topLevelOf(resource);
+  const top = topLevelResourceOf(resource);
   return top.kind === "clone" && top.promotable;
 };
 
@@ -121,7 +121,7 @@ function resourceRow(resource: Primitive, pending: boolean): ResourceRow {
   const { runningOn, lockedTo, meta: { targetRole = null } } = resource;
   const promotable = isPromotable(resource);
   const several = runningOn.length > 1;
-  const node = several ? null : activeNode(resource) ?? resource.pendingNode ?? lockedTo;
+  const node = several ? null : currentNodeOf(resource) ?? resource.pendingNode ?? lockedTo;
   const isLimited = targetRole === "unpromoted" && promotable;
   return {
     kind: "resource",
@@ -154,7 +154,7 @@ const agentText = ({ class: standard, provider, type }: AgentName): string =>
  * cloned group never shows a probe failure.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
-  const top = topLevelOf(resource);
+  const top = topLevelResourceOf(resource);
   const name = top.kind === "clone" ? top.input.child.id : resource.id;
   for (const { facts } of primitivesOf(top.kind === "clone" ? top : resource)) {
     for (const fact of facts.values()) {
@@ -213,7 +213,9 @@ function nodesWithout(
  * nodes on which it was probed.
  */
 function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNode[] {
-  const allowed = working.nodes.filter(({ index }) => clone.allowed.scores[index] !== ABSENT);
+  const allowed = working.nodes.filter(({ index }) =>
+    clone.allowed.scores[index] !== SCORE_NOT_ALLOWED
+  );
   if (allowed.length > 0) return allowed;
   const parts = primitivesOf(clone);
   return working.nodes.filter(({ index }) => parts.some(({ known }) => known[index] === 1));

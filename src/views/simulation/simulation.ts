@@ -2,13 +2,13 @@
 import { bulletLine, MAINTENANCE_BANNER, nodeLines, resourceLines } from "../crm_mon/mod.ts";
 import { plain } from "../../base/mod.ts";
 import {
-  forecast,
+  forecastPlan,
   type GraphAction,
   inputAfterPlan,
   runScheduler,
   type ScheduleInput,
   type SchedulerInput,
-  unpack,
+  unpackWorkingSet,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { executionLines, executionOrder, findCycle } from "./execution.ts";
@@ -31,21 +31,21 @@ export interface Simulation {
  * Simulates a Pacemaker cluster. If `explain` is true, the result records which constraints
  * contributed to each score.
  */
-export const simulate = (input: SchedulerInput, explain = false): Simulation =>
+export const simulatePacemakerCluster = (input: SchedulerInput, explain = false): Simulation =>
   simulationOf(input, runScheduler(input, explain));
 
 /** Simulates an hb cluster with the daemon's planner. */
-export function simulateLive(input: ScheduleInput): Simulation {
-  const { current, graph } = forecast(input);
+export function simulateHbCluster(input: ScheduleInput): Simulation {
+  const { current, graph } = forecastPlan(input);
   return simulationOf(current, graph);
 }
 
 function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
-  const before = unpack(input);
+  const before = unpackWorkingSet(input);
   const order = executionOrder(plan);
   if (order.length === 0) return { before, plan, order, after: before, outcome: input };
   const outcome = inputAfterPlan(input, plan, order);
-  return { before, plan, order, after: unpack(outcome), outcome };
+  return { before, plan, order, after: unpackWorkingSet(outcome), outcome };
 }
 
 /** Describes the ordering cycle that prevents the plan's execution. Null if there is none. */

@@ -4,7 +4,7 @@
  */
 import { bulletLine, ROLE_LABELS } from "../crm_mon/mod.ts";
 import {
-  activeNode,
+  currentNodeOf,
   type GraphAction,
   type Primitive,
   primitivesOf,
@@ -33,7 +33,7 @@ function fencings(working: WorkingSet): readonly string[] {
 }
 
 function changeLines(resource: Primitive, columns: Columns): readonly string[] {
-  if (activeNode(resource) === null && resource.orphan) return [];
+  if (currentNodeOf(resource) === null && resource.orphan) return [];
   return plannedChangesOf(resource).map(({ what, from, to, action, source }) => {
     const reason = reasonText(action, source ?? action);
     return columns.line(what, resource, placeText(resource, from, to), reason);

@@ -102,6 +102,6 @@ export interface Warning {
   readonly text: string;
 }
 
-export const critical = (text: string): Warning => ({ severity: "critical", text });
-export const warning = (text: string): Warning => ({ severity: "warning", text });
-export const notice = (text: string): Warning => ({ severity: "notice", text });
+export const criticalWarning = (text: string): Warning => ({ severity: "critical", text });
+export const ordinaryWarning = (text: string): Warning => ({ severity: "warning", text });
+export const noticeWarning = (text: string): Warning => ({ severity: "notice", text });

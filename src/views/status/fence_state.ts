@@ -1,13 +1,13 @@
 /** Fencing state derived from a snapshot: unclean nodes, failed attempts and failed devices. */
 import type { FenceAttempt, NodeName } from "../../model/mod.ts";
 import type { FenceDeviceView, NodeView, Snapshot } from "../../engine/node/mod.ts";
-import { isUp } from "./queries.ts";
+import { isNodeUp } from "./queries.ts";
 
 /**
  * Returns the reason why a node is unclean, or null if it is not. Even a reachable node can be
  * unclean, after a failed stop.
  */
-export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | null {
+export function uncleanReasonOf(node: NodeView, { fencing }: Snapshot): string | null {
   const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
   // Nodes other than the DC learn that a reachable node is unclean only from an attempt in progress
   // in the fencing history.
@@ -18,7 +18,9 @@ export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | 
   return node.unclean ?? wanted?.because ?? begun?.because ?? silent;
 }
 
-/** The node sends no heartbeats and was not fenced, so it may be running behind a network partition. */
+/**
+ * The node sends no heartbeats and was not fenced, so it may be running behind a network partition.
+ */
 export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
@@ -47,8 +49,8 @@ export function unresolvedFenceFailures(snapshot: Snapshot): readonly FenceAttem
 }
 
 function mayStillRun(target: NodeView, { generation }: FenceAttempt, snapshot: Snapshot): boolean {
-  if (uncleanBecause(target, snapshot) !== null) return true;
-  return isUp(target) && (target.generation ?? 0) <= generation;
+  if (uncleanReasonOf(target, snapshot) !== null) return true;
+  return isNodeUp(target) && (target.generation ?? 0) <= generation;
 }
 
 /** Returns the nodes on which the device's monitor fails, each with the reason. */

@@ -1,14 +1,14 @@
 /** The headline of the status page: the overall severity and a one-sentence summary. */
-import { failsCheck } from "../../model/mod.ts";
+import { isHealthCheckFailing } from "../../model/mod.ts";
 import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
 import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
-import { failoverClauses } from "./warnings/failover.ts";
-import { isUnreachable, uncleanBecause } from "./fence_state.ts";
+import { failoverHeadlineClauses } from "./warnings/failover.ts";
+import { isUnreachable, uncleanReasonOf } from "./fence_state.ts";
 import { formatVotes, joinWithAnd } from "./format.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
 import { pastSplitBrainClauses } from "./warnings/split_brains.ts";
-import { activePlaces, isDisabled, isUp, splitBrainUnits } from "./queries.ts";
+import { activeReportsOf, isDisabled, isNodeUp, splitBrainUnits } from "./queries.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -38,7 +38,7 @@ export function headlineOf(document: StatusDocument): Headline {
   const clauses = [
     ...partitionClauses(snapshot),
     ...unitClauses(places, snapshot),
-    ...failoverClauses(document),
+    ...failoverHeadlineClauses(document),
     ...pastSplitBrainClauses(snapshot),
   ];
   return {
@@ -69,7 +69,9 @@ function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): reado
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
-    const failing = activePlaces(unit, snapshot).filter(failsCheck).map(({ node }) => node);
+    const failing = activeReportsOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) =>
+      node
+    );
     if (failing.length > 0) {
       wrong.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
     }
@@ -100,8 +102,8 @@ function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): reado
 }
 
 function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
-  if (uncleanBecause(node, snapshot) !== null) return [`${node.name} must be fenced`];
-  if (isUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
+  if (uncleanReasonOf(node, snapshot) !== null) return [`${node.name} must be fenced`];
+  if (isNodeUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
   return [`${node.name} is ${isUnreachable(node) ? "unreachable" : "offline"}`];
 }
 
@@ -115,7 +117,7 @@ function whyNotRunning(unit: UnitView, snapshot: Snapshot): string {
   // Omit the suggested fix, which follows the semicolon in `blocked`, because the list of warnings
   // already shows it.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
-  const places = activePlaces(unit, snapshot);
+  const places = activeReportsOf(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
   if (busy !== undefined) return `${name} is starting on ${busy.node}`;
   const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));

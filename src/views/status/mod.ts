@@ -27,15 +27,27 @@
  *
  * The text follows crm_mon, because administrators and their scripts know that format.
  */
-export { unacknowledgedMaintenance, warnOfUnknownState } from "./warnings/lease_exemptions.ts";
-export { ACTIVITY, type ActivityHistory, recordActivity } from "./events/activity.ts";
-export { isOwnHost, type StatusApp, statusApp, type StatusSource } from "./http/app.ts";
 export {
-  CHANGE_PATH,
+  describeUnacknowledgedMaintenance,
+  warnOfUnknownResourceState,
+} from "./warnings/lease_exemptions.ts";
+export {
+  ACTIVITY_HISTORY_SCHEMA,
+  type ActivityHistory,
+  recordActivity,
+} from "./events/activity.ts";
+export {
+  createStatusApp,
+  isAllowedHostHeader,
+  type StatusApp,
+  type StatusSource,
+} from "./http/app.ts";
+export {
+  CHANGE_CONFIG_URL_PATH,
   CLUSTER_STATE_PATH,
-  CONFIG_PATH,
-  controlApp,
+  CONFIG_URL_PATH,
   type ControlReply,
+  createControlApp,
   CURRENT_STATUS_PATH,
   type SubmitRequest,
 } from "./http/control.ts";
@@ -50,8 +62,8 @@ export type {
   StatusDocument,
   Warning,
 } from "./document.ts";
-export { type NagiosResult, nagiosResultOf, nagiosUnavailable } from "./text/nagios.ts";
-export { type LiveUpdate, liveUpdate, renderHtml } from "./page/page.tsx";
+export { type NagiosResult, nagiosResultOf, nagiosUnavailableResult } from "./text/nagios.ts";
+export { type LiveUpdate, renderHtml, renderLiveUpdate } from "./page/page.tsx";
 export { isHealthEndpoint } from "./http/health_endpoints.ts";
 export { clusterRowsOf, resourceRowsOnNode } from "./text/rows.ts";
 export { renderStatusText } from "./text/screen.ts";
@@ -59,18 +71,18 @@ export { filterFencingByNode, renderFencing } from "./text/screen_fencing.ts";
 export type { ScreenFlags, ScreenOptions } from "./text/section.ts";
 export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
-  activePlaces,
+  activeReportsOf,
   allReportedResources,
   countInstances,
   firstActiveNodeOf,
   isMember,
-  partlyActiveOn,
-  possiblyActiveOn,
-  promotedOn,
+  partlyActiveNodesOf,
+  possiblyActiveNodesOf,
+  promotedNodesOf,
   type ReportedResource,
   reportedResourcesByNode,
-  reportsOf,
   resourceNames,
+  resourceReportsOnNode,
   unmanagedLabelOf,
   upNodeNames,
 } from "./queries.ts";
@@ -103,21 +115,21 @@ export { type Incident, latestIncident } from "./events/incident.ts";
 export {
   buildTimeline,
   type HistoryTail,
+  mergeRecentHistoryLines,
   parseEvents,
   type PeerHistory,
   type StoredEvent,
   type Timeline,
   type TimelineSource,
-  withRecentLines,
 } from "./events/merge_histories.ts";
 export { bansByNode, bansOf, banText, describeAllNodesBanned, nodeToBan } from "./warnings/bans.ts";
 export {
-  cannotBeRunning,
   describeMissingQuorum,
-  possibleSplitBrain,
-  unconfirmedNodes,
+  describePossibleSplitBrain,
+  isKnownToRunNoResources,
+  nodesWithUnknownResourceState,
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
-export { forceField, verifiesReadiness } from "./warnings/readiness.ts";
+export { forceRequestField, supportsReadinessVerification } from "./warnings/readiness.ts";
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";

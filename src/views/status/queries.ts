@@ -23,7 +23,7 @@ export const localNodeOf = (snapshot: Snapshot): NodeView | undefined =>
  * Whether the node is the local node or is sending heartbeats. A peer that has never sent a
  * heartbeat is not up, even while initdead has not passed.
  */
-export const isUp = ({ standing, because }: NodeView): boolean =>
+export const isNodeUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
 
 /** Whether the node is a member of the partition, including in standby or maintenance. */
@@ -34,7 +34,7 @@ export const isMember = ({ standing }: NodeView): boolean =>
  * Whether a node's report shows that the resource runs, has failed, or is starting or stopping.
  * False does not mean stopped, because the state may be unknown; `mayBeActive` covers that case.
  */
-export const isActive = ({ state, busy }: ResourceOnNode): boolean =>
+export const isReportedActive = ({ state, busy }: ResourceOnNode): boolean =>
   state === "started" || state === "failed" || state === "stopFailed" ||
   busy === "start" || busy === "stop" || busy === "migrate_from";
 
@@ -47,7 +47,7 @@ const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
 
 /** Returns the names of the nodes that are up. Only their resource reports are current. */
 export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
-  new Set(snapshot.nodes.filter(isUp).map(({ name }) => name));
+  new Set(snapshot.nodes.filter(isNodeUp).map(({ name }) => name));
 
 /** The reports that satisfy `predicate`, from the nodes that are up. */
 function currentReports(
@@ -60,41 +60,44 @@ function currentReports(
 }
 
 /** Returns the reports that show these resources as active, from nodes that are up. */
-export const activePlaces = (
+export const activeReportsOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
-): readonly ResourceOnNode[] => currentReports(unit, snapshot, isActive);
+): readonly ResourceOnNode[] => currentReports(unit, snapshot, isReportedActive);
 
 const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
   ...new Set(places.map(({ node }) => node)),
 ];
 
 /** Nodes on which any part of a unit is active. */
-export const partlyActiveOn = (
+export const partlyActiveNodesOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
-): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot));
+): readonly NodeName[] => nodesOf(activeReportsOf(unit, snapshot));
 
 /**
  * Returns the nodes that are up and on which any resource of the unit is active or has an unknown
  * state. Use it to confirm that a unit has stopped.
  */
-export const possiblyActiveOn = (
+export const possiblyActiveNodesOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
 ): readonly NodeName[] => nodesOf(currentReports(unit, snapshot, mayBeActive));
 
 /** Nodes on which any part of a unit is promoted. */
-export const promotedOn = (
+export const promotedNodesOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
-): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot).filter(({ promoted }) => promoted));
+): readonly NodeName[] =>
+  nodesOf(activeReportsOf(unit, snapshot).filter(({ promoted }) => promoted));
 
 /**
  * Splits a unit's resources into one list per clone instance. Only a globally unique clone gives
  * more than one list.
  */
-export function instancesOf({ clone, resources }: UnitView): readonly (readonly ResourceView[])[] {
+export function resourcesByCloneInstance(
+  { clone, resources }: UnitView,
+): readonly (readonly ResourceView[])[] {
   if (clone?.unique !== true) return [resources];
   const numbers = new Map<string, ResourceView[]>();
   for (const resource of resources) {
@@ -106,15 +109,15 @@ export function instancesOf({ clone, resources }: UnitView): readonly (readonly 
 
 /** Whether the unit, or one of its instances, is fully active on the node. */
 export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
-  instancesOf(unit).some((resources) =>
-    isFullyActive(reportsOf(resources, node), unit.clone?.promotable === true)
+  resourcesByCloneInstance(unit).some((resources) =>
+    isFullyActive(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
   );
 
 /**
  * Returns the state that `node` reports for each of the resources, or undefined for a resource that
  * it has not reported.
  */
-export const reportsOf = (
+export const resourceReportsOnNode = (
   resources: readonly ResourceView[],
   node: NodeName,
 ): readonly (ResourceOnNode | undefined)[] =>
@@ -122,9 +125,9 @@ export const reportsOf = (
 
 /** The nodes that are up and on which the unit is fully active. */
 export const activeNodesOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
-  snapshot.nodes.filter((node) => isUp(node) && isFullyActiveOn(unit, node.name)).map(({ name }) =>
-    name
-  );
+  snapshot.nodes.filter((node) => isNodeUp(node) && isFullyActiveOn(unit, node.name)).map((
+    { name },
+  ) => name);
 
 /** The first node on which the unit is fully active, or null. */
 export const firstActiveNodeOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>

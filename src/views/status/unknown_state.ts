@@ -5,7 +5,7 @@
 import type { NodeName } from "../../model/mod.ts";
 import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts";
 import { joinWithAnd } from "./format.ts";
-import { isUp } from "./queries.ts";
+import { isNodeUp } from "./queries.ts";
 
 /**
  * Returns a message that the other nodes' state is unknown because this node has no quorum. Null if
@@ -17,13 +17,13 @@ export const describeMissingQuorum = ({ node, quorum, properties }: Snapshot): s
     : `${node} has no quorum, so the state of the other nodes is unknown`;
 
 /** The nodes that may run one of the resources although no current report shows it. */
-export const unconfirmedNodes = (
+export const nodesWithUnknownResourceState = (
   resources: readonly ResourceView[],
   { nodes }: Snapshot,
 ): readonly NodeName[] =>
   nodes.filter((node) => {
     if (node.witness) return false;
-    if (isUp(node)) {
+    if (isNodeUp(node)) {
       return node.state === "joining" &&
         resources.some(({ on }) => on.every((one) => one.node !== node.name));
     }
@@ -34,17 +34,19 @@ export const unconfirmedNodes = (
  * Whether the node certainly runs no resources: it is confirmed off, or was added to the cluster
  * and has not started yet.
  */
-export const cannotBeRunning = ({ stopEvidence, witness }: NodeView): boolean =>
+export const isKnownToRunNoResources = ({ stopEvidence, witness }: NodeView): boolean =>
   stopEvidence === "fenced" || (stopEvidence === "neverEligible" && !witness);
 
 /**
  * Returns a message that names the unreachable nodes which may still run resources in their own
  * partition. Null if there are none, or if a majority, fencing or an arbiter rules that out.
  */
-export function possibleSplitBrain({ nodes, quorum, fencing, arbiter }: Snapshot): string | null {
+export function describePossibleSplitBrain(
+  { nodes, quorum, fencing, arbiter }: Snapshot,
+): string | null {
   const isProtected = quorum.votes * 2 > quorum.of || fencing.enabled || arbiter !== null;
   const lost = nodes.filter((node) =>
-    !isUp(node) && node.because !== "left" && !cannotBeRunning(node)
+    !isNodeUp(node) && node.because !== "left" && !isKnownToRunNoResources(node)
   );
   return isProtected || lost.length === 0
     ? null

@@ -1,6 +1,6 @@
 /** The cluster managers of the incident benchmark, each with the settings that a new user gets. */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { ADDRESS, COROSYNC_CONF, virtualIpXml, webGroupCib } from "../contenders.ts";
+import { BENCHMARK_VIRTUAL_IP, COROSYNC_CONF, virtualIpXml, webGroupCib } from "../contenders.ts";
 import { startPacemaker } from "../pacemaker_host.ts";
 
 export interface ClusterManager {
@@ -29,7 +29,7 @@ const hb = (executable: string): ClusterManager => ({
     );
     const [n1] = hosts as readonly [BootedHost];
     await n1.copy(executable, "/opt/hb", 0o755);
-    await n1.shell(`/opt/hb setup n1 n2 --vip ${ADDRESS} --service nginx --yes`);
+    await n1.shell(`/opt/hb setup n1 n2 --vip ${BENCHMARK_VIRTUAL_IP} --service nginx --yes`);
   },
   stop: "systemctl stop hb",
   restart: "systemctl restart hb",
@@ -51,7 +51,7 @@ vrrp_instance web {
   virtual_router_id 51
   priority ${priority}
   virtual_ipaddress {
-    ${ADDRESS}/24
+    ${BENCHMARK_VIRTUAL_IP}/24
   }
   track_script {
     http

@@ -3,13 +3,13 @@
  * `hb setup` builds, with keepalived and with Pacemaker. See docs/reference/benchmarks.md.
  */
 import { parseArgs } from "node:util";
-import { findProgram, type HbCommand, pause } from "../../../src/cli/demo/lab/mod.ts";
+import { findProgram, type HbCommandLine, pause } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
-import { type Incident, INCIDENTS, type RunningPair } from "./incidents.ts";
+import { type Incident, INCIDENTS, type RunningTwoNodeCluster } from "./incidents.ts";
 import { type ClusterManager, clusterManagers } from "./clusters.ts";
-import { CLIENT_START_TIME, measureDowntime, setUpPair } from "./trial.ts";
+import { CLIENT_START_TIME, measureDowntime, setUpTwoNodeCluster } from "./trial.ts";
 
 const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MANAGER,...] " +
   "[--hb EXECUTABLE] [--rounds N] [--limit SECONDS] [--journals DIRECTORY]";
@@ -21,7 +21,7 @@ const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MA
 const LONG_OUTAGE = 60_000;
 
 interface Options {
-  readonly hb: HbCommand;
+  readonly hb: HbCommandLine;
   readonly incidents: readonly Incident[];
   readonly managers: readonly ClusterManager[];
   readonly rounds: number;
@@ -39,7 +39,7 @@ interface Result {
   readonly downtime: number | "not recovered" | "error";
 }
 
-export async function compareIncidents(hb: HbCommand, args: readonly string[]): Promise<void> {
+export async function compareIncidents(hb: HbCommandLine, args: readonly string[]): Promise<void> {
   const options = readOptions(hb, args);
   const problem = await bootProblem();
   if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
@@ -91,7 +91,7 @@ async function runIncident(
   const { name, begin, outage } = incident;
   const results: Result[] = [];
   const labs = new Map<ClusterManager, BootedLab>();
-  let pairs: RunningPair[] = [];
+  let pairs: RunningTwoNodeCluster[] = [];
   const record = (manager: ClusterManager, downtime: Result["downtime"]): void => {
     results.push({ incident, manager, downtime });
     console.error(`${name}, round ${round}, ${manager.title}: ${cellOf([downtime], limit)}`);
@@ -101,7 +101,7 @@ async function runIncident(
     record(manager, "error");
     pairs = pairs.filter((pair) => pair.manager !== manager);
   };
-  const forAllPairs = (step: (pair: RunningPair) => Promise<unknown>): Promise<unknown> =>
+  const forAllPairs = (step: (pair: RunningTwoNodeCluster) => Promise<unknown>): Promise<unknown> =>
     Promise.all(pairs.map((pair) => step(pair).catch((cause) => fail(pair.manager, cause))));
   const start = async (): Promise<void> => {
     await Promise.all(
@@ -109,7 +109,7 @@ async function runIncident(
         try {
           const lab = await BootedLab.open(hb, 2);
           labs.set(manager, lab);
-          const pair = await setUpPair(lab, manager, incident);
+          const pair = await setUpTwoNodeCluster(lab, manager, incident);
           pairs.push(pair);
         } catch (cause) {
           fail(manager, cause as Error);
@@ -181,7 +181,7 @@ function cellOf(downtimes: readonly Result["downtime"][], limit: number): string
   ].join("; ");
 }
 
-function readOptions([built]: HbCommand, args: readonly string[]): Options {
+function readOptions([built]: HbCommandLine, args: readonly string[]): Options {
   try {
     const text = { type: "string" } as const;
     const { values } = parseArgs({

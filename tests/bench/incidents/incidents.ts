@@ -3,12 +3,12 @@ import { pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
-import { ADDRESS } from "../contenders.ts";
+import { BENCHMARK_VIRTUAL_IP } from "../contenders.ts";
 import type { ClusterManager } from "./clusters.ts";
-import { ADD_BACKEND_NAME, REMOVE_BACKEND_NAME } from "./site.ts";
+import { ADD_BACKEND_HOSTNAME_COMMAND, REMOVE_BACKEND_HOSTNAME_COMMAND } from "./site.ts";
 
 /** A running two-node cluster. `active` and `standby` are the roles before the incident. */
-export interface RunningPair {
+export interface RunningTwoNodeCluster {
   readonly manager: ClusterManager;
   readonly lab: BootedLab;
   readonly active: BootedHost;
@@ -23,17 +23,17 @@ export interface Incident {
   readonly needsHttpCheck?: true;
   /** Runs before the cluster is set up. */
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
-  readonly begin: (pair: RunningPair) => Promise<unknown>;
+  readonly begin: (pair: RunningTwoNodeCluster) => Promise<unknown>;
   /**
    * Set if no node can serve during the fault. The downtime then counts from the end of the outage.
    */
   readonly outage?: {
     readonly duration: number;
-    readonly end: (pair: RunningPair) => Promise<unknown>;
+    readonly end: (pair: RunningTwoNodeCluster) => Promise<unknown>;
   };
 }
 
-const onBoth = ({ lab }: RunningPair, script: string): Promise<unknown> =>
+const onBoth = ({ lab }: RunningTwoNodeCluster, script: string): Promise<unknown> =>
   Promise.all(lab.hosts.map((host) => host.shell(script)));
 
 export const INCIDENTS: readonly Incident[] = [
@@ -74,7 +74,7 @@ export const INCIDENTS: readonly Incident[] = [
     title: "The switch returns after a reboot, under NetworkManager",
     prepare: async (lab) => {
       await enableNetworkManager(lab.hosts);
-      await moveClientBehindRouter(lab, ADDRESS);
+      await moveClientBehindRouter(lab, BENCHMARK_VIRTUAL_IP);
     },
     begin: ({ lab }) => Promise.all(lab.hosts.map((host) => host.cables[0]?.unplug())),
     outage: {
@@ -86,10 +86,10 @@ export const INCIDENTS: readonly Incident[] = [
     name: "name-resolution",
     title: "Name resolution returns 10 s after a cold start",
     begin: async (pair) => {
-      await onBoth(pair, REMOVE_BACKEND_NAME);
+      await onBoth(pair, REMOVE_BACKEND_HOSTNAME_COMMAND);
       await Promise.all(pair.lab.hosts.map((host) => host.powerOff()));
       await Promise.all(pair.lab.hosts.map((host) => host.powerOn()));
     },
-    outage: { duration: 10_000, end: (pair) => onBoth(pair, ADD_BACKEND_NAME) },
+    outage: { duration: 10_000, end: (pair) => onBoth(pair, ADD_BACKEND_HOSTNAME_COMMAND) },
   },
 ];

@@ -6,8 +6,8 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 
 const BACKEND_NAME = "backend.test";
 
-export const ADD_BACKEND_NAME = `echo 127.0.0.1 ${BACKEND_NAME} >>/etc/hosts`;
-export const REMOVE_BACKEND_NAME = `sed -i /${BACKEND_NAME}/d /etc/hosts`;
+export const ADD_BACKEND_HOSTNAME_COMMAND = `echo 127.0.0.1 ${BACKEND_NAME} >>/etc/hosts`;
+export const REMOVE_BACKEND_HOSTNAME_COMMAND = `sed -i /${BACKEND_NAME}/d /etc/hosts`;
 
 const PROXY = `server {
   listen 80;
@@ -32,13 +32,13 @@ ExecStart=/usr/sbin/nginx -c /etc/backend.conf
 `;
 
 /** Starts the backend. nginx is configured but neither enabled nor started. */
-export async function installSite(host: BootedHost): Promise<void> {
+export async function installWebSite(host: BootedHost): Promise<void> {
   await host.write("/etc/nginx/sites-available/default", PROXY);
   await host.write("/etc/backend.conf", backendConf(host.name));
   await host.write("/etc/systemd/system/backend.service", BACKEND_UNIT);
   await host.shell(`set -e
     sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
-    ${ADD_BACKEND_NAME}
+    ${ADD_BACKEND_HOSTNAME_COMMAND}
     systemctl add-wants multi-user.target backend
     systemctl start backend`);
 }

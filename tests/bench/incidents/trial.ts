@@ -4,11 +4,11 @@ import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { GATEWAY } from "../../support/lab/nmcli.ts";
-import { ADDRESS } from "../contenders.ts";
+import { BENCHMARK_VIRTUAL_IP } from "../contenders.ts";
 import { downtimeOf } from "./downtime.ts";
-import type { Incident, RunningPair } from "./incidents.ts";
+import type { Incident, RunningTwoNodeCluster } from "./incidents.ts";
 import type { ClusterManager } from "./clusters.ts";
-import { installSite } from "./site.ts";
+import { installWebSite } from "./site.ts";
 import { seededRandom } from "../../support/seed.ts";
 
 const random = seededRandom();
@@ -36,19 +36,19 @@ export const CLIENT_START_TIME = 2000;
 const PHASES = 1000;
 
 /** Builds the cluster and waits until it serves the client. */
-export async function setUpPair(
+export async function setUpTwoNodeCluster(
   lab: BootedLab,
   manager: ClusterManager,
   incident: Incident,
-): Promise<RunningPair> {
+): Promise<RunningTwoNodeCluster> {
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map(async (host) => {
-    await installSite(host);
+    await installWebSite(host);
     await host.shell(`ip route replace default via ${GATEWAY}`);
   }));
   await incident.prepare?.(lab);
   await manager.setUp(lab.hosts);
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
   const began = labNow();
   await until(
     `${manager.title} serves the client`,
@@ -72,11 +72,11 @@ export async function setUpPair(
  * @returns null if the service has not recovered within `limit`.
  */
 export async function measureDowntime(
-  { lab }: RunningPair,
+  { lab }: RunningTwoNodeCluster,
   event: () => Promise<unknown>,
   limit: number,
 ): Promise<number | null> {
-  const probe = lab.probe(ADDRESS);
+  const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
   try {
     await pause(CLIENT_START_TIME + random.next() * PHASES);
     const began = labNow();

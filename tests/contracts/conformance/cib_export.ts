@@ -10,19 +10,23 @@ import { element, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
+  DEFAULT_FENCING_CONFIG,
   DEFAULT_OPTIONS,
   INFINITY,
   isFencingEnabled,
   isWitness,
   type LocationConstraint,
-  NO_FENCING,
   preferencesOf,
   type ResourceMeta,
   type ResourceSet,
   type Role,
 } from "../../../src/model/mod.ts";
 import { currentSchedulerInput, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
-import { simulate, simulateLive, simulationLines } from "../../../src/views/simulation/mod.ts";
+import {
+  simulateHbCluster,
+  simulatePacemakerCluster,
+  simulationLines,
+} from "../../../src/views/simulation/mod.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
 
@@ -96,14 +100,17 @@ const inputOf = (config: ClusterConfig) =>
   initialScheduleInput(clusterStateFromStatus(config, null, Date.parse(NOW) / 1000));
 
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
-  changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);
+  changesIn(simulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
 
 /**
  * Returns the changes that hb's scheduler alone plans for a cold start, without the probes and the
  * rules that the daemon adds.
  */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
-  changesIn(simulationLines(simulate(currentSchedulerInput(inputOf(config)))).join("\n"), config);
+  changesIn(
+    simulationLines(simulatePacemakerCluster(currentSchedulerInput(inputOf(config)))).join("\n"),
+    config,
+  );
 
 /** Exports the configuration as a CIB, and converts that CIB back as `hb convert` does. */
 export function convertExportedCib(config: ClusterConfig): ClusterConfig {
@@ -223,7 +230,8 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
  * Pacemaker breaks differently.
  *
  * Also turns off `interleave` for a clone with a negative colocation. Unlike Pacemaker, hb
- * deliberately keeps such a clone away from every instance of the other clone (see `comesToRest`).
+ * deliberately keeps such a clone away from every instance of the other clone (see
+ * `ensureConvergence`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
@@ -238,7 +246,7 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     // Pacemaker breaks ties by node name, which the exported CIB documents.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
     // Pacemaker counts a fence device as a resource when it breaks placement ties.
-    fencing: NO_FENCING,
+    fencing: DEFAULT_FENCING_CONFIG,
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),
     groups: config.groups.map(enabled),

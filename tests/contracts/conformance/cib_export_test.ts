@@ -5,7 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { fuzzRuns } from "../../support/fuzz.ts";
-import { formatBatch } from "../../../src/interop/cib/mod.ts";
+import { formatBatchFile } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { printableData } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -50,7 +50,7 @@ const ABOUT_SETTINGS =
 
 /**
  * Turns off `interleave` for clones in a negative colocation. By design, hb keeps such a clone away
- * from every instance of the other clone, and Pacemaker from only one (see `comesToRest`).
+ * from every instance of the other clone, and Pacemaker from only one (see `ensureConvergence`).
  */
 function withoutInterleavedAvoidance(config: ClusterConfig): ClusterConfig {
   const isNegative = ({ score }: { readonly score: number | null }): boolean => (score ?? 0) < 0;
@@ -81,10 +81,10 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
 });
 
 withPacemaker(
-  "crm_verify accepts the file that formatBatch writes, without a warning",
+  "crm_verify accepts the file that formatBatchFile writes, without a warning",
   async () => {
     const text = `${read("minimal.toml")}# -- --> -`;
-    const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
+    const file = formatBatchFile(idleCib(parsed(text)).split("\n"), { base: "", text });
     const { code, errors } = await runPacemakerTool("crm_verify", ["-V"], file);
     assertEquals([code, errors], [0, ""]);
   },

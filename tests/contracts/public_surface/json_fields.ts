@@ -1,4 +1,6 @@
-/** Lists the JSON fields and enumerated values that hb prints, from the types of the printed values. */
+/**
+ * Lists the JSON fields and enumerated values that hb prints, from the types of the printed values.
+ */
 import { fileURLToPath } from "node:url";
 import { createProjectSync, ts } from "@ts-morph/bootstrap";
 

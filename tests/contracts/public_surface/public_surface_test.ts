@@ -12,9 +12,9 @@ import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import {
   addEventRoutes,
   addRevisionRoutes,
-  controlApp,
+  createControlApp,
+  createStatusApp,
   type EventHistorySource,
-  statusApp,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
 import { CLONE_VIEWS } from "../../unit/views/status/clones.ts";
@@ -44,7 +44,7 @@ const keys = () =>
 
 function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
-  const app = controlApp(document, () => Promise.resolve(null), inside);
+  const app = createControlApp(document, () => Promise.resolve(null), inside);
   addRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
   addEventRoutes(app, {} as EventHistorySource);
   return app.routes
@@ -52,7 +52,7 @@ function routes() {
 }
 
 async function metrics(query: string) {
-  const text = await (await statusApp(document).request(`/metrics${query}`)).text();
+  const text = await (await createStatusApp(document).request(`/metrics${query}`)).text();
   return text.split("\n").flatMap((line) => {
     if (line.startsWith("# TYPE ")) return line.replace("# TYPE", "metric");
     const name = /^\w+/.exec(line)?.[0];

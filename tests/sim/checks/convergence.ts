@@ -82,7 +82,7 @@ function outdatedConfig({ cluster, last }: RunContext): string | null {
   const behind = last.nodes.find(({ name }) => {
     const kept = cluster.host(name).disk.config;
     return kept === null || kept.next !== null ||
-      describeQuorumConfig(kept.inForce) !== quorumConfig;
+      describeQuorumConfig(kept.active) !== quorumConfig;
   });
   return behind === undefined ? null : `${behind.name} has not the last file in force`;
 }

@@ -226,7 +226,7 @@ export class CoverageObserver {
     const { disk: { config: kept }, file } = this.cluster.host(name);
     if (kept === null || file === null || kept.number === 0) return;
     if (kept.next !== null) this.coverage.add("a life begun while joint");
-    if (digestOfQuorumConfig(kept.inForce) !== digestOfQuorumConfig(file)) {
+    if (digestOfQuorumConfig(kept.active) !== digestOfQuorumConfig(file)) {
       this.coverage.add("a life begun with another file");
     }
   }

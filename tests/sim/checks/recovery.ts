@@ -27,7 +27,7 @@ const CONVERGENCE_LIMIT_WITH_FENCING = 150;
 function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => hasNode(file, each))) {
     const host = cluster.host(name);
-    const isOfOther = (host.disk.config?.inForce.name ?? file.name) !== file.name;
+    const isOfOther = (host.disk.config?.active.name ?? file.name) !== file.name;
     if (isOfOther) cluster.kill(name);
     cluster.onHost(name, 0, () => cluster.reload(name, file));
     host.file = file;
@@ -46,14 +46,14 @@ function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
   const kept = cluster.names.flatMap((name) => cluster.host(name).disk.config ?? []);
   const [newest] = kept.toSorted((one, other) => other.number - one.number);
   if (newest === undefined) return;
-  const joint = kept.find(({ next, inForce }) =>
-    next !== null && describeQuorumConfig(inForce) === describeQuorumConfig(newest.inForce)
+  const joint = kept.find(({ next, active }) =>
+    next !== null && describeQuorumConfig(active) === describeQuorumConfig(newest.active)
   );
-  for (const file of [newest.inForce, ...joint?.next ? [joint.next] : []]) {
+  for (const file of [newest.active, ...joint?.next ? [joint.next] : []]) {
     for (const name of cluster.names.filter((each) => hasNode(last, each) && hasNode(file, each))) {
       const own = cluster.host(name).disk.config;
       const isBehind = own === null || own.number < newest.number || own.next === null;
-      if (isBehind && own?.inForce !== file) {
+      if (isBehind && own?.active !== file) {
         cluster.note(
           "operators",
           `${name} is given what the others have: ${describeQuorumConfig(file)}`,

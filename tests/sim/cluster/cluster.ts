@@ -406,11 +406,11 @@ export class SimulatedCluster {
   }
 
   #saveConfig(name: NodeName, daemon: SimulatedDaemon, effect: Effect & { kind: "config" }): void {
-    const { inForce, number, next, serial, working } = effect;
+    const { active, number, next, serial, working } = effect;
     const { disk } = this.host(name);
     daemon.working = working;
     const keep = () => {
-      if (disk.writeError === null) disk.config = { inForce, number, next };
+      if (disk.writeError === null) disk.config = { active, number, next };
     };
     const { slowestWrite } = this.hardware;
     if (slowestWrite === 0) keep();

@@ -13,7 +13,7 @@ import {
   openEnvelope,
   PROTOCOL_LEVELS,
 } from "../../../src/engine/wire/mod.ts";
-import { readRelayed } from "../../../src/engine/wire/relayed.ts";
+import { unwrapRelayedDatagram } from "../../../src/engine/wire/relayed.ts";
 import { TEST_KEYS } from "./cluster.ts";
 
 export interface SniffedMessage {
@@ -37,7 +37,7 @@ export class MessageSniffer {
 
   /** Decodes a datagram. Returns null if it is not a valid message of a node. */
   read(datagram: Uint8Array): SniffedMessage | null {
-    const opened = openEnvelope(readRelayed(datagram).datagram, "test", this.keys);
+    const opened = openEnvelope(unwrapRelayedDatagram(datagram).datagram, "test", this.keys);
     if (!opened.ok) return null;
     const { from, generation, seq, part, parts, body } = opened.value;
     const sender = `${from} ${generation}`;

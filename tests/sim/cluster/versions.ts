@@ -5,12 +5,12 @@
  */
 import type { ClusterConfig, ClusterKeys, NodeName, Release } from "../../../src/model/mod.ts";
 import {
-  bodyCapacity,
+  datagramBodyCapacity,
   openEnvelope,
   PROTOCOL_LEVELS,
   sealEnvelope,
 } from "../../../src/engine/wire/mod.ts";
-import { readRelayed } from "../../../src/engine/wire/relayed.ts";
+import { unwrapRelayedDatagram } from "../../../src/engine/wire/relayed.ts";
 import { withUnknownFields } from "../../support/unknown_fields.ts";
 
 export const CURRENT_RELEASE: Release = { version: "0.1.0", ...PROTOCOL_LEVELS };
@@ -50,7 +50,7 @@ export function rewriteForVersion(
   keys: ClusterKeys,
   bytes: Uint8Array,
 ): Uint8Array {
-  if (seed === undefined || readRelayed(bytes).hops > 0) return bytes;
+  if (seed === undefined || unwrapRelayedDatagram(bytes).hops > 0) return bytes;
   const opened = openEnvelope(bytes, cluster, keys);
   if (!opened.ok) return bytes;
   const { mark: _, ...envelope } = opened.value;
@@ -59,7 +59,7 @@ export function rewriteForVersion(
   const message = JSON.parse(text.decode.decode(envelope.body));
   const kind = seq % UNKNOWN_KIND_PERIOD === 0 ? "song" : message.kind;
   const body = text.encode.encode(JSON.stringify(withUnknownFields({ ...message, kind })));
-  return body.length > bodyCapacity(cluster, from, keys[0])
+  return body.length > datagramBodyCapacity(cluster, from, keys[0])
     ? bytes
     : sealEnvelope({ ...envelope, body }, keys[0]);
 }

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import type { ClusterState, Instant } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
-import { forecast, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
+import { forecastPlan, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { placementsOf } from "../../../src/engine/scheduler/planner/output/placements.ts";
 
 /**
@@ -14,7 +14,7 @@ import { placementsOf } from "../../../src/engine/scheduler/planner/output/place
  */
 function explained(state: ClusterState): readonly string[] {
   const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));
-  return scoresOf(placementsOf(forecast(known).graph, known));
+  return scoresOf(placementsOf(forecastPlan(known).graph, known));
 }
 
 const scoresOf = (placements: ReturnType<typeof placementsOf>): readonly string[] =>

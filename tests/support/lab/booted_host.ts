@@ -10,10 +10,10 @@ import {
   runLabCommand,
   runOrThrow,
 } from "../../../src/cli/demo/lab/command.ts";
-import { type Namespace, processesIn } from "../../../src/cli/demo/lab/namespace.ts";
-import type { LabHost, LabSite } from "../../../src/cli/demo/lab/site.ts";
+import { type Namespace, pidsInNetworkNamespace } from "../../../src/cli/demo/lab/namespace.ts";
+import type { LabHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
-import { shellWord } from "../../../src/base/mod.ts";
+import { quoteShellArgument } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
 import { PRODUCTION_HOST_SCRIPT } from "./real_host.ts";
 
@@ -34,7 +34,7 @@ mkdir $disk
 mount -t tmpfs -o size=2g tmpfs $disk
 mkdir $disk/upper $disk/work $root
 mount -t overlay -o lowerdir=${
-  shellWord(Deno.env.get(HOST_ROOT) ?? "/")
+  quoteShellArgument(Deno.env.get(HOST_ROOT) ?? "/")
 },upperdir=$disk/upper,workdir=$disk/work overlay $root
 rm -rf $root/etc/systemd/system/*.wants $root/etc/rc?.d/S* $root/var/log/journal
 rm -rf $root/etc/hb $root/var/lib/hb $root/usr/local/bin/hb
@@ -45,9 +45,9 @@ echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
 ${PRODUCTION_HOST_SCRIPT}`;
 
 /**
- * A script that runs "$@" in a new cgroup, and records that cgroup so that `LabSite` can remove it.
- * $0 is the host's directory. Without separate cgroups, a systemd unit would contain the processes
- * of every container.
+ * A script that runs "$@" in a new cgroup, and records that cgroup so that `LabInfrastructure` can
+ * remove it. $0 is the host's directory. Without separate cgroups, a systemd unit would contain the
+ * processes of every container.
  */
 const IN_OWN_CGROUP = `
 site=$(dirname "$0")
@@ -81,7 +81,7 @@ export class BootedHost extends ClusterNode {
   }
 
   /** Creates the host `n<number>`, powered off. */
-  static async install(site: LabSite, number: number): Promise<BootedHost> {
+  static async install(site: LabInfrastructure, number: number): Promise<BootedHost> {
     const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
     return new BootedHost(ground, site.shared);
   }
@@ -93,7 +93,7 @@ export class BootedHost extends ClusterNode {
   /** The host's PID 1 in this machine's PID namespace, or 0 if it is not running. */
   get init(): number {
     if (this.isOff) return 0;
-    if (!isInit(this.#init)) this.#init = processesIn(this.space.net).find(isInit) ?? 0;
+    if (!isInit(this.#init)) this.#init = pidsInNetworkNamespace(this.space.net).find(isInit) ?? 0;
     return this.#init;
   }
 
@@ -123,7 +123,7 @@ export class BootedHost extends ClusterNode {
   }
 
   #spawn(): Deno.ChildProcess {
-    const { space, room, name } = this.ground;
+    const { space, directory: room, name } = this.ground;
     const [program = "", ...args] = space.enter([
       ...["sh", "-c", IN_OWN_CGROUP, room],
       "systemd-nspawn",
@@ -191,7 +191,7 @@ export class BootedHost extends ClusterNode {
     const { init } = this;
     const namespace = unlessGone(() => Deno.readLinkSync(`/proc/${init}/ns/pid`));
     if (namespace === null) return;
-    const members = processesIn(this.space.net)
+    const members = pidsInNetworkNamespace(this.space.net)
       .filter((pid) => unlessGone(() => Deno.readLinkSync(`/proc/${pid}/ns/pid`)) === namespace);
     for (const pid of [init, ...members]) unlessGone(() => Deno.kill(pid, "SIGKILL"));
   }
@@ -236,7 +236,7 @@ export class BootedHost extends ClusterNode {
 
   /** The journal of all boots. It is read from the disk, so the host may be off. */
   async journal(): Promise<string> {
-    const directory = `--directory=${this.ground.room}/disk/root/var/log/journal`;
+    const directory = `--directory=${this.ground.directory}/disk/root/var/log/journal`;
     const argv = ["journalctl", directory, "--no-pager", "--utc", "--output=short-precise"];
     return (await runLabCommand(this.space.enter(argv))).output;
   }

@@ -2,21 +2,21 @@
 import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import type { HbCommand } from "../../../src/cli/demo/lab/child_process.ts";
+import type { HbCommandLine } from "../../../src/cli/demo/lab/child_process.ts";
 import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";
 import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
-import { addClient, LabSite } from "../../../src/cli/demo/lab/site.ts";
+import { addClientHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
 
 export class BootedLab {
   readonly #parts: { end(): Promise<void> }[] = [];
 
   private constructor(
-    private readonly site: LabSite,
+    private readonly site: LabInfrastructure,
     /** The hosts n1, n2 and so on, already powered on. */
     readonly hosts: readonly BootedHost[],
     readonly client: Namespace,
-    private readonly hb: HbCommand,
+    private readonly hb: HbCommandLine,
   ) {}
 
   /**
@@ -25,10 +25,10 @@ export class BootedLab {
    * @param hb the command that runs the lab's helper processes. hb is not installed on the hosts.
    * @throws {LabProblem} if `bootProblem` reports a problem.
    */
-  static async open(hb: HbCommand, count: number): Promise<BootedLab> {
-    const site = await LabSite.open(1);
+  static async open(hb: HbCommandLine, count: number): Promise<BootedLab> {
+    const site = await LabInfrastructure.open(1);
     try {
-      const client = await addClient(site);
+      const client = await addClientHost(site);
       const hosts: BootedHost[] = [];
       for (let number = 1; number <= count; number += 1) {
         hosts.push(await BootedHost.install(site, number));

@@ -1,6 +1,6 @@
 /** Captures UDP datagrams and sends arbitrary ones, from lab hosts outside the cluster. */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import { HelperProcess, reportToLab } from "../../../src/cli/demo/lab/child_process.ts";
+import { HelperProcess, reportToParentProcess } from "../../../src/cli/demo/lab/child_process.ts";
 import { scriptCommand } from "./script_command.ts";
 
 /** The helper process that listens on a UDP port and reports every datagram until it is killed. */
@@ -11,8 +11,8 @@ async function playListener(port: string): Promise<void> {
     port: Number(port),
     reuseAddress: true,
   });
-  reportToLab({ listening: true });
-  for await (const [bytes] of socket) reportToLab({ bytes: toHex(bytes) });
+  reportToParentProcess({ listening: true });
+  for await (const [bytes] of socket) reportToParentProcess({ bytes: toHex(bytes) });
 }
 
 /** The helper process that sends each line of its input, in hexadecimal, as one datagram. */
@@ -28,7 +28,7 @@ async function playSender(port: string, hostname: string): Promise<void> {
       sent += 1;
     }
   }
-  reportToLab({ sent });
+  reportToParentProcess({ sent });
 }
 
 /** Records the datagrams that arrive at `port` in the namespace `space` until `end` is called. */
@@ -46,16 +46,17 @@ export class DatagramRecorder {
   }
 
   get listening(): boolean {
-    return this.#part.told.length > 0;
+    return this.#part.messages.length > 0;
   }
 
   get datagrams(): readonly Uint8Array[] {
-    return this.#part.told.flatMap(({ bytes }) => bytes === undefined ? [] : [fromHex(bytes)]);
+    return this.#part.messages.flatMap(({ bytes }) => bytes === undefined ? [] : [fromHex(bytes)]);
   }
 
   /** Returns the arrival time of the first datagram after `moment`, or null if there is none. */
   firstAfter(moment: number): number | null {
-    return this.#part.told.find(({ at, bytes }) => bytes !== undefined && at > moment)?.at ?? null;
+    return this.#part.messages.find(({ at, bytes }) => bytes !== undefined && at > moment)?.at ??
+      null;
   }
 
   end(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * A Debian 13 root file system for the booted hosts. With systemd 257, cgroup v2 and current firewalld
- * and NetworkManager, it is the closest available stand-in for RHEL 10.
+ * A Debian 13 root file system for the booted hosts. With systemd 257, cgroup v2 and current
+ * firewalld and NetworkManager, it is the closest available stand-in for RHEL 10.
  */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 

@@ -22,7 +22,7 @@ export function configureExample(
   changes: Record<string, string>,
 ): Promise<void> {
   return lab.configure(replaceEach(readExample(`${name}.toml`), {
-    "[cluster]": `[cluster]\nkeys = "${lab.room}/keys"`,
+    "[cluster]": `[cluster]\nkeys = "${lab.directory}/keys"`,
     "node1": "n1",
     "node2": "n2",
     "systemd:nginx": `lsb:${lab.service}`,

@@ -5,7 +5,7 @@
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import {
   HelperProcess,
-  reportToLab,
+  reportToParentProcess,
   withRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
 import { labNow, pause } from "../../../src/cli/demo/lab/until.ts";
@@ -33,7 +33,7 @@ async function playHolding(): Promise<void> {
       .filter(({ family, name }) => family === "IPv4" && name !== "lo")
       .map(({ address }) => address);
     const now = addresses.join(" ");
-    if (now !== before) reportToLab({ addresses, lastLook });
+    if (now !== before) reportToParentProcess({ addresses, lastLook });
     before = now;
     lastLook = look;
     await pause(INTERVAL);
@@ -69,7 +69,7 @@ export class AddressMonitor {
   /** Returns the nodes that currently have `address`. */
   holders(address: string): readonly string[] {
     return [...this.#parts]
-      .filter(([, { told }]) => told.at(-1)?.addresses.includes(address))
+      .filter(([, { messages }]) => messages.at(-1)?.addresses.includes(address))
       .map(([name]) => name);
   }
 
@@ -79,12 +79,12 @@ export class AddressMonitor {
    */
   overlaps(address: string): readonly AddressOverlap[] {
     const now = labNow();
-    const changes = [...this.#parts].flatMap(([node, { told }]) =>
-      told.map(({ at, lastLook, addresses }, index) => {
+    const changes = [...this.#parts].flatMap(([node, { messages }]) =>
+      messages.map(({ at, lastLook, addresses }, index) => {
         const has = addresses.includes(address);
         // The period in which a node had the address ends at the last poll that saw it. An address
         // that only one poll saw therefore has a period of zero length.
-        const seenUntil = Math.max(lastLook, told[index - 1]?.at ?? 0);
+        const seenUntil = Math.max(lastLook, messages[index - 1]?.at ?? 0);
         return { at: has ? at : seenUntil, node, has };
       })
     ).sort((one, other) => one.at - other.at);

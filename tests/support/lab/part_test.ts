@@ -8,9 +8,9 @@ Deno.test("a test sees all output of a helper process even if the test's event l
   try {
     const args = ["60", "sh", "-c", 'while [ -e "$0" ]; do sleep 0.01; done', marker];
     new Deno.Command("timeout", { args }).outputSync();
-    assertEquals(part.told, [1, 2]);
+    assertEquals(part.messages, [1, 2]);
   } finally {
     await part.ended();
   }
-  assertEquals(part.told, [1, 2, 34]);
+  assertEquals(part.messages, [1, 2, 34]);
 });

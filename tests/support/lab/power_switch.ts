@@ -124,4 +124,4 @@ export class PowerSwitch {
 
 /** Installs a fence device for all nodes until the lab is closed. */
 export const installPowerSwitch = async (lab: Lab): Promise<PowerSwitch> =>
-  lab.attach(await PowerSwitch.install(lab.nodes, lab.room));
+  lab.attach(await PowerSwitch.install(lab.nodes, lab.directory));

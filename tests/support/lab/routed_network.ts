@@ -23,7 +23,7 @@ protocol bgp n2 from node { neighbor 10.77.2.2 as 65002; }
 `;
 
 async function startBird(host: LabNode, config: string): Promise<void> {
-  const path = `${host.room}/bird.conf`;
+  const path = `${host.directory}/bird.conf`;
   await Deno.writeTextFile(path, config);
   await host.shell("mkdir -p /run/bird");
   // BIRD gets real-time priority, because BFD would mistake a busy machine for a link failure.

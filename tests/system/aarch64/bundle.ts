@@ -32,7 +32,7 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
   arm.executable = [...EMULATED_DENO, "run", ...RUNTIME_FLAGS, `${bundleDirectory("hb")}/main.js`];
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     keepalive: "1s",
     deadtime: "15s",
     initdead: "200s",

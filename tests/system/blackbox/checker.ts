@@ -11,7 +11,7 @@ import { WORKLOAD_RESOURCES } from "./plan.ts";
  * The milliseconds for which a resource may run on two nodes while one of them is still stopping
  * it. A stop takes 0.3 s, so a longer overlap is a split brain even under load.
  */
-export const SLOW_STOP = 8000;
+export const SLOW_STOP_TOLERANCE_MS = 8000;
 
 export class SafetyChecker {
   /**
@@ -28,7 +28,7 @@ export class SafetyChecker {
     const anomalies = [
       ...(exclusion === "none" ? [] : duplicatedResources(placement)).map((resource) => ({
         text: `Split brain: ${resource} runs on ${placement[resource].join(" and ")}`,
-        tolerance: exclusion === "slowStop" && resource !== "vip" ? SLOW_STOP : 0,
+        tolerance: exclusion === "slowStop" && resource !== "vip" ? SLOW_STOP_TOLERANCE_MS : 0,
       })),
       ...placement.database.filter((node) => !placement.disk.includes(node)).map((node) => ({
         text: `Order violated: the database runs on ${node} without its mount`,

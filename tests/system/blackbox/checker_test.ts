@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { SafetyChecker, SLOW_STOP, statusMismatch } from "./checker.ts";
+import { SafetyChecker, SLOW_STOP_TOLERANCE_MS, statusMismatch } from "./checker.ts";
 import type { MutualExclusion } from "./guarantees.ts";
 import type { ObservedPlacement } from "./kernel.ts";
 import { WORKLOAD_RESOURCES } from "./plan.ts";
@@ -26,9 +26,9 @@ Deno.test("a resource that runs on two nodes is a violation unless the mutual ex
   assertEquals(verdict({}, "strict", 50), "safe");
   assertMatch(verdict({ disk: BOTH }, "strict", 50), /Split brain: disk/);
   assertEquals(verdict({ disk: BOTH }, "slowStop", 50), "safe");
-  assertMatch(verdict({ disk: BOTH }, "slowStop", SLOW_STOP + 1), /Split brain: disk/);
+  assertMatch(verdict({ disk: BOTH }, "slowStop", SLOW_STOP_TOLERANCE_MS + 1), /Split brain: disk/);
   assertMatch(verdict({ vip: BOTH }, "slowStop", 50), /Split brain: vip/);
-  assertEquals(verdict({ vip: BOTH }, "none", SLOW_STOP + 1), "safe");
+  assertEquals(verdict({ vip: BOTH }, "none", SLOW_STOP_TOLERANCE_MS + 1), "safe");
 });
 
 Deno.test("a database without its mount is always a violation", () => {

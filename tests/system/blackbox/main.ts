@@ -8,7 +8,7 @@ import { labNow } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { requireBinary, ROOT } from "../../../tools/suite.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
-import { ROUNDS } from "./plan.ts";
+import { ROUNDS_PER_SEED } from "./plan.ts";
 import { runSeed, type SeedOptions } from "./run_seed.ts";
 
 const USAGE =
@@ -27,7 +27,7 @@ async function readOptions(): Promise<SeedOptions & { readonly seconds: number }
     throw new Error(`--${name} must be an integer from 1 to ${max}, not "${values[name]}"`);
   };
   const seed = integer("seed", 2 ** 32 - 1) ?? 1 + Math.floor(Math.random() * 1e9);
-  const [round, seconds = 0] = [integer("round", ROUNDS), integer("for", 1e6)];
+  const [round, seconds = 0] = [integer("round", ROUNDS_PER_SEED), integer("for", 1e6)];
   if (values.executable === undefined) await requireBinary();
   const executable = await Deno.realPath(values.executable ?? `${ROOT}/dist/hb`);
   return { seed, round, seconds, executable, verbose: values.verbose };

@@ -61,7 +61,7 @@ export interface BlackboxPlan {
   readonly rounds: readonly NemesisRound[];
 }
 
-export const ROUNDS = 7;
+export const ROUNDS_PER_SEED = 7;
 
 /** The random seed that CI runs. plan_test.ts checks that it generates the important faults. */
 export const FIXED_SEED = 496117;
@@ -80,7 +80,7 @@ export function generatePlan(seed: number): BlackboxPlan {
     grouped: random.chance(0.5),
     monitorSeconds: random.pick([0, 0.2, 1]),
   };
-  const rounds = Array.from({ length: ROUNDS - 1 }, () => drawRound(random.fork(), shape));
+  const rounds = Array.from({ length: ROUNDS_PER_SEED - 1 }, () => drawRound(random.fork(), shape));
   // The round of configuration changes comes last, because `hb apply` in another round would
   // replace cluster.toml and erase the changes that the test tracks.
   return { shape, rounds: [...rounds, drawChangeRound(random.fork(), shape)] };

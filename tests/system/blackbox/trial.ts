@@ -23,7 +23,9 @@ const SAMPLE_INTERVAL = 50;
 const POLL_INTERVAL = 500;
 /** The faults last at least this long after a round's last step, so that a takeover can happen. */
 const FAULT_DURATION = 2 * DEADTIME;
-/** The limit for anything that must eventually happen. It is generous, because speed is not tested. */
+/**
+ * The limit for anything that must eventually happen. It is generous, because speed is not tested.
+ */
 const EVENTUALLY = 60_000;
 
 /** Null if a condition is met, else the reason why it is not. */

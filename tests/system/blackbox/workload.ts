@@ -74,7 +74,7 @@ export function workloadConfig(
 ): string {
   const cluster = labClusterToml({
     nodes: Array.from({ length: shape.nodes }, (_, index) => `n${index + 1}`),
-    room: "/etc/hb",
+    directory: "/etc/hb",
     keepalive: "400ms",
     deadtime: `${DEADTIME}ms`,
     initdead: `${2 * DEADTIME}ms`,

@@ -3,13 +3,13 @@
  * Chromium.
  */
 import { type Browser, chromium, type Page } from "playwright-core";
-import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
+import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import {
+  createStatusApp,
   type Incident,
   latestIncident,
-  liveUpdate,
-  statusApp,
+  renderLiveUpdate,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
 
@@ -50,8 +50,12 @@ export class BrowserFixture {
   #port = 0;
 
   private constructor(private readonly browser: Browser, public document: StatusDocument) {
-    const feed = new LiveFeed(() => liveUpdate(this.document, incidentOf(this.document)), 50, 500);
-    const app = statusApp(
+    const feed = new LiveStatusFeed(
+      () => renderLiveUpdate(this.document, incidentOf(this.document)),
+      50,
+      500,
+    );
+    const app = createStatusApp(
       () => this.document,
       [],
       () => feed.open(),

@@ -1,7 +1,7 @@
 /** Accessibility checks of the status page, as scripts that run in the browser. */
 
 /** A script that lists the texts with a contrast ratio below 4.5:1. Source: WCAG 2.2, 1.4.3. */
-export const FIND_LOW_CONTRAST = `(() => {
+export const FIND_LOW_CONTRAST_SCRIPT = `(() => {
   const numbers = (colour) => colour.match(/[\\d.]+/g).map(Number);
   const light = ([red, green, blue]) => {
     const part = (value) => value <= 10 ? value / 3294 : ((value / 255 + 0.055) / 1.055) ** 2.4;
@@ -34,7 +34,7 @@ export const FIND_LOW_CONTRAST = `(() => {
  * A script that lists images and controls without an accessible name, duplicate IDs, and a missing
  * h1, main element or language.
  */
-export const FIND_UNLABELLED_CONTROLS = `(() => {
+export const FIND_UNLABELLED_CONTROLS_SCRIPT = `(() => {
   const named = (element) =>
     element.getAttribute("aria-label") || element.getAttribute("aria-hidden") === "true" ||
     element.closest("[aria-label]") || element.textContent.trim();

@@ -4,10 +4,10 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
-import { BROKEN_STANDBY, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
+import { BROKEN_STANDBY_STATUS, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
 import { eventually } from "../../support/eventually.ts";
 import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
-import { FIND_LOW_CONTRAST, FIND_UNLABELLED_CONTROLS } from "./legibility.ts";
+import { FIND_LOW_CONTRAST_SCRIPT, FIND_UNLABELLED_CONTROLS_SCRIPT } from "./legibility.ts";
 
 const PICTURES = new URL("../../../docs/", import.meta.url).pathname;
 
@@ -59,7 +59,7 @@ browserTest(
       ),
       [true, "SUMMARY", scrolled, "critical"],
     );
-    stage.document = BROKEN_STANDBY;
+    stage.document = BROKEN_STANDBY_STATUS;
     await until(page, "document.title.startsWith('WARNING: ')");
     assertStringIncludes(await page.textContent("h1") ?? "", "n2 is NOT ready to take over");
     assertStringIncludes(await page.textContent("body") ?? "", 'unknown directive "<b>"');
@@ -126,8 +126,8 @@ browserTest(
           const page = await stage.page(width, scheme);
           const wide = await page.evaluate("document.documentElement.scrollWidth");
           assertEquals(wide, width, `${width} ${scheme}`);
-          assertEquals(await page.evaluate(FIND_LOW_CONTRAST), [], `${width} ${scheme}`);
-          assertEquals(await page.evaluate(FIND_UNLABELLED_CONTROLS), []);
+          assertEquals(await page.evaluate(FIND_LOW_CONTRAST_SCRIPT), [], `${width} ${scheme}`);
+          assertEquals(await page.evaluate(FIND_UNLABELLED_CONTROLS_SCRIPT), []);
           assertLess((await page.content()).length, 50_000);
           await page.context().close();
         }

@@ -14,9 +14,9 @@ import {
   operationEntry,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "../../unit/views/status/documents.ts";
 
@@ -47,7 +47,10 @@ const operation = (id: string, action: "start" | "stop", took: number): Event =>
 });
 
 const databases = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
-  unit([resource("db_ip", "hb:vip", places), resource("postgres", "systemd:postgresql", places)], {
+  unitViewOf([
+    resourceViewOf("db_ip", "hb:vip", places),
+    resourceViewOf("postgres", "systemd:postgresql", places),
+  ], {
     name: unitName("db"),
   });
 
@@ -93,7 +96,7 @@ export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
     }),
   ],
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped"))),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped"))),
     databases(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")),
   ],
 }, {
@@ -155,7 +158,7 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
   ],
   quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "started"))),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "started"))),
     {
       ...databases(reportOnNode(n1, "stopped", failed)),
       holder: null,
@@ -207,7 +210,7 @@ const BROKEN_NGINX = {
     "/etc/nginx/nginx.conf:12; nginx: configuration file /etc/nginx/nginx.conf test failed",
 };
 
-export const BROKEN_STANDBY: StatusDocument = {
+export const BROKEN_STANDBY_STATUS: StatusDocument = {
   ...HEALTHY_STATUS,
   failover: {
     units: [{

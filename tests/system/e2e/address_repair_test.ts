@@ -1,7 +1,13 @@
 /** hb restores a virtual IP that another program removes. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { awaitEvent, EVENTUALLY, GROUP_NAME, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import {
+  awaitEvent,
+  EVENTUAL_TIMEOUT_MS,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 
 scenario(
   "a removed virtual IP is restored without a resource failure, unless it is removed too often",
@@ -10,12 +16,12 @@ scenario(
   },
   async (lab) => {
     const n1 = lab.node(1);
-    const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+    const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
     await lab.configure(
       file.replace(`${SERVICE_ADDRESS}/24"`, `${SERVICE_ADDRESS}/24", source = true`),
     );
     const wait = (what: string, holds: () => Promise<boolean>) =>
-      until(what, EVENTUALLY, holds, () => n1.diagnostics());
+      until(what, EVENTUAL_TIMEOUT_MS, holds, () => n1.diagnostics());
     const shows = (command: string, text: string) =>
       wait(`${command} shows ${text}`, async () => (await n1.shell(command)).includes(text));
     const addresses = `ip -o addr show to ${SERVICE_ADDRESS}`;
@@ -24,11 +30,11 @@ scenario(
 
     await n1.shell("ip route replace default via 10.77.0.254");
     n1.start();
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await n1.killDaemon();
     n1.start();
-    await awaitEvent(n1, "adopted", EVENTUALLY);
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await awaitEvent(n1, "adopted", EVENTUAL_TIMEOUT_MS);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
 
     for (let round = 0; round < 10; round++) {
       await remove();
@@ -45,10 +51,10 @@ scenario(
     assertEquals(disruptions, []);
 
     await remove();
-    await awaitEvent(n1, "failures", EVENTUALLY);
+    await awaitEvent(n1, "failures", EVENTUAL_TIMEOUT_MS);
     assertEquals((await n1.hb("cleanup")).code, 0);
     await shows(addresses, SERVICE_ADDRESS);
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
 
     assertEquals((await n1.hb("maintenance", "on")).code, 0);
     await remove();
@@ -68,19 +74,23 @@ scenario("a virtual IP waits for the carrier and the host's address, and stays s
   const shows = (pattern: RegExp) =>
     until(
       `eth0 has ${pattern}`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => pattern.test(await addresses()),
       addresses,
     );
   const waits = (why: string) =>
-    until(why, EVENTUALLY, async () => (await Deno.readTextFile(n1.logFile)).includes(why));
+    until(
+      why,
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await Deno.readTextFile(n1.logFile)).includes(why),
+    );
   const secondary = new RegExp(`${SERVICE_ADDRESS}/24 .* secondary`);
   const promotion = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries";
   await n1.shell(`echo 0 | tee ${promotion} ${promotion.replace("eth0", "all")}`);
 
   await cable?.unplug();
   n1.start();
-  await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
   await waits("Virtual IP waiting: eth0 has no carrier");
   assertEquals((await addresses()).includes(SERVICE_ADDRESS), false);
   await cable?.plug();
@@ -108,7 +118,7 @@ scenario("virtual IPs are restored on lo and on an interface that has no host ad
   cluster: { groups: [{ name: "a", address: "10.77.1.200" }, { name: "b", address: "10.9.9.9" }] },
 }, async (lab) => {
   const n1 = lab.node(1);
-  const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+  const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
   await lab.configure(
     file.replace('1.200/24", interface = "eth0', '1.200/24", interface = "eth1')
       .replace('9.9/24", interface = "eth0', '9.9/32", interface = "lo'),
@@ -116,11 +126,11 @@ scenario("virtual IPs are restored on lo and on an interface that has no host ad
   await n1.shell("ip address flush dev eth1");
   n1.start();
   for (const [unit, address] of [["a", "10.77.1.200/24 dev eth1"], ["b", "10.9.9.9/32 dev lo"]]) {
-    await n1.sees(unit!, "n1", EVENTUALLY);
+    await n1.sees(unit!, "n1", EVENTUAL_TIMEOUT_MS);
     await n1.shell(`ip address del ${address}`);
     await until(
       `${address} is restored`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => await n1.shell(`ip -o address show to ${address}`) !== "",
     );
   }

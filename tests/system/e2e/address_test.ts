@@ -8,7 +8,7 @@ import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mo
 import {
   awaitEvent,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   scenarioServedByN1,
@@ -34,7 +34,7 @@ for (const address of [SERVICE_ADDRESS, IPV6]) {
     const mac = /ether (\S+)/.exec(shown)?.[1] ?? "none";
     n1.start();
     n2.start();
-    await until("both have refused it", EVENTUALLY, async () => {
+    await until("both have refused it", EVENTUAL_TIMEOUT_MS, async () => {
       const { output } = await n1.hb("status", "-1");
       return output.split(`the address is in use by ${mac}`).length > 2;
     }, () => n1.diagnostics());
@@ -44,7 +44,7 @@ for (const address of [SERVICE_ADDRESS, IPV6]) {
     assertEquals((await n1.hb("cleanup")).code, 0);
     await until(
       "one of them has it",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => await has(n1, address) !== await has(n2, address),
       () => n1.diagnostics(),
     );
@@ -65,8 +65,8 @@ scenario(
     await stranger.shell(`ip addr add ${SERVICE_ADDRESS}/24 dev eth0`);
     n1.start();
     n2.start();
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
-    await awaitEvent(n1, "addressAnswered", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitEvent(n1, "addressAnswered", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -83,7 +83,11 @@ scenarioServedByN1(
     const changed = labNow();
     await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
     const later = changed + 1000;
-    await until("the client is served", EVENTUALLY, () => probe.firstFrom("n1", later) !== null);
+    await until(
+      "the client is served",
+      EVENTUAL_TIMEOUT_MS,
+      () => probe.firstFrom("n1", later) !== null,
+    );
     const gap = probe.longestGap(changed);
     console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
     assertLess(gap, 1000 + TIMING_SLACK);
@@ -95,12 +99,12 @@ scenarioServedByN1(
   "adding an address to a virtual IP reloads the resource without a stop",
   {},
   async ({ lab, n1, probe }) => {
-    const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+    const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
     const more = "10.77.0.201";
     await lab.configure(file.replace(`${SERVICE_ADDRESS}/24`, `${SERVICE_ADDRESS}/24 ${more}/24`));
     const changed = labNow();
     for (const node of lab.nodes) node.signal("SIGHUP");
-    await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.diagnostics());
+    await until("it is there", EVENTUAL_TIMEOUT_MS, () => has(n1, more), () => n1.diagnostics());
     const done = (await n1.status())?.events.flatMap(({ event }) =>
       event.kind === "operation" ? [event.action] : []
     );
@@ -125,15 +129,15 @@ for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
     async ({ n1, n2, probe }) => {
       const off = labNow();
       await n1.shell("ip link set eth0 down");
-      await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", off) !== null);
+      await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", off) !== null);
       console.log(`interface off: a client waited for ${Math.round(probe.longestGap(off))} ms`);
 
       await n1.shell("ip link set eth0 up");
-      await awaitEvent(n1, "failuresForgotten", EVENTUALLY);
+      await awaitEvent(n1, "failuresForgotten", EVENTUAL_TIMEOUT_MS);
       const crashed = await n2.crash();
       await until(
         "n1 answers",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         () => probe.firstFrom("n1", crashed) !== null,
         () => n1.diagnostics(),
       );
@@ -150,7 +154,7 @@ scenarioServedByN1(
     const { n1, probe, holding } = stage;
     const pulled = labNow();
     await n1.cables[0]?.unplug();
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", pulled) !== null);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", pulled) !== null);
     console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
     await n1.cables[0]?.plug();
     await pause(DEADTIME + 1000);
@@ -170,7 +174,7 @@ scenarioServedByN1(
     await pause(3000);
     for (const node of lab.nodes) await node.cables[0]?.plug();
     const back = labNow();
-    await until("n1 answers", EVENTUALLY, () => probe.firstFrom("n1", back) !== null);
+    await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n1", back) !== null);
     assertEquals(probe.firstFrom("n2", failed), null);
   },
 );
@@ -182,7 +186,7 @@ scenarioServedByN1("a short loss of the only link's carrier stops nothing", {
   await pause(2500);
   await n1.cables[0]?.plug();
   const back = labNow();
-  await until("the client is served", EVENTUALLY, () => (probe.last?.at ?? 0) > back);
+  await until("the client is served", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > back);
   const stops = (await n1.status())?.events.filter(({ event }) =>
     event.kind === "operation" && event.action === "stop"
   );

@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { awaitAllReportActive, EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario } from "./scenario.ts";
 
 const GATEWAY = "10.77.0.100";
 
@@ -41,7 +41,7 @@ const asAgent = (node: LabNode, command: string): Promise<string> =>
 const prints = (node: LabNode, script: string, text: string): Promise<unknown> =>
   until(
     `${script} prints ${text} on ${node.name}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await node.shell(`${script} 2>&1 || true`)).includes(text),
   );
 
@@ -56,14 +56,14 @@ scenario(
   },
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const file = labClusterToml({ nodes: lab.names, room: lab.room, groups: [] });
+    const file = labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] });
     await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "20s"') + RESOURCES);
     for (const [node, mode] of [[n1, "rw"], [n2, "ro"]] as const) {
       await node.shell("mount -o remount,bind,noexec /run");
       await node.shell(`mount -t tmpfs -o ${mode},mode=755 tmpfs /usr/local`);
       node.start();
     }
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await prints(n1, "/run/hb/bin/crm_resource -W -r db", "Promoted");
 
     const state = `ls /run/hb/agents/Dummy-${GROUP_NAME}.state`;

@@ -19,7 +19,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -43,13 +43,13 @@ const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
  * Returns the path of nginx.conf. It differs for each test cluster, because the nginx agent stops
  * every nginx that has this path on its command line.
  */
-const configOf = (lab: Lab): string => `${lab.room}/nginx.conf`;
+const configOf = (lab: Lab): string => `${lab.directory}/nginx.conf`;
 
 const groupFile = (lab: Lab): string =>
   `${
     labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       groups: [],
       defaults: `monitor = "500ms"\nmigration_threshold = ${THRESHOLD}`,
     })
@@ -72,7 +72,7 @@ params = { configfile = "${configOf(lab)}" }
 async function giveConfigs(lab: Lab): Promise<void> {
   await Deno.writeTextFile(configOf(lab), "");
   for (const node of lab.nodes) {
-    const own = `${node.room}/served.conf`;
+    const own = `${node.directory}/served.conf`;
     await Deno.writeTextFile(own, nginxConfig(node.name));
     await node.shell(`mount --bind ${own} ${configOf(lab)}`);
   }
@@ -113,9 +113,9 @@ function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): vo
     await lab.configure(groupFile(lab));
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     lab.nodes.forEach((node) => node.start());
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     const stage = { lab, n1: lab.node(1), n2: lab.node(2), probe, holding };
-    await served(stage, "n1", EVENTUALLY);
+    await served(stage, "n1", EVENTUAL_TIMEOUT_MS);
     await play(stage);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   });
@@ -129,8 +129,8 @@ servedByAgents(
     await served(stage, "n2", TAKEOVER);
     console.log(`agents: the client waited ${Math.round(probe.longestGap(died))} ms after a crash`);
     await n1.powerOn();
-    await awaitAllReportActive(stage.lab, "n2", EVENTUALLY);
-    await served(stage, "n2", EVENTUALLY);
+    await awaitAllReportActive(stage.lab, "n2", EVENTUAL_TIMEOUT_MS);
+    await served(stage, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -144,13 +144,13 @@ servedByAgents(
       assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
       await until(
         `n1 tells of failure ${failure}`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => await failuresOn(n2, "n1") === failure,
         () => n1.diagnostics(),
       );
-      await served(stage, failure < THRESHOLD ? "n1" : "n2", EVENTUALLY);
+      await served(stage, failure < THRESHOLD ? "n1" : "n2", EVENTUAL_TIMEOUT_MS);
     }
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(n1.processes("nginx"), []);
 
     const moved = await n1.hb("move", GROUP_NAME, "n1");
@@ -162,12 +162,12 @@ servedByAgents(
     assertEquals((await n1.hb("cleanup", GROUP_NAME)).code, 0);
     await until(
       "n1's failures are forgotten",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => await failuresOn(n2, "n1") === 0,
     );
     const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
-    await served(stage, "n1", EVENTUALLY);
+    await served(stage, "n1", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -177,14 +177,14 @@ servedByAgents(
     const { lab, n1, n2 } = stage;
     const moved = await n2.hb("move", GROUP_NAME, "n2");
     assertEquals(moved.code, 0, moved.output);
-    await served(stage, "n2", EVENTUALLY);
+    await served(stage, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(n1.processes("nginx"), []);
     console.log(`agents: ${moved.output.trim()}`);
     const back = await n1.hb("move", GROUP_NAME);
     assertEquals(back.code, 0, back.output);
-    await served(stage, "n1", EVENTUALLY);
+    await served(stage, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(n2.processes("nginx"), []);
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   },
 );
 

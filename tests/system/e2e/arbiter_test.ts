@@ -16,12 +16,12 @@ import {
   labNow,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { Etcd, ETCD_PROGRAMS } from "./etcd.ts";
+import { Etcd, ETCD_REQUIRED_PROGRAMS } from "./etcd.ts";
 import {
   awaitSoleActiveNode,
   DEADTIME,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -45,7 +45,7 @@ const arbiterFile = (lab: Lab, etcd: Etcd): string =>
   `${
     labClusterToml({
       nodes: ["n1", "n2"],
-      room: lab.room,
+      directory: lab.directory,
       groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
       deadtime: `${DEADTIME}ms`,
     })
@@ -89,19 +89,23 @@ class Stage {
  * split brain, unless `twoAtMost` is set.
  */
 function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMost = false): void {
-  scenario(name, { nodes: 3, networks: 2, needs: ETCD_PROGRAMS }, async (lab) => {
+  scenario(name, { nodes: 3, networks: 2, needs: ETCD_REQUIRED_PROGRAMS }, async (lab) => {
     const etcd = new Etcd(lab.node(3));
     await lab.configure(arbiterFile(lab, etcd));
     const stage = new Stage(lab, monitorAddresses(lab), etcd);
     const { n1, n2 } = stage;
     etcd.start();
-    await until("etcd responds", EVENTUALLY, () => stage.voter().then(() => true, () => false));
+    await until(
+      "etcd responds",
+      EVENTUAL_TIMEOUT_MS,
+      () => stage.voter().then(() => true, () => false),
+    );
     [n1, n2].forEach((node) => node.start());
-    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
-    await stage.held("n1", EVENTUALLY);
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
+    await stage.held("n1", EVENTUAL_TIMEOUT_MS);
     // Wait longer than the arbiter's ttl. The vote's key may be missing from etcd because it was
     // deleted, so the nodes treat the vote as free only after ttl.
-    await until("both have looked for ttl", EVENTUALLY, staysFor(1.5 * TTL, () => true));
+    await until("both have looked for ttl", EVENTUAL_TIMEOUT_MS, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
   });
@@ -121,7 +125,7 @@ arbitrated(
   async (stage) => {
     await until(
       "etcd is reported as writable",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await stage.n1.status())?.arbiterWriteCheck?.problem === null,
     );
     assertEquals(await stage.voter(), "");
@@ -130,8 +134,10 @@ arbitrated(
     console.log(`crash: taken over after ${after} ms`);
     assertEquals(await stage.voter(), "n2");
     await stage.n1.powerOn();
-    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
-    await until("it is given back", EVENTUALLY, async () => await stage.voter() === "");
+    await Promise.all(
+      [stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)),
+    );
+    await until("it is given back", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "");
   },
 );
 
@@ -141,16 +147,16 @@ for (const [how, lose] of LOSSES) {
     async (stage) => {
       const { n1, n2 } = stage;
       await lose(n2);
-      await until("n1 has the vote", EVENTUALLY, async () => await stage.voter() === "n1");
+      await until("n1 has the vote", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "n1");
       await until(
         "all goes on",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         staysFor(2 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
       );
       assertEquals((await eventKindsOf(n1)).filter((kind) => kind === "releasing"), []);
       await n2.powerOn();
-      await n2.sees(GROUP_NAME, "n1", EVENTUALLY);
-      await until("it is given back", EVENTUALLY, async () => await stage.voter() === "");
+      await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+      await until("it is given back", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "");
     },
   );
 }
@@ -160,10 +166,10 @@ arbitrated(
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();
-    await until("n1 has the vote", EVENTUALLY, async () => await stage.voter() === "n1");
+    await until("n1 has the vote", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "n1");
     await until(
       "n2 sees that",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await n2.status())?.snapshot.arbiter?.holder === "n1",
     );
     const died = await n1.crash();
@@ -185,11 +191,11 @@ arbitrated(
     await stage.held(kept, FREED + TIMING_SLACK);
     await until(
       "it stays so for deadtime",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       staysFor(3 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
     await n1.cables[0]?.mendSilently();
-    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
   },
 );
 
@@ -200,12 +206,12 @@ arbitrated(
     await stage.etcd.kill();
     await until(
       "n1 says so",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await n1.status())?.snapshot.arbiter?.problem !== null,
     );
     await until(
       "it goes on for thrice ttl",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       staysFor(3 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
     );
     const died = await n2.crash();
@@ -213,7 +219,7 @@ arbitrated(
     console.log(`no etcd, no peer: released all after ${Math.round(labNow() - died)} ms`);
     assertMatch(await n1.diagnostics(), /arbiter/i);
     stage.etcd.start();
-    await stage.held("n1", EVENTUALLY);
+    await stage.held("n1", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -226,7 +232,9 @@ arbitrated(
     await stage.held("n2", FREED + TTL + DEADTIME + TIMING_SLACK);
     console.log(`cut from both: taken over after ${Math.round(labNow() - cut)} ms`);
     await n1.mendSilently();
-    await Promise.all([stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
+    await Promise.all(
+      [stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)),
+    );
   },
 );
 
@@ -240,16 +248,16 @@ arbitrated(
     stage.etcd.signal("SIGCONT");
     const kept = await until(
       "one holds it",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => stage.holding.holders(SERVICE_ADDRESS)[0] ?? null,
     );
     await until(
       "it stays so",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       staysFor(2 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
     await n1.cables[0]?.mendSilently();
-    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
   },
 );
 
@@ -267,7 +275,7 @@ arbitrated(
     n1.signal("SIGCONT");
     await stage.held("n2", TIMING_SLACK);
     assertLess(labNow() - resumed, TIMING_SLACK);
-    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUALLY)));
+    await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)));
   },
   true,
 );

@@ -9,7 +9,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -27,7 +27,7 @@ case $1 in
 esac
 `;
 
-const fileOn = ({ room }: LabNode): string => `${room}/init.d/${SERVICE}`;
+const fileOn = ({ directory }: LabNode): string => `${directory}/init.d/${SERVICE}`;
 
 const runsOn = async (node: LabNode): Promise<boolean> =>
   (await node.shell(`[ ! -e /run/${SERVICE} ] || echo yes`)).trim() === "yes";
@@ -46,7 +46,7 @@ scenario(
     await lab.configure(`${
       labClusterToml({
         nodes: lab.names,
-        room: lab.room,
+        directory: lab.directory,
         groups: [{
           name: GROUP_NAME,
           address: SERVICE_ADDRESS,
@@ -63,7 +63,7 @@ command = ["${power.command}"]
     await Deno.writeTextFile(fileOn(n1), script("/bin/sh\r"), { mode: 0o755 });
     await Deno.writeTextFile(fileOn(n2), script("/bin/sh"), { mode: 0o755 });
     lab.nodes.forEach((node) => node.start());
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
     const moved = await n1.hb("move", GROUP_NAME, "n1");
     assertStringIncludes(moved.output, "has Windows line endings");
@@ -72,15 +72,15 @@ command = ["${power.command}"]
     const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;
     await until(
       "that nobody can look at it is shown",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await warnings(n1)).includes(complaint),
     );
     assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await n2.shell("mount -o remount,bind,exec /etc/init.d");
     await until(
       "somebody can again",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => !(await warnings(n1)).includes(complaint),
     );
 
@@ -136,15 +136,15 @@ esac
 
 scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, async (lab) => {
   for (const node of lab.nodes) {
-    await Deno.writeTextFile(`${node.room}/systemctl`, SYSTEMCTL, { mode: 0o755 });
+    await Deno.writeTextFile(`${node.directory}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     await node.shell(
       `mkdir -p /run/systemd/system && mount -t tmpfs tmpfs /usr/local/sbin &&
-        cp ${node.room}/systemctl /usr/local/sbin/`,
+        cp ${node.directory}/systemctl /usr/local/sbin/`,
     );
   }
   await configure(lab, `systemd:${SERVICE}`);
   lab.nodes.forEach((node) => node.start());
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   const [n1] = lab.nodes;
   const silence = async () => await n1!.shell("touch /run/reexec; (sleep 2; rm /run/reexec) &");
   await silence();
@@ -160,16 +160,16 @@ scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, 
 const configure = async (lab: Lab, agent: string): Promise<void> =>
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, agent, prefer: ["n1"] }],
   }));
 
 async function movesOnce(lab: Lab): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
   const { code, output } = await n2.hb("standby", "n1");
   assertEquals(code, 0, output);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
 }

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import { EVENTUALLY, SERVICE_ADDRESS } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "./scenario.ts";
 import type { AddressMonitor } from "../../support/lab/holding.ts";
 
 /** A fault on one node. `repair` runs later, and must be harmless if the fault is already gone. */
@@ -46,7 +46,7 @@ export type FaultName = keyof typeof FAULTS;
 /**
  * The faults that cannot cause a split brain even without fencing, as long as a majority exists.
  */
-export const SAFE_WITHOUT_FENCING: readonly FaultName[] = [
+export const FAULTS_SAFE_WITHOUT_FENCING: readonly FaultName[] = [
   "crash",
   "cut",
   "unplug",
@@ -89,7 +89,10 @@ const HEALING = 30_000;
  * Injects faults for the given time and then repairs them. Asserts that there was no split brain
  * and that one node has the address.
  */
-export async function playChaos(holding: AddressMonitor, chaos: ChaosOptions): Promise<void> {
+export async function injectRandomFaults(
+  holding: AddressMonitor,
+  chaos: ChaosOptions,
+): Promise<void> {
   const { nodes, seed, seconds, faults } = chaos;
   const random = new Random(seed);
   const history: string[] = [];
@@ -133,7 +136,7 @@ async function repairAll(node: LabNode): Promise<void> {
   await comeBack(node);
   await until(
     `${node.name}'s daemon answers`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => await node.status() !== null,
   );
   await online(node);

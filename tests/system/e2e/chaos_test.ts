@@ -7,11 +7,11 @@
  */
 import { type Lab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";
-import { type FaultName, playChaos, SAFE_WITHOUT_FENCING } from "./chaos.ts";
-import { Etcd, ETCD_PROGRAMS } from "./etcd.ts";
+import { type FaultName, FAULTS_SAFE_WITHOUT_FENCING, injectRandomFaults } from "./chaos.ts";
+import { Etcd, ETCD_REQUIRED_PROGRAMS } from "./etcd.ts";
 import {
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   type ScenarioOptions,
@@ -37,7 +37,7 @@ function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
     const nodes = lab.nodes.slice(0, members);
     const plain = labClusterToml({
       nodes: nodes.map((node) => node.name),
-      room: lab.room,
+      directory: lab.directory,
       groups: [{
         name: GROUP_NAME,
         address: SERVICE_ADDRESS,
@@ -47,20 +47,20 @@ function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
     });
     await lab.configure(await file(plain, lab));
     nodes.forEach((node) => node.start());
-    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
-    await playChaos(holding, { nodes, seconds: SECONDS, seed: SEED, faults });
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await injectRandomFaults(holding, { nodes, seconds: SECONDS, seed: SEED, faults });
   });
 }
 
 chaos("three nodes have no split brain under random faults", {
   nodes: 3,
-  faults: SAFE_WITHOUT_FENCING,
+  faults: FAULTS_SAFE_WITHOUT_FENCING,
   file: (plain) => plain,
 });
 
 chaos("two nodes and a witness have no split brain under random faults", {
   nodes: 3,
-  faults: SAFE_WITHOUT_FENCING,
+  faults: FAULTS_SAFE_WITHOUT_FENCING,
   file: (plain) => plain.replace('name = "n3"', 'name = "n3"\nwitness = true'),
 });
 
@@ -68,8 +68,8 @@ chaos("two nodes and an arbiter have no split brain under random faults", {
   nodes: 3,
   networks: 2,
   members: 2,
-  needs: ETCD_PROGRAMS,
-  faults: SAFE_WITHOUT_FENCING,
+  needs: ETCD_REQUIRED_PROGRAMS,
+  faults: FAULTS_SAFE_WITHOUT_FENCING,
   file: (plain, lab) => {
     const etcd = new Etcd(lab.node(3));
     etcd.start();
@@ -81,7 +81,7 @@ chaos(
   "two nodes with fencing have no split brain under random faults, including killed and frozen daemons",
   {
     nodes: 2,
-    faults: [...SAFE_WITHOUT_FENCING, "kill", "freeze"],
+    faults: [...FAULTS_SAFE_WITHOUT_FENCING, "kill", "freeze"],
     file: async (plain, lab) => {
       const { command } = await installPowerSwitch(lab);
       return `${plain}

@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type LabNode, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ChangeLedger } from "../../support/lab/change_ledger.ts";
-import { awaitAllReportActive, EVENTUALLY, scenario } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
 const PAIRS = Number(Deno.env.get("PAIRS") ?? 12);
 /**
@@ -14,14 +14,15 @@ const PAIRS = Number(Deno.env.get("PAIRS") ?? 12);
  */
 const OFFSETS = [0, 0, 10, 30, 60, 100, 200];
 
-const fileOf = (node: LabNode): Promise<string> => Deno.readTextFile(`${node.room}/cluster.toml`);
+const fileOf = (node: LabNode): Promise<string> =>
+  Deno.readTextFile(`${node.directory}/cluster.toml`);
 
 scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
   nodes: 3,
   cluster: { deadtime: "10s", initdead: "20s" },
 }, async (lab) => {
   lab.nodes.forEach((node) => node.start());
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   const ledger = new ChangeLedger();
 
   for (let pair = 0; pair < PAIRS; pair += 1) {
@@ -46,21 +47,23 @@ scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
   // Make one node's directory read-only to force a refusal. Conflicting changes would not do,
   // because hb retries them.
   const n3 = lab.node(3);
-  await n3.shell(`mount --bind ${n3.room} ${n3.room} && mount -o remount,bind,ro ${n3.room}`);
+  await n3.shell(
+    `mount --bind ${n3.directory} ${n3.directory} && mount -o remount,bind,ro ${n3.directory}`,
+  );
   for (const { code, output } of await Promise.all(lab.nodes.map((node) => ledger.set(node)))) {
     assertNotEquals(code, 0, output);
     assertEquals(ledger.markers("unknown"), [], output);
   }
-  await n3.shell(`umount --lazy ${n3.room}`);
+  await n3.shell(`umount --lazy ${n3.directory}`);
 
   let problem: string | null = null;
   await until(
     "no file has a refused change",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => {
       const stored = await n3.shell(
         `grep -rsao --exclude=hb.log 'change_[0-9]*' ${
-          lab.nodes.map(({ room }) => room).join(" ")
+          lab.nodes.map(({ directory }) => directory).join(" ")
         } || :`,
       );
       problem = stored.split("\n").map((line) => ledger.refusedIn(line, line)).find(Boolean) ??

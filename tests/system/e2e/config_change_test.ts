@@ -17,7 +17,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenario,
@@ -51,15 +51,15 @@ class Service {
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
-    await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
-    await until("the client is served by n1", EVENTUALLY, () => probe.last?.from === "n1");
+    await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
+    await until("the client is served by n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     return new Service(lab, probe, holding);
   }
 
   file(changes: Partial<LabCluster>): string {
     return labClusterToml({
       nodes: TWO,
-      room: this.lab.room,
+      directory: this.lab.directory,
       groups: [{
         name: GROUP_NAME,
         address: SERVICE_ADDRESS,
@@ -81,7 +81,7 @@ class Service {
 }
 
 const write = (node: LabNode, text: string): Promise<void> =>
-  Deno.writeTextFile(`${node.room}/cluster.toml`, text);
+  Deno.writeTextFile(`${node.directory}/cluster.toml`, text);
 
 async function reload(node: LabNode, text: string): Promise<void> {
   await write(node, text);
@@ -94,7 +94,7 @@ async function reload(node: LabNode, text: string): Promise<void> {
 async function awaitPendingChange(node: LabNode, changes: readonly string[]): Promise<string> {
   await until(
     `${node.name} waits with ${changes.join(", ")}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => {
       const next = (await node.status())?.snapshot.config.next;
       return next?.changes.join() === changes.join();
@@ -111,7 +111,7 @@ async function awaitPendingChange(node: LabNode, changes: readonly string[]): Pr
 const awaitDeadtime = (node: LabNode, deadtime: number): Promise<true> =>
   until(
     `${node.name} goes by a deadtime of ${deadtime} ms`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => {
       const document = await node.status();
       return document?.deadtime === deadtime && document.snapshot.config.next === null;
@@ -137,10 +137,10 @@ scenario(
     const service = await Service.up(lab);
     const { n1, n2 } = service;
     const fileOf = (node: LabNode, suffix = "") =>
-      Deno.readTextFile(`${node.room}/cluster.toml${suffix}`);
+      Deno.readTextFile(`${node.directory}/cluster.toml${suffix}`);
     const before = await fileOf(n2);
     const longer = `# Since the new switch.\n${service.file({ deadtime: "3s", initdead: "4s" })}`;
-    const given = `${n1.room}/given.toml`;
+    const given = `${n1.directory}/given.toml`;
     const apply = async (text: string, ...options: readonly string[]) => {
       await Deno.writeTextFile(given, text);
       return await n1.hb("apply", given, ...options);
@@ -212,7 +212,7 @@ scenario(
     await write(n2, longer);
     assertEquals(await n2.stop(), 0);
     n2.start();
-    await n2.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitPendingChange(n2, ["deadtime"]);
     assertEquals(await deadtimes(n1, n2), [1000, 1000]);
     await reload(n1, longer);
@@ -223,7 +223,7 @@ scenario(
     await awaitPendingChange(n1, ["deadtime"]);
     await n1.killDaemon();
     n1.start();
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitPendingChange(n1, ["deadtime"]);
     assertEquals(await deadtimes(n1, n2), [2000, 2000]);
     await reload(n2, shorter);
@@ -235,7 +235,7 @@ scenario(
 
 /** Runs `hb check --against running` with this file on n1. */
 async function check({ n1, lab }: Service, text: string) {
-  const file = `${lab.room}/next.toml`;
+  const file = `${lab.directory}/next.toml`;
   await Deno.writeTextFile(file, text);
   return await n1.hb("check", file, "--against", "running");
 }
@@ -248,7 +248,7 @@ const countsNodes = (nodes: readonly LabNode[], count: number) =>
   Promise.all(nodes.map((node) =>
     until(
       `${node.name} counts ${count} nodes`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => {
         const snapshot = (await node.status())?.snapshot;
         return snapshot?.quorum.of === count && snapshot.quorum.held &&
@@ -273,7 +273,7 @@ scenario("a node is added and removed again without downtime", {
   assertStringIncludes(added.output, "n3 is added: start hb on it at any time");
   await write(n3, three);
   n3.start();
-  await until("n3 answers", EVENTUALLY, async () => (await n3.status()) !== null);
+  await until("n3 answers", EVENTUAL_TIMEOUT_MS, async () => (await n3.status()) !== null);
   await reload(n1, three);
   await awaitPendingChange(n1, ["nodes", "links"]);
   assertEquals((await n2.status())?.snapshot.quorum.of, 2);

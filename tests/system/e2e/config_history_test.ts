@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario } from "./scenario.ts";
 
 async function hb(node: LabNode, ...args: readonly string[]): Promise<string> {
   const { code, output } = await node.hb(...args);
@@ -15,15 +15,15 @@ scenario(
     const nodes = [lab.node(1), lab.node(2)] as const;
     const [n1, n2] = nodes;
     const files = (): Promise<string[]> =>
-      Promise.all(nodes.map(({ room }) => Deno.readTextFile(`${room}/cluster.toml`)));
+      Promise.all(nodes.map(({ directory }) => Deno.readTextFile(`${directory}/cluster.toml`)));
     const recorded = (what: string): Promise<unknown> =>
       until(
         `n2 records "${what}"`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => (await hb(n2, "config", "history")).includes(what),
       );
     for (const node of nodes) node.start();
-    await Promise.all(nodes.map((node) => node.sees(GROUP_NAME, "n1", EVENTUALLY)));
+    await Promise.all(nodes.map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
     const before = await files();
 
     n1.executable = ["env", "VISUAL=sed -i '1i# sesame'", ...n1.executable];
@@ -41,7 +41,7 @@ scenario(
       "report",
       "--here",
       `--state=${n2.state}`,
-      `--config=${n2.room}/cluster.toml`,
+      `--config=${n2.directory}/cluster.toml`,
     );
     assert(report.includes("history.jsonl") && !report.includes("sesame"));
   },

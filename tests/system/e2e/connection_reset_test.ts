@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
-import { awaitAllReportActive, EVENTUALLY, GROUP_NAME, scenario } from "./scenario.ts";
+import { awaitAllReportActive, EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario } from "./scenario.ts";
 
 /**
  * The number of open connections. It is more than hb can reset in one pass, so the test covers
@@ -33,7 +33,7 @@ scenario("a planned move resets the connections to the virtual IPs, and no other
   needs: { python3: "python3" },
 }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  await lab.configure(`${labClusterToml({ nodes: lab.names, room: lab.room, groups: [] })}
+  await lab.configure(`${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] })}
 [[group]]
 name = "${GROUP_NAME}"
 prefer = ["n1"]
@@ -51,8 +51,12 @@ params = { address = "10.77.0.201/24", reset_connections = false }
     `ulimit -n 4096; python3 -c '${script}' ${args} >/dev/null 2>&1 &`;
   await n1.shell(python(SERVER));
   for (const node of [n1, n2]) node.start();
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
-  await until("n1 listens", EVENTUALLY, async () => (await n1.shell("ss -Hlnt")).includes(":7006"));
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await until(
+    "n1 listens",
+    EVENTUAL_TIMEOUT_MS,
+    async () => (await n1.shell("ss -Hlnt")).includes(":7006"),
+  );
   const targets = `10.77.0.200/7004/${COUNT} 10.77.0.200/7006/1 fd00::200/7006/1 ` +
     "10.77.0.201/7004/1 10.77.0.1/7004/1";
   const script = `ip address add fd00::100/64 dev eth0 nodad; ${python(CLIENT, targets)}`;
@@ -60,7 +64,7 @@ params = { address = "10.77.0.201/24", reset_connections = false }
   const describe = async () => JSON.stringify(await connections(lab));
   await until(
     "all are open",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => "10.77.0.1:7004" in await connections(lab),
     describe,
   );

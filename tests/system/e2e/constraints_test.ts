@@ -8,7 +8,7 @@
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { stateChangingActions, StateFileWatcher } from "./state_file_watcher.ts";
-import { eventKindsOf, EVENTUALLY, scenario } from "./scenario.ts";
+import { eventKindsOf, EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Dummy";
 const WANTED = { nodes: 3, needs: { [AGENT]: "pacemaker-resource-agents" } };
@@ -30,7 +30,7 @@ ${more}
 `;
 
 const fileOf = (lab: Lab, tables: string): string =>
-  labClusterToml({ nodes: lab.names, room: lab.room, groups: [] }) + tables;
+  labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] }) + tables;
 
 scenario(
   "groups obey colocation, anti-colocation and order, and hb simulate predicts the failover",
@@ -43,7 +43,7 @@ scenario(
     await runsOnly(lab, marks, "n1", [...BASE, ...APP]);
     await until(
       "the other group runs",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => marks.where(markOf("other1")).length === 1,
     );
     assert(marks.where(markOf("other1"))[0] !== "n1", "it is never with base");
@@ -52,7 +52,7 @@ scenario(
     const foretold = await foretell(n2, "n1");
     await n1.crash();
     for (const [id, node] of Object.entries(foretold)) {
-      await marks.only([node], markOf(id), undefined, EVENTUALLY, () => n2.diagnostics());
+      await marks.only([node], markOf(id), undefined, EVENTUAL_TIMEOUT_MS, () => n2.diagnostics());
     }
     assertEquals(new Set([...BASE, ...APP].map((id) => foretold[id])).size, 1, "not together");
     assert(foretold.base1 !== foretold.other1, "not apart");
@@ -116,19 +116,19 @@ score = "-INFINITY"
     lab.nodes.forEach((node) => node.start());
     await until(
       "it cannot run anywhere, and that is told",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await unit(n1, "job"))?.blocked?.includes("cannot run anywhere") ?? false,
     );
 
     await attribute(n1, "n2", "disk", "fast");
-    await marks.only(["n2"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
+    await marks.only(["n2"], markOf("job"), undefined, EVENTUAL_TIMEOUT_MS, () => n1.diagnostics());
     await attribute(n1, "n3", "disk", "fast");
     await attribute(n1, "n2", "disk", "slow");
-    await marks.only(["n3"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
+    await marks.only(["n3"], markOf("job"), undefined, EVENTUAL_TIMEOUT_MS, () => n1.diagnostics());
     await attribute(n1, "--delete", "n3", "disk");
-    await marks.only([], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
+    await marks.only([], markOf("job"), undefined, EVENTUAL_TIMEOUT_MS, () => n1.diagnostics());
     await attribute(n1, "--transient", "n1", "disk", "fast");
-    await marks.only(["n1"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
+    await marks.only(["n1"], markOf("job"), undefined, EVENTUAL_TIMEOUT_MS, () => n1.diagnostics());
     assertEquals(marks.overlaps(markOf("job")), []);
   },
 );
@@ -142,15 +142,25 @@ scenario(
     const [n1] = [lab.node(1)];
     lab.nodes.forEach((node) => node.start());
     for (const id of LAYERS) {
-      await marks.only(lab.names, markOf(id), undefined, EVENTUALLY, () => n1.diagnostics());
+      await marks.only(
+        lab.names,
+        markOf(id),
+        undefined,
+        EVENTUAL_TIMEOUT_MS,
+        () => n1.diagnostics(),
+      );
     }
     for (const node of lab.names) inOrder(marks, LAYERS, "started", node);
 
     assertEquals((await n1.hb("standby", "n3")).code, 0);
-    for (const id of LAYERS) await marks.only(["n1", "n2"], markOf(id), undefined, EVENTUALLY);
+    for (const id of LAYERS) {
+      await marks.only(["n1", "n2"], markOf(id), undefined, EVENTUAL_TIMEOUT_MS);
+    }
     inOrder(marks, [...LAYERS].reverse(), "stopped", "n3");
     assertEquals((await n1.hb("online", "n3")).code, 0);
-    for (const id of LAYERS) await marks.only(lab.names, markOf(id), undefined, EVENTUALLY);
+    for (const id of LAYERS) {
+      await marks.only(lab.names, markOf(id), undefined, EVENTUAL_TIMEOUT_MS);
+    }
     inOrder(marks, LAYERS, "started", "n3");
     for (const node of lab.nodes.slice(0, 2)) {
       for (const id of LAYERS) {
@@ -217,13 +227,13 @@ scenario(
 
     await reconfigure(lab, fileOf(lab, tables.replace("fake", 'state = "/run/vm.other", fake')));
     await deeds(n1, ["start", "migrate_to", "stop", "migrate_from", "stop", "start"]);
-    await n2.sees("vm", "n1", EVENTUALLY);
+    await n2.sees("vm", "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(marks.overlaps(markOf("vm")), []);
 
     async function deeds(node: LabNode, wanted: readonly string[]): Promise<void> {
       await until(
         `${node.name} has called ${wanted.join(" ")}`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         () => stateChangingActions(node, callsFile("vm")).join() === wanted.join(),
         async () =>
           `${stateChangingActions(node, callsFile("vm")).join(" ")} ${await node.diagnostics()}`,
@@ -248,13 +258,13 @@ scenario(
     await n1.hb("move", "vm", "n2", "--no-wait");
     await until(
       "it has been stopped on n2",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => stateChangingActions(n2, callsFile("vm")).includes("stop"),
       () => n2.diagnostics(),
     );
     assertEquals(stateChangingActions(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
     assertEquals(stateChangingActions(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
-    await until("it runs once, and not on n2", EVENTUALLY, async () => {
+    await until("it runs once, and not on n2", EVENTUAL_TIMEOUT_MS, async () => {
       const view = await unit(n1, "vm");
       const where = marks.where(markOf("vm"));
       return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
@@ -269,9 +279,9 @@ scenario(
  * @returns the predicted node of each resource.
  */
 async function foretell(by: LabNode, lost: string): Promise<Readonly<Record<string, string>>> {
-  const file = `${by.room}/cluster.toml`;
-  const state = `${by.room}/state.json`;
-  await until("nothing is left to be done", EVENTUALLY, async () => {
+  const file = `${by.directory}/cluster.toml`;
+  const state = `${by.directory}/state.json`;
+  await until("nothing is left to be done", EVENTUAL_TIMEOUT_MS, async () => {
     await Deno.writeTextFile(state, (await by.hb("status", "--json")).output);
     return (await simulate([])).actions.length === 0;
   });
@@ -317,7 +327,13 @@ async function runsOnly(
   ids: readonly string[],
 ): Promise<void> {
   for (const id of ids) {
-    await marks.only([node], markOf(id), undefined, EVENTUALLY, () => lab.node(2).diagnostics());
+    await marks.only(
+      [node],
+      markOf(id),
+      undefined,
+      EVENTUAL_TIMEOUT_MS,
+      () => lab.node(2).diagnostics(),
+    );
   }
 }
 

@@ -6,7 +6,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, scenario, TIMING_SLACK } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, scenario, TIMING_SLACK } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const DEADTIME = 30_000;
@@ -40,33 +40,33 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
 }, async (lab) => {
   await makeHosts(lab);
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const old = `${n1.room}/ha.d`;
+  const old = `${n1.directory}/ha.d`;
   await Deno.mkdir(old);
   await Deno.writeTextFile(`${old}/ha.cf`, HA_CF);
   await Deno.writeTextFile(`${old}/haresources`, `redhat6.4_3 ${ADDRESS} nginx\n`);
   await Deno.writeTextFile(`${old}/authkeys`, "auth 1\n1 crc\n", { mode: 0o600 });
 
-  const { code, output } = await n1.hb("convert", old, "-o", `${n1.room}/new`);
+  const { code, output } = await n1.hb("convert", old, "-o", `${n1.directory}/new`);
   assertEquals(code, 78, output);
   assertStringIncludes(output, "haresources:1:1: error: redhat6.4_3");
-  const config = await Deno.readTextFile(`${n1.room}/new/cluster.toml`);
-  await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.room}/new/keys"\n`));
+  const config = await Deno.readTextFile(`${n1.directory}/new/cluster.toml`);
+  await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.directory}/new/keys"\n`));
 
   const probe = lab.probe(ADDRESS);
   const holding = monitorAddresses(lab);
   for (const node of lab.nodes) {
-    const checked = await node.hb("check", `${node.room}/cluster.toml`);
+    const checked = await node.hb("check", `${node.directory}/cluster.toml`);
     assertEquals(checked.code, 0, checked.output);
     node.start();
   }
-  await until("an answer", EVENTUALLY, () => probe.last !== null, () => n1.diagnostics());
+  await until("an answer", EVENTUAL_TIMEOUT_MS, () => probe.last !== null, () => n1.diagnostics());
   const [holder, other] = probe.last?.from === "n1" ? [n1, n2] : [n2, n1];
-  await other.sees(UNIT, holder === n1 ? "node1" : "node2", EVENTUALLY);
+  await other.sees(UNIT, holder === n1 ? "node1" : "node2", EVENTUAL_TIMEOUT_MS);
 
   const crashed = await holder.crash();
   await until(
     `${other.name} answers`,
-    DEADTIME + EVENTUALLY,
+    DEADTIME + EVENTUAL_TIMEOUT_MS,
     () => probe.firstFrom(other.name, crashed) !== null,
     () => other.diagnostics(),
   );

@@ -10,7 +10,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
@@ -34,7 +34,7 @@ scenarioServedByN1(
 
     const returned = performance.timeOrigin + performance.now();
     await n1.powerOn();
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
   },
@@ -63,7 +63,7 @@ scenarioServedByN1(
   async ({ lab, n1, n2, holding }) => {
     await n1.crash();
     const n3 = lab.node(3);
-    const holder = await until("another holder", EVENTUALLY, async () => {
+    const holder = await until("another holder", EVENTUAL_TIMEOUT_MS, async () => {
       const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
       return view2 === "n2" || view2 === "n3" ? view2 : null;
     });
@@ -72,7 +72,7 @@ scenarioServedByN1(
     await gone.crash();
     await until(
       `${left.name} releases all`,
-      DEADTIME + TIMING_SLACK + EVENTUALLY,
+      DEADTIME + TIMING_SLACK + EVENTUAL_TIMEOUT_MS,
       () => !holding.holders(SERVICE_ADDRESS).includes(left.name),
       () => left.diagnostics(),
     );

@@ -16,7 +16,7 @@ import {
   awaitSoleActiveNode,
   DEADTIME,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
@@ -39,7 +39,7 @@ scenarioServedByN1(
     await n1.killDaemon();
     assertEquals(n1.processes("nginx"), service);
     n1.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitEvent(n1, "adopted", TIMING_SLACK);
     assertEquals(n1.processes("nginx"), service, "nginx was restarted");
     assertEquals(probe.firstFrom("n2", killed), null, "it moved");
@@ -60,10 +60,10 @@ scenarioServedByN1(
       DEADTIME + TIMING_SLACK,
       () => holding.holders(SERVICE_ADDRESS).includes("n2"),
     );
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     await until(
       "the client is served by n2",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n2", slept) ?? 0) > 0,
     );
     await pause(DEADTIME);
@@ -72,7 +72,7 @@ scenarioServedByN1(
     const woke = labNow();
     await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
     console.log(`woken: released all within ${Math.round(labNow() - woke)} ms`);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     const eventKinds = await eventKindsOf(n1);
     assert(eventKinds.includes("paused"), `it did not notice its sleep: ${eventKinds.join(" ")}`);
     const peerAliveIndex = eventKinds.lastIndexOf("peerAlive");
@@ -94,7 +94,7 @@ scenarioServedByN1(
     const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
     await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
     await pause(DEADTIME);
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.firstFrom("n2", slept), null);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
@@ -113,7 +113,7 @@ scenarioServedByN1(
       return view?.standing === "offline";
     });
     await cable?.create();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(removed), DEADTIME);
   },
@@ -133,7 +133,7 @@ scenarioServedByN1(
     );
     const laid = labNow();
     await n1.cables[0]?.create();
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertLessOrEqual(probe.longestGap(laid), DEADTIME);
   },
@@ -143,7 +143,7 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
   needs: { [FAKETIME]: "faketime" },
 }, async ({ lab, n1, n2, probe, holding }) => {
   // Restart both daemons with a wall clock that the test can set.
-  const clock = `${lab.room}/clock`;
+  const clock = `${lab.directory}/clock`;
   await Deno.writeTextFile(clock, "+0");
   for (const node of [n2, n1]) await node.stop();
   const stopped = labNow();
@@ -155,14 +155,14 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
     });
   }
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
-  await until("n1 responds", EVENTUALLY, () => probe.firstFrom("n1", stopped) !== null);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await until("n1 responds", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n1", stopped) !== null);
   const before = await n1.status();
   const set = labNow();
   await Deno.writeTextFile(clock, "-3600");
   await until(
     "its own wall clock shows it",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => ((await n1.status())?.madeAt ?? Infinity) < (before?.madeAt ?? 0) - 3_000_000,
   );
   await pause(2 * DEADTIME);
@@ -182,16 +182,16 @@ scenarioServedByN1(
     await n2.stop();
     await ownDisk(n2, 64);
     n2.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await fill(n2);
     const standby = await n1.hb("standby", "n1");
     assertEquals(standby.code, 0, standby.output);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
-    await awaitEvent(n2, "stateNotSaved", EVENTUALLY);
-    await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitEvent(n2, "stateNotSaved", EVENTUAL_TIMEOUT_MS);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
     await until(
       "n1 warns of the full disk",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
     );
     // The move's events may have fitted into the last block of history.jsonl despite the full disk.
@@ -199,8 +199,8 @@ scenarioServedByN1(
     await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
     assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
 
-    await n2.shell(`rm ${n2.room}/state/filler`);
-    await awaitEvent(n2, "stateSaved", EVENTUALLY);
+    await n2.shell(`rm ${n2.directory}/state/filler`);
+    await awaitEvent(n2, "stateSaved", EVENTUAL_TIMEOUT_MS);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -213,9 +213,9 @@ scenarioServedByN1(
     await ownDisk(n2, 32);
     await fill(n2);
     n2.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await n1.stop();
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -224,19 +224,19 @@ scenarioServedByN1(
   {},
   async (stage) => {
     const { lab, n1, probe, holding } = stage;
-    const file = `${n1.room}/cluster.toml`;
+    const file = `${n1.directory}/cluster.toml`;
     const good = await Deno.readTextFile(file);
     const began = labNow();
     await Deno.writeTextFile(file, `${good}\n[nonsense]\n`);
     n1.signal("SIGHUP");
     await until(
       "the log names the line",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => /nonsense/.test(await Deno.readTextFile(n1.logFile)),
     );
     await lab.configure(good.replace('keepalive = "200ms"', 'keepalive = "150ms"'));
     for (const node of lab.nodes) node.signal("SIGHUP");
-    await awaitEvent(n1, "reconfigured", EVENTUALLY);
+    await awaitEvent(n1, "reconfigured", EVENTUAL_TIMEOUT_MS);
     await awaitAllReportActive(lab, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
@@ -256,7 +256,7 @@ async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
  * write frees.
  */
 async function fill(node: LabNode): Promise<void> {
-  const filler = `${node.room}/state/filler`;
+  const filler = `${node.directory}/state/filler`;
   const more = `dd if=/dev/zero bs=1k >>${filler} 2>/dev/null`;
   await node.shell(`${more}
     while sleep 0.1; [ -e ${filler} ]; do ${more}; done >/dev/null 2>&1 </dev/null &`);

@@ -8,7 +8,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   scenarioServedByN1,
   SERVICE_ADDRESS,
   type ServingCluster,
@@ -32,12 +32,12 @@ const dropInput = (node: LabNode, match: string): Promise<string> =>
 async function warns(node: LabNode, text: string): Promise<void> {
   const isShown = async (): Promise<boolean> =>
     (await node.status())?.snapshot.warnings.some((warning) => warning.startsWith(text)) ?? false;
-  await until(`${node.name} warns: ${text}`, EVENTUALLY, isShown);
+  await until(`${node.name} warns: ${text}`, EVENTUAL_TIMEOUT_MS, isShown);
 }
 
 async function n1KeepsServing({ probe, holding }: ServingCluster): Promise<void> {
   const end = labNow() + WATCH;
-  await until("n1 still answers", EVENTUALLY, () => {
+  await until("n1 still answers", EVENTUAL_TIMEOUT_MS, () => {
     assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
     return probe.firstFrom("n1", end) !== null;
   });
@@ -57,12 +57,16 @@ scenarioServedByN1(
     await n1KeepsServing(stage);
     await warns(n2, "Node isolated");
     await n2.shell("nft delete table inet test");
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
 
     const disconnected = labNow();
     await n1.cutSilently();
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", disconnected) !== null);
-    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+    await until(
+      "n2 answers",
+      EVENTUAL_TIMEOUT_MS,
+      () => probe.firstFrom("n2", disconnected) !== null,
+    );
+    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -99,7 +103,7 @@ scenarioServedByN1(
     await n1KeepsServing(stage);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
     await n1.crash();
-    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
 
     // Once n2 has the virtual IP, it answers its own pings. That must not be mistaken for another
     // node using the address.

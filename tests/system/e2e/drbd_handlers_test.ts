@@ -6,7 +6,7 @@
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, HB, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, scenario } from "./scenario.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const HANDLERS = "/usr/lib/drbd";
@@ -32,7 +32,7 @@ node = [{ name = "n1" }, { name = "n2" }, { name = "n3", witness = true }]
 name = "db"
 keepalive = "100ms"
 deadtime = "3s"
-keys = "${lab.room}/keys"
+keys = "${lab.directory}/keys"
 [[link]]
 kind = "ucast"
 interface = "eth0"
@@ -74,7 +74,7 @@ async function runHandler(
   const id = lab.nodes.indexOf(node);
   const inSync = script.includes("unfence");
   const environment = Object.entries({
-    PATH: `${lab.room}/handler-bin:/sbin:/usr/sbin:/bin:/usr/bin`,
+    PATH: `${lab.directory}/handler-bin:/sbin:/usr/sbin:/bin:/usr/bin`,
     PEER_DISK: inSync ? "UpToDate" : "DUnknown",
     DRBD_RESOURCE: "r0",
     DRBD_MINOR: 0,
@@ -101,19 +101,19 @@ scenario(
         await node.shell("cat /run/handler.log || true"),
       );
     const allows = (names: string) =>
-      until(`the bans allow [${names}]`, EVENTUALLY, async () => {
+      until(`the bans allow [${names}]`, EVENTUAL_TIMEOUT_MS, async () => {
         const all = await Promise.all([n1, n2].map((node) => node.status()));
         return all.every((one) =>
           one !== null && (one.snapshot.bans?.[0]?.nodes.join() ?? "") === names
         );
       });
-    await installPrograms(`${lab.room}/handler-bin`);
+    await installPrograms(`${lab.directory}/handler-bin`);
     await lab.configure(clusterFile(lab, (await installPowerSwitch(lab)).command));
     lab.nodes.forEach((node) => node.start());
     for (const node of lab.nodes) {
       await until(
         `${node.name} has all members`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () =>
           (await node.status())?.snapshot.nodes.every(({ standing }) => standing === "online") ===
             true,

@@ -5,7 +5,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { awaitSoleActiveNode, EVENTUALLY, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import { awaitSoleActiveNode, EVENTUAL_TIMEOUT_MS, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
@@ -68,7 +68,7 @@ async function exampleFor(lab: Lab): Promise<string> {
     .replace(
       'name = "db"',
       `name = "db"\nkeepalive = "200ms"\ndeadtime = "2s"
-initdead = "5s"\nkeys = "${lab.room}/keys"`,
+initdead = "5s"\nkeys = "${lab.directory}/keys"`,
     )
     .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
     // Equalize the agent's promotion scores. Otherwise the DRBD instance that starts last, and so
@@ -76,7 +76,7 @@ initdead = "5s"\nkeys = "${lab.room}/keys"`,
     .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
     .replace('"witness"', '"n3"')
     .replaceAll(/"node(\d)"/g, '"n$1"')
-    .replace('"/dev/drbd0"', `"${lab.room}/${STATE}/data"`)
+    .replace('"/dev/drbd0"', `"${lab.directory}/${STATE}/data"`)
     .replace('"/var/lib/mysql", fstype = "xfs"', `"${MOUNTED}", fstype = "none", options = "bind"`)
     .replace('"systemd:mariadb"', `"lsb:${lab.service}"`)
     .replace("192.168.1.100", SERVICE_ADDRESS);
@@ -91,9 +91,9 @@ scenario(
   },
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const state = `${lab.room}/${STATE}`;
+    const state = `${lab.directory}/${STATE}`;
     await Deno.mkdir(`${state}/data`, { recursive: true });
-    await Deno.writeTextFile(`${state}/stand-in`, standIn(lab.room), { mode: 0o755 });
+    await Deno.writeTextFile(`${state}/stand-in`, standIn(lab.directory), { mode: 0o755 });
     // Remove the agent's checks for /proc/drbd and for a block device.
     const agent = (await Deno.readTextFile(AGENT))
       .replace("test -f /proc/drbd", "true").replaceAll("test -b $dev", "true");
@@ -105,8 +105,8 @@ scenario(
     await lab.configure(await exampleFor(lab));
     const holding = monitorAddresses(lab);
     const serves = async (node: LabNode) => {
-      await awaitSoleActiveNode(holding, node.name, EVENTUALLY);
-      await node.sees("mysql", node.name, EVENTUALLY);
+      await awaitSoleActiveNode(holding, node.name, EVENTUAL_TIMEOUT_MS);
+      await node.sees("mysql", node.name, EVENTUAL_TIMEOUT_MS);
       assertEquals(await Deno.readTextFile(`${state}/${node.name}`), "Primary\n");
     };
     lab.nodes.forEach((node) => node.start());
@@ -125,7 +125,7 @@ scenario(
     await n2.powerOn();
     await until(
       "n2 copies again",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await Deno.readTextFile(`${state}/n2`).catch(() => "")) === "Secondary\n",
       () => n1.diagnostics(),
     );

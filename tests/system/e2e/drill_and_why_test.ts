@@ -9,7 +9,7 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -36,12 +36,12 @@ scenarioServedByN1(
     assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
     // The timed standby must expire even if the daemon that accepted the command is dead.
     await n1.killDaemon();
-    await until("n1 is online for n2", EVENTUALLY, async () => {
+    await until("n1 is online for n2", EVENTUAL_TIMEOUT_MS, async () => {
       const status = await n2.status();
       return status?.snapshot.nodes.find(({ name }) => name === "n1")?.standby === false;
     });
     n1.start();
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -53,7 +53,7 @@ scenarioServedByN1(OWN_OPERATIONS_TEST, {}, async ({ n1, n2 }) => {
     const expected = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
     await until(
       `${node.name} tells it`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => expected.test((await node.hb("why", GROUP_NAME, "--state", node.state)).output),
     );
   }
@@ -65,7 +65,7 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, n2 } = stage;
     await n1.shell(`/etc/init.d/${lab.service} stop`);
-    const why = await until("n2 shows the recovery", EVENTUALLY, async () => {
+    const why = await until("n2 shows the recovery", EVENTUAL_TIMEOUT_MS, async () => {
       const { output } = await n2.hb("why");
       return /web runs on n. again/.test(output) ? output : null;
     });
@@ -75,7 +75,7 @@ scenarioServedByN1(
     assertMatch(page, /Cause<.*? failed on n1.*?web was down for at least/);
 
     await n1.crash();
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     assertMatch((await n2.hb("why")).output, /Cannot include the events of n1: it is offline/);
   },
 );
@@ -86,9 +86,9 @@ scenarioServedByN1(
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.crash();
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     const state = ["--state", n2.state];
-    const expected = await until("the story has its end", EVENTUALLY, async () => {
+    const expected = await until("the story has its end", EVENTUAL_TIMEOUT_MS, async () => {
       const why = await n2.hb("why", ...state);
       return /web runs on n2 again/.test(why.output) ? why.output : null;
     });
@@ -96,8 +96,8 @@ scenarioServedByN1(
       expected,
       /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
     );
-    const file = `${n2.room}/report.tar.gz`;
-    const config = ["--config", `${n2.room}/cluster.toml`];
+    const file = `${n2.directory}/report.tar.gz`;
+    const config = ["--config", `${n2.directory}/cluster.toml`];
     const report = await n2.hb("report", "-o", file, ...config, ...state);
     assertEquals(report.code, 0, report.output);
     const listed = await n2.shell(`tar xzOf ${file} --wildcards '*/why.txt' '*/n2/status.txt'`);

@@ -6,10 +6,10 @@
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { firstKey } from "../../../src/model/mod.ts";
+import { firstClusterKey } from "../../../src/model/mod.ts";
 import { decodeMessage, openEnvelope, PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
 import {
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -30,8 +30,8 @@ scenarioServedByN1(
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
-    await until("it is back", EVENTUALLY, () => recorder.said("n1", last + 1).length > 20);
-    await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+    await until("it is back", EVENTUAL_TIMEOUT_MS, () => recorder.said("n1", last + 1).length > 20);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await n2.sees(GROUP_NAME, "n1", TIMING_SLACK);
     assertEquals((await n1.status())?.snapshot.generation, last + 1);
 
@@ -56,7 +56,11 @@ scenarioServedByN1(
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
-    await until("it is back again", EVENTUALLY, () => recorder.said("n1", last + 2).length > 5);
+    await until(
+      "it is back again",
+      EVENTUAL_TIMEOUT_MS,
+      () => recorder.said("n1", last + 2).length > 5,
+    );
     assertEquals(recorder.said("n1", last + 2)[0]?.seq, 1);
     await recorder.end();
   },
@@ -70,9 +74,9 @@ scenarioServedByN1(
     const { generation: last = 0 } = (await n1.status())?.snapshot ?? {};
     await awaitRestartHint(n1);
     await n1.killDaemon();
-    await n1.shell(`echo '# another' >> ${n1.room}/cluster.toml`);
+    await n1.shell(`echo '# another' >> ${n1.directory}/cluster.toml`);
     n1.start();
-    await until("it is back", EVENTUALLY, async () => await n1.status() !== null);
+    await until("it is back", EVENTUAL_TIMEOUT_MS, async () => await n1.status() !== null);
     assertEquals(recorder.said("n1", last + 1), []);
     assertNotEquals((await n1.status())?.snapshot.generation, last + 1);
     await recorder.end();
@@ -85,16 +89,16 @@ scenarioServedByN1(
  */
 async function awaitRestartHint({ root }: LabNode): Promise<void> {
   const isThere = () => Deno.stat(`${root}/run/hb/next-life`).then(() => true, () => false);
-  await until("the next life can speak", EVENTUALLY, isThere);
+  await until("the next life can speak", EVENTUAL_TIMEOUT_MS, isThere);
 }
 
 async function recorderFor(lab: Lab, node: LabNode) {
-  const key = firstKey(await Deno.readTextFile(`${lab.room}/keys`));
+  const key = firstClusterKey(await Deno.readTextFile(`${lab.directory}/keys`));
   assert(key !== null);
   await node.killDaemon();
   const listener = new DatagramRecorder(node.space, PORT);
   node.spared.add(listener.pid);
-  await until("datagrams", EVENTUALLY, () => listener.datagrams.length > 3);
+  await until("datagrams", EVENTUAL_TIMEOUT_MS, () => listener.datagrams.length > 3);
   return {
     end: () => listener.end(),
     /** Returns the messages of one generation of a node, in order of arrival. */

@@ -7,7 +7,7 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -25,7 +25,7 @@ scenario(
     };
     lab.nodes.forEach((node) => node.start());
     for (const node of lab.nodes) {
-      await until(`${node.name} has a DC and an online peer`, EVENTUALLY, async () => {
+      await until(`${node.name} has a DC and an online peer`, EVENTUAL_TIMEOUT_MS, async () => {
         const snapshot = (await node.status())?.snapshot;
         return snapshot !== undefined && snapshot.coordinator !== null &&
           snapshot.nodes.every(({ state }) => state === "online");
@@ -36,8 +36,8 @@ scenario(
     await hb(addVip);
     await hb(`resource add server lsb:${lab.service} --group ${GROUP_NAME}`);
     await hb(`constraint add location ${GROUP_NAME} n1 --score -INFINITY`);
-    await until("n2 serves the client", EVENTUALLY, () => probe.last?.from === "n2");
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await until("n2 serves the client", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
 
     // The command runs on n1, but only n2 runs the server, so n2 must test the new health check
     // before it is accepted.
@@ -52,17 +52,17 @@ scenario(
     await hb(`resource remove ${GROUP_NAME}`);
     await until(
       "no node has the virtual IP",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => holding.holders(SERVICE_ADDRESS).length === 0,
     );
     await until(
       "the server has stopped",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await lab.node(2).shell("ss -Hltn sport = :80")).trim() === "",
     );
 
     await hb("standby n1");
     await hb(addVip);
-    await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );

@@ -3,7 +3,7 @@ import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 
 /** The programs that etcd tests need, with their packages. The tests are skipped without them. */
-export const ETCD_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };
+export const ETCD_REQUIRED_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };
 
 export class Etcd {
   readonly url: string;
@@ -20,7 +20,7 @@ export class Etcd {
     // A busy machine would otherwise delay etcd beyond the arbiter's timeout.
     const [program = "", ...args] = this.#host.space.enter(withInheritedRealTimePriority([
       "etcd",
-      `--data-dir=${this.#host.room}/etcd`,
+      `--data-dir=${this.#host.directory}/etcd`,
       `--listen-client-urls=${this.url}`,
       `--advertise-client-urls=${this.url}`,
       "--unsafe-no-fsync",

@@ -19,7 +19,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   type ScenarioOptions,
@@ -75,7 +75,7 @@ function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promis
     const power = await installPowerSwitch(lab);
     const cluster = labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       ...wanted.noQuorum === undefined ? {} : { noQuorum: wanted.noQuorum },
       groups: [{
         name: GROUP_NAME,
@@ -98,8 +98,8 @@ verify = true
 ${wanted.device ?? ""}
 ${wanted.more ?? ""}
 `);
-    for (const { room } of lab.nodes) {
-      await Deno.writeTextFile(`${room}/init.d/${STUCK}`, STUCK_SCRIPT, { mode: 0o755 });
+    for (const { directory } of lab.nodes) {
+      await Deno.writeTextFile(`${directory}/init.d/${STUCK}`, STUCK_SCRIPT, { mode: 0o755 });
     }
     await play({ lab, n1: lab.node(1), n2: lab.node(2), power, holding });
     assertEquals(holding.overlaps(SERVICE_ADDRESS), [], "two nodes had the address at once");
@@ -110,7 +110,11 @@ ${wanted.more ?? ""}
  * Defines a test on a cluster whose fence device is a simulated power switch. The test begins once
  * n1 has the virtual IP.
  */
-function servedBy1(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
+function fencingScenario(
+  name: string,
+  wanted: Wanted,
+  play: (stage: Stage) => Promise<void>,
+): void {
   withSwitch(name, wanted, async (stage) => {
     await startAll(stage);
     await play(stage);
@@ -119,11 +123,11 @@ function servedBy1(name: string, wanted: Wanted, play: (stage: Stage) => Promise
 
 async function startAll({ lab, holding }: Stage): Promise<void> {
   lab.nodes.forEach((node) => node.start());
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
-  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
 }
 
-servedBy1("a crashed node's virtual IP is taken over only after the node has been fenced", {
+fencingScenario("a crashed node's virtual IP is taken over only after the node has been fenced", {
   // Use "off" because a rebooted node could rejoin before the fence device responds, which would
   // also permit the takeover.
   device: 'action = "off"',
@@ -132,7 +136,11 @@ servedBy1("a crashed node's virtual IP is taken over only after the node has bee
 ) => {
   power.behaviour = "hangs";
   await n1.crash();
-  await until("a first call has failed", EVENTUALLY, async () => (await failedCalls(n2)) > 0);
+  await until(
+    "a first call has failed",
+    EVENTUAL_TIMEOUT_MS,
+    async () => (await failedCalls(n2)) > 0,
+  );
   assertEquals(
     holding.holders(SERVICE_ADDRESS),
     [],
@@ -141,35 +149,39 @@ servedBy1("a crashed node's virtual IP is taken over only after the node has bee
   assertEquals((await nodeView(n2, "n1"))?.standing, "unclean");
 
   power.behaviour = "works";
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const [done] = (await fencing(n2)).history.filter(({ state }) => state === "done");
   assertEquals([done?.target, done?.device, done?.by], ["n1", "power", "n2"]);
 });
 
-servedBy1("with a working fence device, a takeover needs only deadtime and the fencing call", {
-  device: 'action = "off"',
-}, async ({ n1, n2, power, holding }) => {
-  const crashed = await n1.crash();
-  await awaitSoleActiveNode(holding, "n2", DEADTIME + 2 * TIMING_SLACK);
-  const off = power.calls.find(({ action }) => action === "off");
-  assertLessOrEqual(DEADTIME - KEEPALIVE, (off?.at ?? 0) - crashed, "it was not silent yet");
-  console.log(
-    `crash to fencing ${Math.round((off?.at ?? 0) - crashed)} ms, ` +
-      `to the address ${Math.round(labNow() - crashed)} ms`,
-  );
-  assertEquals(power.calls.at(-1)?.action, "status", "that it is off was not asked");
-  assertEquals(n1.processes(), []);
-  assertEquals((await nodeView(n2, "n1"))?.standing, "offline");
-});
+fencingScenario(
+  "with a working fence device, a takeover needs only deadtime and the fencing call",
+  {
+    device: 'action = "off"',
+  },
+  async ({ n1, n2, power, holding }) => {
+    const crashed = await n1.crash();
+    await awaitSoleActiveNode(holding, "n2", DEADTIME + 2 * TIMING_SLACK);
+    const off = power.calls.find(({ action }) => action === "off");
+    assertLessOrEqual(DEADTIME - KEEPALIVE, (off?.at ?? 0) - crashed, "it was not silent yet");
+    console.log(
+      `crash to fencing ${Math.round((off?.at ?? 0) - crashed)} ms, ` +
+        `to the address ${Math.round(labNow() - crashed)} ms`,
+    );
+    assertEquals(power.calls.at(-1)?.action, "status", "that it is off was not asked");
+    assertEquals(n1.processes(), []);
+    assertEquals((await nodeView(n2, "n1"))?.standing, "offline");
+  },
+);
 
-servedBy1("hb fence confirm unblocks the takeover if the fence device fails", {}, async (
+fencingScenario("hb fence confirm unblocks the takeover if the fence device fails", {}, async (
   { n1, n2, power, holding },
 ) => {
   power.behaviour = "fails";
   await n1.crash();
-  await until("fencing has failed", EVENTUALLY, async () => (await failedCalls(n2)) > 0);
+  await until("fencing has failed", EVENTUAL_TIMEOUT_MS, async () => (await failedCalls(n2)) > 0);
   assertEquals(holding.holders(SERVICE_ADDRESS), []);
-  await until("the status says why nothing runs", EVENTUALLY, async () => {
+  await until("the status says why nothing runs", EVENTUAL_TIMEOUT_MS, async () => {
     const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === GROUP_NAME);
     return unit?.blocked?.includes("n1") === true;
   }, () => n2.diagnostics());
@@ -184,7 +196,7 @@ servedBy1("hb fence confirm unblocks the takeover if the fence device fails", {}
   await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
 });
 
-servedBy1(
+fencingScenario(
   "hb fence confirm is refused while the node still sends heartbeats",
   {},
   async ({ n1, n2 }) => {
@@ -195,33 +207,37 @@ servedBy1(
   },
 );
 
-servedBy1("the node that the fencing delay protects survives the fence race after a partition", {
-  device: 'delay = { n1 = "3s" }',
-}, async ({ lab, n1, n2, power, holding }) => {
-  await n2.cutSilently();
-  await until(
-    "n2 has been reset",
-    EVENTUALLY,
-    () => power.calls.some(({ action, node }) => action === "reboot" && node === "n2"),
-    () => n1.diagnostics(),
-  );
-  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
-  // Fencing has rebooted n2, which also restored its network links.
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
-  assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
-  await until(
-    "n2 is a member again",
-    EVENTUALLY,
-    async () => (await nodeView(n1, "n2"))?.standing === "online",
-  );
-});
+fencingScenario(
+  "the node that the fencing delay protects survives the fence race after a partition",
+  {
+    device: 'delay = { n1 = "3s" }',
+  },
+  async ({ lab, n1, n2, power, holding }) => {
+    await n2.cutSilently();
+    await until(
+      "n2 has been reset",
+      EVENTUAL_TIMEOUT_MS,
+      () => power.calls.some(({ action, node }) => action === "reboot" && node === "n2"),
+      () => n1.diagnostics(),
+    );
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    // Fencing has rebooted n2, which also restored its network links.
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
+    await until(
+      "n2 is a member again",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await nodeView(n1, "n2"))?.standing === "online",
+    );
+  },
+);
 
-servedBy1("a node that cannot stop a resource is fenced", {
+fencingScenario("a node that cannot stop a resource is fenced", {
   agent: `lsb:${STUCK}`,
   device: 'action = "off"',
 }, async ({ n1, n2, power, holding }) => {
   const { code } = await n2.hb("standby", "n1", "--timeout=20s");
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   assert(power.calls.some(({ action, node }) => action === "off" && node === "n1"));
   assertEquals(n1.processes(), []);
   assertEquals(code, 0);
@@ -229,7 +245,7 @@ servedBy1("a node that cannot stop a resource is fenced", {
 
 const HAS_DUMMY = { "/usr/sbin/fence_dummy": "fence-agents" };
 
-servedBy1("the second fencing level is tried if the first fails", {
+fencingScenario("the second fencing level is tried if the first fails", {
   needs: HAS_DUMMY,
   device: "level = 2",
   more: `
@@ -242,12 +258,12 @@ timeout = "5s"
 `,
 }, async ({ n1, n2, holding }) => {
   await n1.crash();
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const history = (await fencing(n2)).history.map(({ device, state }) => `${device} ${state}`);
   assertEquals(history.toReversed().slice(0, 2), ["dummy failed", "power done"]);
 });
 
-servedBy1("hb fence powers a healthy node off and on again", {}, async (
+fencingScenario("hb fence powers a healthy node off and on again", {}, async (
   { lab, n2, power, holding },
 ) => {
   const off = await n2.hb("fence", "n1", "--action", "off");
@@ -255,24 +271,24 @@ servedBy1("hb fence powers a healthy node off and on again", {}, async (
     0,
     "n1 is fenced (off) by power on n2",
   ]);
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const on = await n2.hb("fence", "n1", "--action", "on");
   assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is powered on by power on n2"]);
   await until(
     "n1 is back",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await nodeView(n2, "n1"))?.standing === "online",
   );
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   // If n1 was the DC during its own fencing, the next DC fences it again to get a confirmation.
   const acts = power.calls.filter(({ action }) => action !== "status").map(({ action }) => action);
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
 });
 
-servedBy1("hb fence reboots the DC at most twice, and the node rejoins", {}, async (
+fencingScenario("hb fence reboots the DC at most twice, and the node rejoins", {}, async (
   { lab, n1, power },
 ) => {
-  const name = await until("there is a coordinator", EVENTUALLY, () => coordinator(n1));
+  const name = await until("there is a coordinator", EVENTUAL_TIMEOUT_MS, () => coordinator(n1));
   const other = lab.nodes.find((node) => node.name !== name) ?? n1;
   const { code, output } = await other.hb("fence", name);
   assertEquals([code, output.split(" after ")[0]], [
@@ -280,9 +296,9 @@ servedBy1("hb fence reboots the DC at most twice, and the node rejoins", {}, asy
     `${name} is fenced (reboot) by power on ${other.name}`,
   ]);
   const isBack = async () => (await nodeView(other, name))?.standing === "online";
-  await until(`${name} is back`, EVENTUALLY, isBack);
+  await until(`${name} is back`, EVENTUAL_TIMEOUT_MS, isBack);
   const back = labNow();
-  await until("all has come to rest", EVENTUALLY, () => labNow() - back > 5 * DEADTIME);
+  await until("all has come to rest", EVENTUAL_TIMEOUT_MS, () => labNow() - back > 5 * DEADTIME);
   assertEquals(await isBack(), true);
   assertLessOrEqual(power.calls.filter(({ action }) => action === "reboot").length, 2);
 });
@@ -293,10 +309,10 @@ withSwitch(
     device: 'action = "off"',
   },
   async ({ lab, n1, power, holding }) => {
-    const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+    const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
     await lab.configure(file.replace("[cluster]", "[cluster]\nwait_for_all = false"));
     n1.start();
-    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(power.calls[0]?.action, "off");
     assertEquals(power.calls[0]?.node, "n2");
   },
@@ -311,7 +327,7 @@ withSwitch(
     n1.start();
     await until(
       "n1 waits for n2",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () =>
         (await n1.status())?.snapshot.quorum.waitsFor.includes(n2.name as NodeView["name"]) ===
           true,
@@ -319,27 +335,27 @@ withSwitch(
     const waited = await n1.status();
     await until(
       "initdead is over, and deadtime",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => ((await n1.status())?.madeAt ?? 0) - (waited?.madeAt ?? 0) > 3000 + 2 * DEADTIME,
     );
     assertEquals([power.calls, holding.holders(SERVICE_ADDRESS)], [[], []]);
     n2.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   },
 );
 
-servedBy1('with no_quorum = "fence", a node fences itself if it loses quorum', {
+fencingScenario('with no_quorum = "fence", a node fences itself if it loses quorum', {
   nodes: 3,
   noQuorum: "fence",
 }, async ({ n1, power, holding }) => {
   await n1.cutSilently();
-  await until("n1 is off", EVENTUALLY, () => n1.processes().length === 0);
+  await until("n1 is off", EVENTUAL_TIMEOUT_MS, () => n1.processes().length === 0);
   assertStringIncludes(
     await Deno.readTextFile(n1.logFile),
     "Self-fencing this host now: too few nodes",
   );
   assertEquals(power.calls[0]?.node, "n1");
-  await until("another node serves", EVENTUALLY, () => {
+  await until("another node serves", EVENTUAL_TIMEOUT_MS, () => {
     const [holder, ...others] = holding.holders(SERVICE_ADDRESS);
     return holder !== undefined && holder !== "n1" && others.length === 0;
   });

@@ -29,16 +29,16 @@ export async function installHeartbeat(
   node: LabNode,
   { autoFailback, haresources, addresses, deadtime }: HeartbeatSettings,
 ): Promise<void> {
-  const { room } = node;
+  const { directory } = node;
   await node.shell(`
 set -e
-cp -a /etc/ha.d ${room}/ha.d && mount --bind ${room}/ha.d /etc/ha.d
-cp -a /var/lib/heartbeat ${room}/heartbeat && mount --bind ${room}/heartbeat /var/lib/heartbeat
+cp -a /etc/ha.d ${directory}/ha.d && mount --bind ${directory}/ha.d /etc/ha.d
+cp -a /var/lib/heartbeat ${directory}/heartbeat && mount --bind ${directory}/heartbeat /var/lib/heartbeat
 rm -f /var/lib/heartbeat/hb_generation /var/lib/heartbeat/hb_uuid /var/lib/heartbeat/hostcache
 `);
   const files = {
     "ha.cf": [
-      `logfile ${room}/ha-log`,
+      `logfile ${directory}/ha-log`,
       "keepalive 200ms",
       `warntime ${deadtime * 500}ms`,
       `deadtime ${deadtime}`,
@@ -53,7 +53,7 @@ rm -f /var/lib/heartbeat/hb_generation /var/lib/heartbeat/hb_uuid /var/lib/heart
     authkeys: ["auth 1", `1 sha1 ${SECRET}`],
   };
   for (const [name, lines] of Object.entries(files)) {
-    await Deno.writeTextFile(`${room}/ha.d/${name}`, `${lines.join("\n")}\n`, { mode: 0o600 });
+    await Deno.writeTextFile(`${directory}/ha.d/${name}`, `${lines.join("\n")}\n`, { mode: 0o600 });
   }
 }
 
@@ -118,7 +118,7 @@ export class HeartbeatNode {
   }
 
   async log(): Promise<string> {
-    const text = await Deno.readTextFile(`${this.node.room}/ha-log`).catch(() => "(no log)");
+    const text = await Deno.readTextFile(`${this.node.directory}/ha-log`).catch(() => "(no log)");
     return text.split("\n").slice(-60).map((line) => `  ${this.node.name}| ${line}`).join("\n");
   }
 }

@@ -22,7 +22,7 @@ import {
 } from "./heartbeat_node.ts";
 import {
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -68,7 +68,7 @@ function besideHeartbeat(
       }
       const plain = labClusterToml({
         nodes: lab.names,
-        room: lab.room,
+        directory: lab.directory,
         deadtime: `${DEADTIME}s`,
         initdead: `${DEADTIME * 2}s`,
         autoFailback: autoFailback === "on",
@@ -102,15 +102,19 @@ async function servedBy(
   what: string,
   since: number,
 ): Promise<void> {
-  await until(`${node} answers after ${what}`, EVENTUALLY, () => probe.last?.from === node);
-  await awaitSoleActiveNode(holding, node, EVENTUALLY);
+  await until(
+    `${node} answers after ${what}`,
+    EVENTUAL_TIMEOUT_MS,
+    () => probe.last?.from === node,
+  );
+  await awaitSoleActiveNode(holding, node, EVENTUAL_TIMEOUT_MS);
   console.log(`${what}: the client missed ${Math.round(probe.longestGap(since))} ms`);
 }
 
 const sees = (heartbeat: HeartbeatNode, node: string, status: string) =>
   until(
     `Heartbeat sees ${node} ${status}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => await heartbeat.statusOf(node) === status,
     () => heartbeat.log(),
   );
@@ -119,7 +123,7 @@ const sees = (heartbeat: HeartbeatNode, node: string, status: string) =>
 const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
   until(
     `Heartbeat has agreed with ${hb.name}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => {
       if ((await hb.status())?.snapshot.phase !== "joined") return false;
       const log = await heartbeat.log();
@@ -138,7 +142,7 @@ const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
 const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
   until(
     `Heartbeat holds ${held.join(" or ")}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => held.includes(await heartbeat.resourceStatus()),
     async () => `${await heartbeat.resourceStatus()}\n${await heartbeat.log()}`,
   );
@@ -168,7 +172,7 @@ besideHeartbeat(
     const replaced = labNow();
     await one.stop();
     n1.start();
-    await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     await servedBy(beside, "n2", "n1 replaced by hb", replaced);
 
     const left = labNow();
@@ -178,7 +182,7 @@ besideHeartbeat(
     for (const node of lab.nodes) {
       await until(
         `${node.name} is a member of hb's own cluster`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => {
           const snapshot = (await node.status())?.snapshot;
           return snapshot?.epoch !== null && snapshot?.phase === "joined" &&

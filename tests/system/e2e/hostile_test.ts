@@ -8,7 +8,7 @@ import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -34,18 +34,18 @@ scenarioServedByN1(
     await n2.killDaemon();
     const listener = new DatagramRecorder(n2.space, PORT);
     n2.spared.add(listener.pid);
-    await until("real datagrams", EVENTUALLY, () => listener.datagrams.length >= 3);
+    await until("real datagrams", EVENTUAL_TIMEOUT_MS, () => listener.datagrams.length >= 3);
     const real = listener.datagrams.slice();
     await listener.end();
     n2.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
 
     const before = await n2.status();
     const began = labNow();
     await sendDatagrams(lab.client, "10.77.0.2", PORT, garbage());
     await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
     await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
-    await until("the counters rise", EVENTUALLY, async () => {
+    await until("the counters rise", EVENTUAL_TIMEOUT_MS, async () => {
       const counted = await rejectionCounters(n2);
       const sum = [...counted.values()].reduce((total, count) => total + count, 0);
       return (counted.get("junk.replayed") ?? 0) > 0 &&
@@ -90,7 +90,7 @@ scenarioServedByN1("a packet flood does not cause a live peer to be declared dea
   );
   await until(
     "every host is heard again",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => /Packet flood ended/.test(await log()),
   );
   assertEquals(await deaths(), deathsBefore);

@@ -16,7 +16,7 @@ import {
   TRACKED_FILE,
   TRACKED_SCRIPTS,
 } from "./keepalived_cases.ts";
-import { EVENTUALLY, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 /**
  * The default seeds, each with the host that keepalived makes active after each fault. The test
@@ -48,31 +48,35 @@ async function keepalivedCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   return {
     lab,
     start: (node) =>
-      node.shell(`keepalived -nlP -f ${node.room}/keepalived.conf >>${node.logFile} 2>&1 &`),
+      node.shell(`keepalived -nlP -f ${node.directory}/keepalived.conf >>${node.logFile} 2>&1 &`),
     stop: async (node) => {
       await node.shell("kill $(cat /run/keepalived.pid)");
-      await until("keepalived exits", EVENTUALLY, () => node.processes("keepalived").length === 0);
+      await until(
+        "keepalived exits",
+        EVENTUAL_TIMEOUT_MS,
+        () => node.processes("keepalived").length === 0,
+      );
     },
   };
 }
 
 async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
-  const paths = lab.nodes.map(({ room }) => `${room}/keepalived.conf`);
-  const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.room}/new`);
+  const paths = lab.nodes.map(({ directory }) => `${directory}/keepalived.conf`);
+  const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.directory}/new`);
   // Continue even if `hb convert` warns, for example about a weight without effect. hb must still
   // behave like keepalived.
   if (code !== 0) console.log(output);
-  const text = await Deno.readTextFile(`${lab.room}/new/cluster.toml`);
-  await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.room}/keys"\n`));
+  const text = await Deno.readTextFile(`${lab.directory}/new/cluster.toml`);
+  await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.directory}/keys"\n`));
   return { lab, start: (node) => node.start(), stop: (node) => node.stop() };
 }
 
 async function writeFiles({ nodes }: Lab, files: readonly string[]): Promise<void> {
-  for (const [index, { room }] of nodes.entries()) {
-    await Deno.writeTextFile(`${room}/keepalived.conf`, files[index] ?? "");
+  for (const [index, { directory }] of nodes.entries()) {
+    await Deno.writeTextFile(`${directory}/keepalived.conf`, files[index] ?? "");
     for (const name of [...TRACKED_SCRIPTS, TRACKED_FILE]) {
-      await Deno.writeTextFile(`${room}/${name}`, "0\n");
+      await Deno.writeTextFile(`${directory}/${name}`, "0\n");
     }
   }
 }
@@ -81,10 +85,10 @@ async function inject({ lab, start, stop }: Cluster, fault: KeepalivedFault): Pr
   const node = lab.node(fault.host);
   switch (fault.kind) {
     case "write":
-      await Deno.writeTextFile(`${node.room}/next`, `${fault.value}\n`);
-      return Deno.rename(`${node.room}/next`, `${node.room}/${fault.file}`);
+      await Deno.writeTextFile(`${node.directory}/next`, `${fault.value}\n`);
+      return Deno.rename(`${node.directory}/next`, `${node.directory}/${fault.file}`);
     case "start":
-      await node.shell(`ln -sfn ${node.room} ${TRACKED_DIRECTORY}`);
+      await node.shell(`ln -sfn ${node.directory} ${TRACKED_DIRECTORY}`);
       await node.mendSilently();
       return start(node);
     case "stop":
@@ -121,7 +125,11 @@ async function compare(
   const wait = (what: string, bound: number, condition: () => boolean) =>
     until(what, bound, condition, describe, 50);
   const reach = (host: string) =>
-    wait(`both select ${host}`, EVENTUALLY, () => current().every((found) => found === host));
+    wait(
+      `both select ${host}`,
+      EVENTUAL_TIMEOUT_MS,
+      () => current().every((found) => found === host),
+    );
   const agree = async () => {
     const histories = current().map((found) => [found]);
     let changed = labNow();
@@ -219,7 +227,7 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   const reach = (host: string) =>
     until(
       `${host} is active`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => placement(cluster, [SERVICE_ADDRESS]) === host,
       log,
     );

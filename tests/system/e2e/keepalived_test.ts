@@ -8,7 +8,7 @@ import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   MAX_UNDISTURBED_GAP,
   scenario,
   SERVICE_ADDRESS,
@@ -67,15 +67,15 @@ async function convertPair(lab: Lab, more = ""): Promise<void> {
     n2: keepalived("BACKUP", 100, "10.77.0.2", "10.77.0.1"),
   };
   for (const [name, text] of Object.entries(files)) {
-    await Deno.writeTextFile(`${lab.room}/${name}/keepalived.conf`, text);
+    await Deno.writeTextFile(`${lab.directory}/${name}/keepalived.conf`, text);
   }
-  const paths = Object.keys(files).map((name) => `${lab.room}/${name}/keepalived.conf`);
+  const paths = Object.keys(files).map((name) => `${lab.directory}/${name}/keepalived.conf`);
   const converted = await n1.hb("convert", ...paths);
   assertEquals(converted.code, 0, converted.output);
   await lab.configure(
-    converted.output.replace("[cluster]\n", `[cluster]\nkeys = "${lab.room}/keys"\n${more}`),
+    converted.output.replace("[cluster]\n", `[cluster]\nkeys = "${lab.directory}/keys"\n${more}`),
   );
-  const checked = await n1.hb("check", `${n1.room}/cluster.toml`);
+  const checked = await n1.hb("check", `${n1.directory}/cluster.toml`);
   assertEquals(checked.code, 0, checked.output);
 }
 
@@ -93,27 +93,27 @@ scenario(
     }
     await until(
       "an answer from n1",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.last?.from === "n1",
       () => n1.diagnostics(),
     );
 
     await n1.shell("touch /run/broken");
     const broken = labNow();
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", broken) !== null);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", broken) !== null);
     assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + TIMING_SLACK);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
 
     await n1.shell("rm /run/broken");
-    await until("n1 answers again", EVENTUALLY, () => probe.last?.from === "n1");
+    await until("n1 answers again", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
     const crashed = await n1.crash();
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", crashed) !== null);
     assertLess(probe.longestGap(crashed), DEADTIME + TIMING_SLACK);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-    await n2.sees("VI_1", "n2", EVENTUALLY);
+    await n2.sees("VI_1", "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -125,14 +125,14 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   const probe = lab.probe(SERVICE_ADDRESS);
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
-    await node.shell(`keepalived --use-file=${node.room}/keepalived.conf`);
+    await node.shell(`keepalived --use-file=${node.directory}/keepalived.conf`);
     // If both start together, n2 can briefly become master and leave its MAC in the client's cache.
-    await until("keepalived serves on n1", EVENTUALLY, () => probe.last?.from === "n1");
+    await until("keepalived serves on n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
   }
 
   const began = labNow();
   for (const node of lab.nodes) node.start();
-  for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUALLY);
+  for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUAL_TIMEOUT_MS);
   // Allow extra downtime here, because two daemons that start at real-time priority delay
   // everything else on the machine.
   assertLess(probe.longestGap(began), TIMING_SLACK);

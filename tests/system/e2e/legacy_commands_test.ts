@@ -6,7 +6,7 @@ import type { Lab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   HB,
   scenarioServedByN1,
@@ -15,7 +15,7 @@ import {
 } from "./scenario.ts";
 
 /** Creates the symlinks as `hb help tool` describes, and returns their directory. */
-async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
+async function makeSymlinks({ directory: room, nodes: [node] }: Lab): Promise<string> {
   const directory = `${room}/sbin`;
   const [hb] = HB;
   await node?.shell(
@@ -60,7 +60,7 @@ scenarioServedByN1(
     assertEquals(holding.holders(SERVICE_ADDRESS), []);
     assertMatch(await types(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
     assertMatch(await types(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(await types(n1, "crm_standby -G -q"), "on\n[0]\n");
     assertMatch(await types(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
 

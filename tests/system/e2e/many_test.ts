@@ -6,7 +6,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
 const NODES = 5;
@@ -31,13 +31,13 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
 }, async (lab) => {
   const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
-  const places = await until("twenty groups run as they prefer", EVENTUALLY, async () => {
+  const places = await until("twenty groups run as they prefer", EVENTUAL_TIMEOUT_MS, async () => {
     const now = await placed(lab.node(5));
     return now?.every((place, group) => place === `n${1 + (group % NODES)}`) ? now : null;
   }, () => lab.node(5).diagnostics());
 
   await lab.node(1).crash();
-  const after = await until("all run without n1", EVENTUALLY, async () => {
+  const after = await until("all run without n1", EVENTUAL_TIMEOUT_MS, async () => {
     const now = await placed(lab.node(5));
     return now !== null && !now.includes("n1") ? now : null;
   }, () => lab.node(5).diagnostics());

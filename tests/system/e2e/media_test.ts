@@ -8,7 +8,7 @@ import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenario,
@@ -46,7 +46,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
   );
   await lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     groups: [{
       name: GROUP_NAME,
       address: SERVICE_ADDRESS,
@@ -61,7 +61,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
   }));
   await Promise.all(lab.nodes.map((_, host) => giveIpv6(lab, host)));
   lab.nodes.forEach((node) => node.start());
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
 }
 
 /** Adds the node's IPv6 addresses. A power loss removes them, so call this again afterwards. */
@@ -83,14 +83,18 @@ for (const medium of [...NETWORKS, LINE]) {
       try {
         await start(lab, [medium], modem);
         const [n1, probe] = [lab.node(1), lab.probe(SERVICE_ADDRESS)];
-        await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
+        await until("the client is served", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
         const crashed = labNow();
         await n1.crash();
-        await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
+        await until(
+          "n2 answers",
+          EVENTUAL_TIMEOUT_MS,
+          () => probe.firstFrom("n2", crashed) !== null,
+        );
         await n1.powerOn();
         await giveIpv6(lab, 0);
         n1.start();
-        await awaitAllReportActive(lab, "n2", EVENTUALLY);
+        await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
       } finally {
         await modem.close();
       }
@@ -108,14 +112,14 @@ scenario("any single remaining link keeps both nodes online and can carry a move
     await start(lab, media, modem);
     const [n1, n2] = [lab.node(1), lab.node(2)];
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
-    await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
+    await until("the client is served", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     const linksUp = async () =>
       (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2")?.links
         .flatMap(({ up }, at) => up ? [media[at]] : []).join();
     const areUp = (those: readonly string[]) =>
       until(
         `heard by ${those.join()} alone`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => await linksUp() === those.join(),
         () => n1.diagnostics(),
       );
@@ -137,7 +141,7 @@ scenario("any single remaining link keeps both nodes online and can carry a move
         assertEquals(moved.code, 0, `${left}: ${moved.output}`);
         await until(
           `${left}: only ${node} has the address`,
-          EVENTUALLY,
+          EVENTUAL_TIMEOUT_MS,
           () => holding.holders(SERVICE_ADDRESS).join() === node,
         );
       }

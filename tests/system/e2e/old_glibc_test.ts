@@ -6,7 +6,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   COMPILED_HB,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   HB,
   scenario,
@@ -54,15 +54,15 @@ scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
   const [files, command] = HB === COMPILED_HB
     ? [HB[0], HB]
     : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
-  const args = [CACHE, files, lab.room, n1.room, n1.logFile, ...command];
+  const args = [CACHE, files, lab.directory, n1.directory, n1.logFile, ...command];
   const daemon = runLabCommand(
     n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]),
   );
   lab.node(2).start();
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
-  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
   assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
   await n1.shell("kill $(cat /run/daemon.pid)");
   assertEquals(await daemon, { code: 0, output: "" });
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
 });

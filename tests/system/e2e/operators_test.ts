@@ -10,7 +10,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
@@ -45,7 +45,7 @@ scenarioServedByN1(
     assertEquals(start.code, 0, start.output);
     assertMatch(start.output, /^web runs on n1 \(web-vip, web-service\) after/);
     const began = labNow();
-    await until("n1 answers", EVENTUALLY, () => (probe.firstFrom("n1", began) ?? 0) > 0);
+    await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => (probe.firstFrom("n1", began) ?? 0) > 0);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -72,7 +72,7 @@ scenarioServedByN1(
     const { n1, n2, probe } = stage;
     assertEquals((await n2.hb("unmanage", GROUP_NAME)).code, 0);
     for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
-    await until("it is told", EVENTUALLY, async () => {
+    await until("it is told", EVENTUAL_TIMEOUT_MS, async () => {
       const { code, output } = await n1.hb("status", "--nagios");
       return code === 2 && /web is not fully running on any node/.test(output);
     });
@@ -85,7 +85,7 @@ scenarioServedByN1(
     assertEquals((await n2.hb("manage", GROUP_NAME)).code, 0);
     await until(
       "it is served again",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n1", began) ?? 0) > began,
     );
   },
@@ -99,13 +99,17 @@ scenarioServedByN1(
     cluster: { defaults: BLOCK },
   },
   async ({ n1, n2, probe }) => {
-    const state = `${n2.room}/state.json`;
+    const state = `${n2.directory}/state.json`;
     await Deno.writeTextFile(state, (await n2.hb("status", "--json")).output);
     const supposed = ["--state", state, "--fail", "web-service@n1"];
-    const { output: prediction } = await n2.hb("simulate", `${n2.room}/cluster.toml`, ...supposed);
+    const { output: prediction } = await n2.hb(
+      "simulate",
+      `${n2.directory}/cluster.toml`,
+      ...supposed,
+    );
     assertMatch(prediction, /Revised[^]*web-service.*FAILED n1 \(blocked\)/);
     for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
-    await until("it is told", EVENTUALLY, async () => {
+    await until("it is told", EVENTUAL_TIMEOUT_MS, async () => {
       const { output } = await n2.hb("status", "-1r");
       return /web-service .*FAILED n1 \(blocked\)/.test(output) &&
         /BLOCKED from further action/.test(output) && /hb cleanup web-service/.test(output);
@@ -115,7 +119,7 @@ scenarioServedByN1(
     assertEquals((await n2.hb("cleanup", "web-service")).code, 0);
     await until(
       "it is served again",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n1", began) ?? 0) > began,
     );
   },
@@ -137,7 +141,7 @@ scenarioServedByN1(
     assertMatch((await n2.hb("status", "-1r")).output, /web-service .*Started n1/, "it runs there");
     assertEquals(await n2.stop(), 0);
     lab.nodes.forEach((node) => node.start());
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     const end = await n1.hb("maintenance", "off");
     assertEquals(end.code, 0, end.output);
     await pause(DEADTIME);

@@ -5,13 +5,13 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withCertificate } from "../../unit/daemon/certificate.ts";
-import { EVENTUALLY, HB, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, scenario } from "./scenario.ts";
 
 /** Configures a cluster without resources, with `more` as additional lines. */
 const configure = (lab: Lab, more: string): Promise<void> =>
   lab.configure(labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     groups: [],
     defaults: `monitor = "1s"\n${more}`,
   }));
@@ -21,10 +21,10 @@ scenario(
   { nodes: 1 },
   async (lab) => {
     const n1 = lab.node(1);
-    const program = `${lab.room}/hb`;
+    const program = `${lab.directory}/hb`;
     await Deno.copyFile(HB[0], program);
     n1.executable = [program];
-    const file = `${lab.room}/begun`;
+    const file = `${lab.directory}/begun`;
     const script = `echo $$ >>${file}; exec sleep 100000`;
     const begun = () => {
       try {
@@ -41,7 +41,7 @@ scenario(
     const runs = (times: number) =>
       until(
         `start ${times}`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         () => begun() === times && alive() === 1,
         () => n1.diagnostics(),
       );
@@ -59,11 +59,15 @@ scenario(
     n1.signal("SIGHUP");
     await runs(3);
     const states = () => n1.shell(`ps --ppid ${n1.processes("hb").join()} -o stat= || true`);
-    await until("none is left as a zombie", EVENTUALLY, async () => !/Z/.test(await states()));
+    await until(
+      "none is left as a zombie",
+      EVENTUAL_TIMEOUT_MS,
+      async () => !/Z/.test(await states()),
+    );
 
     await configure(lab, "");
     n1.signal("SIGHUP");
-    await until("it is ended", EVENTUALLY, () => alive() === 0, () => n1.diagnostics());
+    await until("it is ended", EVENTUAL_TIMEOUT_MS, () => alive() === 0, () => n1.diagnostics());
     assertEquals(await n1.stop(), 0);
   },
 );
@@ -79,7 +83,7 @@ scenario(
   (lab) =>
     withCertificate(async ({ certificate, keyFile, renew }) => {
       const n1 = lab.node(1);
-      const tokenFile = `${lab.room}/token`;
+      const tokenFile = `${lab.directory}/token`;
       await Deno.writeTextFile(tokenFile, TOKEN, { mode: 0o600 });
       await configure(
         lab,
@@ -87,7 +91,8 @@ scenario(
           `tls = { certificate = "${certificate}", key = "${keyFile}" }`,
       );
       n1.start();
-      const answers = () => until("an answer", EVENTUALLY, async () => (await ask(n1)) === "200");
+      const answers = () =>
+        until("an answer", EVENTUAL_TIMEOUT_MS, async () => (await ask(n1)) === "200");
       const ask = (node: LabNode, path = "/metrics", token = TOKEN) =>
         node.shell(
           `curl -s -o /dev/null -w '%{http_code}' --cacert ${certificate} ` +

@@ -9,7 +9,7 @@ import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
@@ -21,7 +21,7 @@ const START_SECONDS = 3;
 
 /** Inserts a line at the beginning of the init script. */
 function begin(node: LabNode, service: string, line: string): void {
-  const path = `${node.room}/init.d/${service}`;
+  const path = `${node.directory}/init.d/${service}`;
   const [interpreter, ...rest] = Deno.readTextFileSync(path).split("\n");
   Deno.writeTextFileSync(path, [interpreter, line, ...rest].join("\n"));
 }
@@ -41,7 +41,7 @@ scenarioServedByN1(
     },
     prepare: ({ nodes, service }) => {
       for (const node of nodes) {
-        Deno.renameSync(`${node.room}/init.d/${service}`, `${node.room}/init.d/web`);
+        Deno.renameSync(`${node.directory}/init.d/${service}`, `${node.directory}/init.d/web`);
         begin(node, "web", `[ "$1" != start ] || sleep ${START_SECONDS}`);
       }
     },
@@ -50,9 +50,13 @@ scenarioServedByN1(
     const began = labNow();
     const moved = await n1.hb("move", GROUP_NAME, "n2");
     assertEquals(moved.code, 0, moved.output);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
-    await until("n1 runs it no more", EVENTUALLY, () => n1.processes("nginx").length === 0);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
+    await until(
+      "n1 runs it no more",
+      EVENTUAL_TIMEOUT_MS,
+      () => n1.processes("nginx").length === 0,
+    );
     console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
     assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
@@ -63,7 +67,7 @@ scenarioServedByN1(
     const refused = await n2.hb("move", GROUP_NAME, "n1");
     assertNotEquals(refused.code, 0);
     assertStringIncludes(refused.output, "no licence");
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
     assertLess(probe.longestGap(tried), MAX_UNDISTURBED_GAP);
   },

@@ -12,7 +12,7 @@ import {
   awaitSoleActiveNode,
   DEADTIME,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -42,7 +42,7 @@ scenarioServedByN1(
     );
     await until(
       "n2 finds by itself that no failover is possible",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await n2.status())?.failover?.units[0]?.state === "impossible",
     );
 
@@ -53,7 +53,7 @@ scenarioServedByN1(
       return one !== undefined && others.length === 0 ? one : null;
     });
     console.log(`heal: one holder (${kept}) after ${Math.round(labNow() - healed)} ms`);
-    await awaitAllReportActive(lab, kept, EVENTUALLY);
+    await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
     await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
     assertLessOrEqual(probe.longestGap(healed), HEAL);
     const eventKinds = [...await eventKindsOf(n1), ...await eventKindsOf(n2)];
@@ -91,7 +91,7 @@ scenarioServedByN1(
       const [one, ...others] = holding.holders(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
     });
-    await awaitAllReportActive(lab, kept, EVENTUALLY);
+    await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
     assertLessOrEqual(probe.longestGap(healed), HEAL);
   },
 );
@@ -107,7 +107,7 @@ scenarioServedByN1("a second link prevents a partition if the first link fails",
       peer.links.some(({ up }) => up);
   }, () => n1.diagnostics());
   await n2.cables[0]?.mendSilently();
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
@@ -121,7 +121,7 @@ scenarioServedByN1(
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
     await n1.cables[0]?.unmute();
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     await n2.sees("web", "n2", TIMING_SLACK);
   },
@@ -134,17 +134,17 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
 }, async ({ lab, n1, n2, probe, holding }) => {
   // n2 no longer receives heartbeats, and its own heartbeats show that to n1.
   await n2.cables[0]?.deafen();
-  await until("n2 is shown as deaf", EVENTUALLY, async () => {
+  await until("n2 is shown as deaf", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
   // n2 is about to declare n1 dead, so n1 stops its resources first. n2 cannot receive its clients'
   // packets either, but it cannot know that, and preventing a split brain has priority.
-  await awaitSoleActiveNode(holding, "n2", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();
   await n2.cables[0]?.undeafen();
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
-  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", healed) !== null);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+  await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", healed) !== null);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 
@@ -166,7 +166,7 @@ scenarioServedByN1("an isolated node stops its resources, and the other two node
   const [holder = ""] = holding.holders(SERVICE_ADDRESS);
   const healed = labNow();
   await n1.mendSilently();
-  await awaitAllReportActive(lab, holder, EVENTUALLY);
+  await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
   await n2.sees("web", holder, TIMING_SLACK);
   assertLess(probe.longestGap(healed), MAX_UNDISTURBED_GAP);
 });

@@ -13,7 +13,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   scenarioServedByN1,
@@ -62,10 +62,14 @@ async function awaitStaleNodeStop(
   holding: AddressMonitor,
   stale: string,
 ): Promise<number> {
-  await until("one holder", EVENTUALLY, () => holding.holders(SERVICE_ADDRESS).length === 1);
+  await until(
+    "one holder",
+    EVENTUAL_TIMEOUT_MS,
+    () => holding.holders(SERVICE_ADDRESS).length === 1,
+  );
   const [holder = ""] = holding.holders(SERVICE_ADDRESS);
   assert(holder !== stale, `the stale holder ${stale} kept it`);
-  await awaitAllReportActive(lab, holder, EVENTUALLY);
+  await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
   return holding.overlaps(SERVICE_ADDRESS).at(-1)?.to ?? 0;
 }
 
@@ -93,8 +97,8 @@ for (const nodes of [2, 3]) {
       const [n1, n2] = [lab.node(1), lab.node(2)];
       const holding = monitorAddresses(lab);
       lab.nodes.forEach((node) => node.start());
-      await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
-      await awaitAllReportActive(lab, "n1", EVENTUALLY);
+      await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+      await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
       const standstill = await pauseDaemon(n1, holding, 2 * DEADTIME);
       const ended = await awaitStaleNodeStop(lab, holding, "n1");
       const after = Math.round(ended - standstill.resumed);
@@ -128,8 +132,8 @@ scenario("repeated pauses of the active daemon never leave a split brain after i
 }, async (lab) => {
   const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
-  await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   const standstills: Standstill[] = [];
   const random = seededRandom();
   let longest = 0;

@@ -9,31 +9,31 @@ import { SERVICE_ADDRESS } from "./scenario.ts";
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
 const VERSIONS = "/usr/lib/postgresql";
 /** The program directory of the newest installed PostgreSQL version. */
-export const POSTGRES_BIN = `${VERSIONS}/${newestVersion()}/bin`;
+export const POSTGRES_BIN_DIRECTORY = `${VERSIONS}/${newestVersion()}/bin`;
 
 /** The programs that the PostgreSQL tests need, with their packages. */
-export const POSTGRES_PROGRAMS = {
+export const POSTGRES_REQUIRED_PROGRAMS = {
   [AGENT]: "resource-agents",
-  [`${POSTGRES_BIN}/pg_ctl`]: "postgresql",
+  [`${POSTGRES_BIN_DIRECTORY}/pg_ctl`]: "postgresql",
   runuser: "util-linux",
 };
 
 /** The home directory of the postgres user. Each node mounts its own tmpfs there. */
 export const POSTGRES_HOME = "/var/lib/postgresql";
-export const POSTGRES_DATA = `${POSTGRES_HOME}/data`;
-export const POSTGRES_CLONE = "db-clone";
+export const POSTGRES_DATA_DIRECTORY = `${POSTGRES_HOME}/data`;
+export const POSTGRES_CLONE_NAME = "db-clone";
 
 /**
  * Returns the cluster.toml. The agent checks the standbys' replication state during the monitor of
  * the promoted role.
  */
-export const postgresFile = (lab: Lab): string => `
+export const postgresClusterToml = (lab: Lab): string => `
 [cluster]
 name = "lab"
 keepalive = "200ms"
 deadtime = "1s"
 initdead = "3s"
-keys = "${lab.room}/keys"
+keys = "${lab.directory}/keys"
 no_quorum = "demote"
 ${lab.names.map((name) => `[[node]]\nname = "${name}"\n`).join("")}
 [[link]]
@@ -42,7 +42,7 @@ interface = "eth0"
 addresses = { ${lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ")} }
 
 [[clone]]
-name = "${POSTGRES_CLONE}"
+name = "${POSTGRES_CLONE_NAME}"
 of = "db"
 promotable = true
 notify = true
@@ -52,9 +52,9 @@ name = "db"
 agent = "ocf:heartbeat:pgsql"
 monitor = "off"
 [resource.params]
-pgctl = "${POSTGRES_BIN}/pg_ctl"
+pgctl = "${POSTGRES_BIN_DIRECTORY}/pg_ctl"
 psql = "/usr/bin/psql"
-pgdata = "${POSTGRES_DATA}"
+pgdata = "${POSTGRES_DATA_DIRECTORY}"
 tmpdir = "${POSTGRES_HOME}/agent"
 socketdir = "${POSTGRES_HOME}/run"
 logfile = "${POSTGRES_HOME}/postgresql.log"
@@ -88,9 +88,9 @@ monitor = "500ms"
 
 [[colocation]]
 resource = "vip"
-with = "${POSTGRES_CLONE}:promoted"
+with = "${POSTGRES_CLONE_NAME}:promoted"
 [[order]]
-first = "${POSTGRES_CLONE}:promote"
+first = "${POSTGRES_CLONE_NAME}:promote"
 then = "vip:start"
 symmetrical = false
 
@@ -108,20 +108,23 @@ export async function createDatabases(lab: Lab): Promise<void> {
   const [first, ...others] = lab.nodes as [LabNode, ...LabNode[]];
   await asPostgres(
     first,
-    `${POSTGRES_BIN}/initdb -D ${POSTGRES_DATA} -A trust -U postgres >/dev/null`,
+    `${POSTGRES_BIN_DIRECTORY}/initdb -D ${POSTGRES_DATA_DIRECTORY} -A trust -U postgres >/dev/null`,
   );
-  await asPostgres(first, `cat >>${POSTGRES_DATA}/pg_hba.conf`, ACCESS);
-  await asPostgres(first, `cat >>${POSTGRES_DATA}/postgresql.conf`, SETTINGS);
+  await asPostgres(first, `cat >>${POSTGRES_DATA_DIRECTORY}/pg_hba.conf`, ACCESS);
+  await asPostgres(first, `cat >>${POSTGRES_DATA_DIRECTORY}/postgresql.conf`, SETTINGS);
   await asPostgres(
     first,
-    `mkdir ${POSTGRES_HOME}/run && ${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -l ${POSTGRES_HOME}/first.log -s -w start`,
+    `mkdir ${POSTGRES_HOME}/run && ${POSTGRES_BIN_DIRECTORY}/pg_ctl -D ${POSTGRES_DATA_DIRECTORY} -l ${POSTGRES_HOME}/first.log -s -w start`,
   );
   await asPostgres(
     first,
     `psql -h ${POSTGRES_HOME}/run -qc 'create table written (number int primary key)'`,
   );
   for (const node of others) await takeBaseBackup(node, "10.77.0.1");
-  await asPostgres(first, `${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -s -m fast -w stop`);
+  await asPostgres(
+    first,
+    `${POSTGRES_BIN_DIRECTORY}/pg_ctl -D ${POSTGRES_DATA_DIRECTORY} -s -m fast -w stop`,
+  );
 }
 
 const ACCESS = "host all all 10.77.0.0/24 trust\nhost replication all 10.77.0.0/24 trust\n";
@@ -147,11 +150,11 @@ fsync = off
 export async function takeBaseBackup(node: LabNode, address: string): Promise<void> {
   await asPostgres(
     node,
-    `rm -rf ${POSTGRES_DATA} ${POSTGRES_HOME}/agent/PGSQL.lock; mkdir -p ${POSTGRES_HOME}/run`,
+    `rm -rf ${POSTGRES_DATA_DIRECTORY} ${POSTGRES_HOME}/agent/PGSQL.lock; mkdir -p ${POSTGRES_HOME}/run`,
   );
   await asPostgres(
     node,
-    `${POSTGRES_BIN}/pg_basebackup -h ${address} -U postgres -D ${POSTGRES_DATA} -X stream`,
+    `${POSTGRES_BIN_DIRECTORY}/pg_basebackup -h ${address} -U postgres -D ${POSTGRES_DATA_DIRECTORY} -X stream`,
   );
 }
 
@@ -165,7 +168,7 @@ async function asPostgres(node: LabNode, script: string, input = ""): Promise<vo
 /** Returns the promoted node as reported by `node`, or null if there is none. */
 export async function promotedNodeSeenBy(node: LabNode): Promise<string | null> {
   const units = (await node.status())?.snapshot.units ?? [];
-  const db = units.find(({ name }) => (name as string) === POSTGRES_CLONE)?.resources[0];
+  const db = units.find(({ name }) => (name as string) === POSTGRES_CLONE_NAME)?.resources[0];
   return db?.on.find((here) => here.promoted && here.state === "started")?.node ?? null;
 }
 

@@ -7,29 +7,30 @@ import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts"
 import {
   awaitSyncStandby,
   createDatabases,
-  POSTGRES_BIN,
-  POSTGRES_DATA,
+  POSTGRES_BIN_DIRECTORY,
+  POSTGRES_DATA_DIRECTORY,
   POSTGRES_HOME,
-  POSTGRES_PROGRAMS,
-  postgresFile,
+  POSTGRES_REQUIRED_PROGRAMS,
+  postgresClusterToml,
   promotedNodeSeenBy,
   RowWriter,
 } from "./postgres.ts";
 import { scenario, type ScenarioOptions, SERVICE_ADDRESS } from "./scenario.ts";
 
-const NEEDS: ScenarioOptions = { nodes: 3, needs: POSTGRES_PROGRAMS, rootOnly: true };
+const NEEDS: ScenarioOptions = { nodes: 3, needs: POSTGRES_REQUIRED_PROGRAMS, rootOnly: true };
 const TIMEOUT = 240_000;
 
 scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, async (lab) => {
   const script =
     "apt-get download resource-agents-paf && dpkg -x resource-agents-paf*.deb paf && " +
     "cp -a /usr/lib/ocf paf/usr/lib";
-  const unpacked = await new Deno.Command("sh", { args: ["-c", script], cwd: lab.room }).output();
+  const unpacked = await new Deno.Command("sh", { args: ["-c", script], cwd: lab.directory })
+    .output();
   assertEquals(unpacked.code, 0, new TextDecoder().decode(unpacked.stderr));
   await createDatabases(lab);
   for (const node of lab.nodes) {
     await node.shell(
-      `set -e; mount --bind ${lab.room}/paf/usr/lib/ocf /usr/lib/ocf; cd ${POSTGRES_DATA}
+      `set -e; mount --bind ${lab.directory}/paf/usr/lib/ocf /usr/lib/ocf; cd ${POSTGRES_DATA_DIRECTORY}
       echo "primary_conninfo = 'host=${SERVICE_ADDRESS} application_name=${node.name} connect_timeout=2'
         synchronous_standby_names = '*'" >>postgresql.conf
       sed -i '1i host replication all ${SERVICE_ADDRESS}/32 reject' pg_hba.conf`,
@@ -38,13 +39,16 @@ scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, a
   // PAF requires standbys that were shut down cleanly.
   for (const node of lab.nodes.slice(1)) {
     const control =
-      `runuser -u postgres -- ${POSTGRES_BIN}/pg_ctl -D ${POSTGRES_DATA} -l ${POSTGRES_HOME}/first.log -w`;
-    await node.shell(`cd ${POSTGRES_DATA} && runuser -u postgres touch standby.signal &&
+      `runuser -u postgres -- ${POSTGRES_BIN_DIRECTORY}/pg_ctl -D ${POSTGRES_DATA_DIRECTORY} -l ${POSTGRES_HOME}/first.log -w`;
+    await node.shell(`cd ${POSTGRES_DATA_DIRECTORY} && runuser -u postgres touch standby.signal &&
       ${control} start && ${control} stop`);
   }
   const params =
-    `bindir = "${POSTGRES_BIN}"\npgdata = "${POSTGRES_DATA}"\npghost = "${POSTGRES_HOME}/run"\n`;
-  const file = postgresFile(lab).replace(":pgsql", ":pgsqlms").replace(/^pgctl[^[]*/m, params);
+    `bindir = "${POSTGRES_BIN_DIRECTORY}"\npgdata = "${POSTGRES_DATA_DIRECTORY}"\npghost = "${POSTGRES_HOME}/run"\n`;
+  const file = postgresClusterToml(lab).replace(":pgsql", ":pgsqlms").replace(
+    /^pgctl[^[]*/m,
+    params,
+  );
   await failOver(
     lab,
     file,
@@ -60,7 +64,7 @@ scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, a
 scenario("pgsql fails over between nodes with upper-case names", NEEDS, async (lab) => {
   await createDatabases(lab);
   for (const node of lab.nodes) await node.shell(`hostname ${node.name.toUpperCase()}`);
-  const file = postgresFile(lab).replace(/\bn(\d)\b/g, "N$1");
+  const file = postgresClusterToml(lab).replace(/\bn(\d)\b/g, "N$1");
   await failOver(lab, file, (primary) => awaitSyncStandby(primary, TIMEOUT));
 });
 

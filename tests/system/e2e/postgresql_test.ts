@@ -12,8 +12,8 @@ import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab
 import {
   awaitSyncStandby,
   createDatabases,
-  POSTGRES_PROGRAMS,
-  postgresFile,
+  POSTGRES_REQUIRED_PROGRAMS,
+  postgresClusterToml,
   promotedNodeSeenBy,
   RowWriter,
   takeBaseBackup,
@@ -21,7 +21,7 @@ import {
 import {
   awaitSoleActiveNode,
   DEADTIME,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -39,17 +39,17 @@ scenario(
   "a crash of the primary loses no committed row, and the node rejoins only after a new base backup",
   {
     nodes: 3,
-    needs: POSTGRES_PROGRAMS,
+    needs: POSTGRES_REQUIRED_PROGRAMS,
     rootOnly: true,
   },
   async (lab) => {
     await createDatabases(lab);
-    await lab.configure(postgresFile(lab));
+    await lab.configure(postgresClusterToml(lab));
     lab.nodes.forEach((node) => node.start());
     const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
     const successor = await awaitSyncStandby(primary, AGENTS);
     const writer = new RowWriter(lab);
-    await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
+    await until("rows are written", EVENTUAL_TIMEOUT_MS, () => writer.committed.length > 10);
 
     const died = await primary.crash();
     const left = lab.nodes.filter((node) => node !== primary);
@@ -83,36 +83,36 @@ scenario(
     assert(writer.committed.length > before);
     assertEquals(await writer.lost(), []);
     assertEquals(await promotedNodeSeenBy(second), second.name);
-    await awaitSoleActiveNode(holding, second.name, EVENTUALLY);
+    await awaitSoleActiveNode(holding, second.name, EVENTUAL_TIMEOUT_MS);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenario("the synchronous standby takes over if the primary's processes are killed", {
   nodes: 3,
-  needs: POSTGRES_PROGRAMS,
+  needs: POSTGRES_REQUIRED_PROGRAMS,
   rootOnly: true,
 }, async (lab) => {
   await createDatabases(lab);
-  await lab.configure(postgresFile(lab));
+  await lab.configure(postgresClusterToml(lab));
   const holding = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
   const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
   const successor = await awaitSyncStandby(primary, AGENTS);
   const writer = new RowWriter(lab);
-  await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
+  await until("rows are written", EVENTUAL_TIMEOUT_MS, () => writer.committed.length > 10);
 
   assert(primary.killAll("postgres") > 1, "there was no database to kill");
   await until("another one is promoted", TAKEOVER, async () => {
     const now = await promotedNodeSeenBy(primary);
     return now !== null && now !== primary.name;
   }, () => primary.diagnostics());
-  assertEquals((await awaitPrimary(lab, lab.nodes, EVENTUALLY)).name, successor);
+  assertEquals((await awaitPrimary(lab, lab.nodes, EVENTUAL_TIMEOUT_MS)).name, successor);
   const before = writer.committed.length;
   await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
   await writer.stop();
   assertEquals(await writer.lost(), []);
-  await awaitSoleActiveNode(holding, successor, EVENTUALLY);
+  await awaitSoleActiveNode(holding, successor, EVENTUAL_TIMEOUT_MS);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
 

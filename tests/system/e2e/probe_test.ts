@@ -1,8 +1,8 @@
 /** Tests the HTTP client (`HttpProbe`) with which the other tests measure downtime. */
 import { assert, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { processesIn } from "../../../src/cli/demo/lab/namespace.ts";
-import { EVENTUALLY, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./scenario.ts";
+import { pidsInNetworkNamespace } from "../../../src/cli/demo/lab/namespace.ts";
+import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./scenario.ts";
 
 const OUTAGE = 700;
 
@@ -14,7 +14,8 @@ scenarioServedByN1(
     n1,
     probe,
   }) => {
-    const answersAgain = () => until("an answer", EVENTUALLY, () => probe.last!.at > labNow() - 50);
+    const answersAgain = () =>
+      until("an answer", EVENTUAL_TIMEOUT_MS, () => probe.last!.at > labNow() - 50);
     const during = async (stop: () => void, goOn: () => void) => {
       const began = labNow();
       stop();
@@ -26,7 +27,7 @@ scenarioServedByN1(
     const send = (pids: readonly number[], signal: Deno.Signal) => () =>
       pids.forEach((pid) => Deno.kill(pid, signal));
 
-    const client = processesIn(lab.client.net);
+    const client = pidsInNetworkNamespace(lab.client.net);
     assertLess(await during(send(client, "SIGSTOP"), send(client, "SIGCONT")), MAX_UNDISTURBED_GAP);
     const service = n1.processes("nginx");
     assert(await during(send(service, "SIGSTOP"), send(service, "SIGCONT")) > MAX_UNDISTURBED_GAP);

@@ -14,7 +14,7 @@ import {
 } from "./state_file_watcher.ts";
 import {
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   scenario,
   SERVICE_ADDRESS,
   TIMING_SLACK,
@@ -37,7 +37,7 @@ const promotableFile = (lab: Lab): string =>
   `${
     labClusterToml({
       nodes: lab.names,
-      room: lab.room,
+      directory: lab.directory,
       groups: [],
       deadtime: `${DEADTIME}ms`,
       initdead: "12s",
@@ -95,8 +95,8 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
       using marks = new StateFileWatcher(lab, [ROLE]);
       const stage = { lab, marks, holding: monitorAddresses(lab) };
       lab.nodes.forEach((node) => node.start());
-      await isPromoted(stage, "n1", EVENTUALLY);
-      await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUALLY);
+      await isPromoted(stage, "n1", EVENTUAL_TIMEOUT_MS);
+      await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUAL_TIMEOUT_MS);
       await play(stage);
       assertEquals(marks.overlaps(ROLE, "Promoted"), []);
       assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
@@ -117,8 +117,8 @@ promotedOn1(
 
     const set = await n1.hb("attribute", "--transient", "n3", "master-db", "100");
     assertEquals(set.code, 0, set.output);
-    await isPromoted(stage, "n3", EVENTUALLY);
-    await marks.only(["n1", "n2"], ROLE, "Unpromoted", EVENTUALLY);
+    await isPromoted(stage, "n3", EVENTUAL_TIMEOUT_MS);
+    await marks.only(["n1", "n2"], ROLE, "Unpromoted", EVENTUAL_TIMEOUT_MS);
     assertEquals(await scores(stage), { n1: "5", n2: "5", n3: "10" });
 
     const moved = await n2.hb("move", "dbs", "n1");
@@ -133,15 +133,15 @@ promotedOn1(
 
     const standby = await n2.hb("standby", "n1");
     assertEquals(standby.code, 0, standby.output);
-    await marks.only(["n2", "n3"], ROLE, undefined, EVENTUALLY);
+    await marks.only(["n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
     const [second] = await until(
       "another is promoted",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => marks.where(ROLE, "Promoted").length === 1 && marks.where(ROLE, "Promoted"),
     );
     assertEquals((await n2.hb("online", "n1")).code, 0);
-    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
-    await isPromoted(stage, second as string, EVENTUALLY);
+    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second as string, EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -152,8 +152,8 @@ promotedOn1(
     const died = await lab.node(1).crash();
     const second = await takenOver(stage, died);
     await lab.node(1).powerOn();
-    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
-    await isPromoted(stage, second, EVENTUALLY);
+    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second, EVENTUAL_TIMEOUT_MS);
     assert(!stateChangingActions(lab.node(1), CALLS).includes("promote"));
   },
 );
@@ -165,7 +165,7 @@ promotedOn1(
     const before = lab.nodes.map((node) => stateChangingActions(node, CALLS));
     await lab.node(1).killDaemon();
     lab.node(1).start();
-    await until("all see it where it was", EVENTUALLY, async () => {
+    await until("all see it where it was", EVENTUAL_TIMEOUT_MS, async () => {
       const seen = await Promise.all(lab.nodes.map((node) => node.status()));
       return seen.every((document) =>
         document?.snapshot.coordinator !== null &&
@@ -176,7 +176,7 @@ promotedOn1(
     const looked = loggedAgentActions(lab.node(1), CALLS).length;
     await until(
       "n1 looks after it",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => loggedAgentActions(lab.node(1), CALLS).length > looked + 1,
     );
     assertEquals(
@@ -207,8 +207,8 @@ promotedOn1(
         `${Math.round((marks.since(ROLE, { text: "Promoted" }) ?? 0) - cut)} ms`,
     );
     await lab.node(1).mendSilently();
-    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
-    await isPromoted(stage, second, EVENTUALLY);
+    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second, EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -254,7 +254,7 @@ async function scores({ lab }: Stage): Promise<Readonly<Record<string, string | 
 
 /** Waits until no operation is in progress and the state of every instance is known. */
 async function settled(lab: Lab): Promise<void> {
-  await until("nothing is under way", EVENTUALLY, async () => {
+  await until("nothing is under way", EVENTUAL_TIMEOUT_MS, async () => {
     const units = (await lab.node(2).status())?.snapshot.units ?? [];
     const on = units.flatMap(({ resources }) => resources.flatMap((resource) => resource.on));
     return on.every(({ busy, state }) => busy === null && state !== "unknown");

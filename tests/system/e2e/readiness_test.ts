@@ -6,7 +6,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -27,7 +27,7 @@ const writeConfig = (node: LabNode, directive: string): Promise<string> =>
  * briefly for the standby's readiness check, which can take longer on a busy machine.
  */
 const awaitStatus = (node: LabNode, pattern: RegExp): Promise<unknown> =>
-  until(`a status that matches ${pattern}`, EVENTUALLY, async () => {
+  until(`a status that matches ${pattern}`, EVENTUAL_TIMEOUT_MS, async () => {
     await node.hb("cleanup", "--no-wait");
     return pattern.test((await node.hb("status", "--nagios")).output);
   });
@@ -40,13 +40,19 @@ scenario(
     const agent = `lsb:${lab.service}`;
     const groups = [{ name: GROUP_NAME, address: SERVICE_ADDRESS, agent, prefer: ["n1"] }];
     await lab.configure(
-      labClusterToml({ nodes: lab.names, room: lab.room, deadtime: "5s", initdead: "30s", groups })
+      labClusterToml({
+        nodes: lab.names,
+        directory: lab.directory,
+        deadtime: "5s",
+        initdead: "30s",
+        groups,
+      })
         .replace(`agent = "${agent}"`, `$&\npreflight = ["nginx", "-t", "-c", "${FILE}"]`),
     );
     await writeConfig(n1, "listen 8080");
     await writeConfig(n2, "lisen 8080");
     lab.nodes.forEach((node) => node.start());
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitStatus(n1, /WARN: .*Node not ready: n2 .*unknown directive "lisen"/);
     for (
       const args of [["move", GROUP_NAME], ["standby"], ["ban", GROUP_NAME], ["drill", "--yes"]]

@@ -2,8 +2,8 @@
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { COROSYNC_CONF, pacemakerStartScript } from "../../bench/contenders.ts";
 import { PidNamespace } from "./pid_namespace.ts";
-import { EVENTUALLY, scenario } from "./scenario.ts";
-import { PACEMAKER_RECORDING, recordStates } from "./status_comparison.ts";
+import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
+import { PACEMAKER_STATUS_RECORDING_URL, recordStatusOutputs } from "./status_comparison.ts";
 
 const primitive = (id: string, provider: string, type: string): string =>
   `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}"><operations>
@@ -52,23 +52,27 @@ const needs = { pacemakerd: "pacemaker", pcs: "pcs", fence_dummy: "fence-agents"
 scenario("record Pacemaker's status", { needs, rootOnly: true }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [first, second] = [new PidNamespace(n1), new PidNamespace(n2)];
-  for (const { room } of lab.nodes) {
-    await Deno.writeTextFile(`${room}/corosync.conf`, COROSYNC_CONF);
-    await Deno.writeTextFile(`${room}/cib.xml`, CIB);
+  for (const { directory } of lab.nodes) {
+    await Deno.writeTextFile(`${directory}/corosync.conf`, COROSYNC_CONF);
+    await Deno.writeTextFile(`${directory}/cib.xml`, CIB);
   }
   try {
-    const recorded = await recordStates({
+    const recorded = await recordStatusOutputs({
       start: (node) => (node === n1 ? first : second).start(pacemakerStartScript(node)),
       stop: async (node) => {
         for (const program of ["pacemakerd", "corosync"]) {
           const pids = node.processes(program);
           pids.forEach((pid) => Deno.kill(pid, "SIGTERM"));
-          await until(`${program} exits`, EVENTUALLY, () => node.processes(program).length === 0);
+          await until(
+            `${program} exits`,
+            EVENTUAL_TIMEOUT_MS,
+            () => node.processes(program).length === 0,
+          );
         }
       },
       run: (command) => first.run("sh", "-c", command),
     }, [n1, n2]);
-    await Deno.writeTextFile(PACEMAKER_RECORDING, recorded);
+    await Deno.writeTextFile(PACEMAKER_STATUS_RECORDING_URL, recorded);
   } finally {
     await Promise.all([first.end(), second.end()]);
   }

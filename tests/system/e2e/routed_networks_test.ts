@@ -21,7 +21,7 @@ import {
 import {
   awaitAllReportActive,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -35,14 +35,19 @@ const LAB_ADDRESSES = { "192.168.1.": "10.77.0.", "192.168.2.": "10.77.1." };
 async function servedBy(probe: HttpProbe, node: LabNode): Promise<void> {
   const since = labNow();
   const answers = () => probe.firstFrom(node.name, since);
-  await until(`${node.name} serves the client`, EVENTUALLY, answers, () => node.diagnostics());
+  await until(
+    `${node.name} serves the client`,
+    EVENTUAL_TIMEOUT_MS,
+    answers,
+    () => node.diagnostics(),
+  );
 }
 
 async function startPair(lab: Lab, probe: HttpProbe): Promise<readonly [LabNode, LabNode]> {
   const nodes = [lab.node(1), lab.node(2)] as const;
   for (const node of nodes) node.start();
   await servedBy(probe, nodes[0]);
-  await nodes[1].sees(GROUP_NAME, "n1", EVENTUALLY);
+  await nodes[1].sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
   return nodes;
 }
 
@@ -66,7 +71,7 @@ scenario(
     assertEquals(await n1.shell(`ip address show to ${ROUTED_ADDRESS}`), "");
     await n1.shell("birdc enable uplink");
     const isHealthy = async () => (await nagios(n1)).startsWith("CLUSTER OK");
-    await until("n1 has its session again", EVENTUALLY, isHealthy, () => nagios(n1), 300);
+    await until("n1 has its session again", EVENTUAL_TIMEOUT_MS, isHealthy, () => nagios(n1), 300);
 
     await n2.crash();
     await servedBy(probe, n1);
@@ -86,7 +91,7 @@ scenario(
         ip route replace 10.255.0.${3 - number} via 10.77.${network}.${3 - number}`)
         ),
       );
-    const text = await Deno.readTextFile(`${lab.node(1).room}/cluster.toml`);
+    const text = await Deno.readTextFile(`${lab.node(1).directory}/cluster.toml`);
     await lab.configure(replaceEach(text, {
       'interface = "eth0"\naddresses': 'interface = "lo"\naddresses',
       '"10.77.0.1"': '"10.255.0.1"',
@@ -99,7 +104,7 @@ scenario(
     await route(0);
     await n1.cables[1]?.unplug();
     assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(
       [(await eventKindsOf(n2)).includes("peerDead"), holding.overlaps(SERVICE_ADDRESS)],
       [
@@ -120,7 +125,7 @@ scenario(
   async (lab) => {
     const balancer = lab.node(3);
     const [config = ""] = codeBlocks(sectionText(PAGE, "## Load balancer"), "text");
-    const path = `${balancer.room}/haproxy.cfg`;
+    const path = `${balancer.directory}/haproxy.cfg`;
     await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
     await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
     await configureExample(lab, "load-balancer", LAB_ADDRESSES);
@@ -139,9 +144,9 @@ const FLOATING = "203.0.113.10";
  * A fake cloud CLI that routes the client to the floating IP's owner. It fails while the file
  * `down` exists.
  */
-const mockCloud = ({ room, client }: Lab): string =>
+const mockCloud = ({ directory, client }: Lab): string =>
   `#!/bin/sh -e
-cd ${room}
+cd ${directory}
 [ ! -e down ] || { echo "503 Service Unavailable" >&2; exit 1; }
 case $2 in
 show) cat owner 2>/dev/null || true ;;
@@ -156,7 +161,9 @@ scenario(
     needs: NGINX,
   },
   async (lab) => {
-    const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) => `${lab.room}/${name}`);
+    const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) =>
+      `${lab.directory}/${name}`
+    );
     const [script = ""] = codeBlocks(sectionText(PAGE, "## Floating IP"), "sh");
     await Deno.writeTextFile(cloud!, mockCloud(lab), { mode: 0o700 });
     await Deno.writeTextFile(claim!, replaceEach(script, { cloud: cloud! }), { mode: 0o700 });
@@ -169,15 +176,15 @@ scenario(
     const [n1, n2] = await startPair(lab, probe);
     const warnsOf = (node: LabNode) => {
       const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));
-      return until("the status shows the error", EVENTUALLY, warns, () => nagios(n2), 200);
+      return until("the status shows the error", EVENTUAL_TIMEOUT_MS, warns, () => nagios(n2), 200);
     };
 
     console.log("the active node reclaims the address");
     await runOrThrow(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
     await until(
       "n1 owns it",
-      EVENTUALLY,
-      () => Deno.readTextFileSync(`${lab.room}/owner`) === "n1\n",
+      EVENTUAL_TIMEOUT_MS,
+      () => Deno.readTextFileSync(`${lab.directory}/owner`) === "n1\n",
     );
 
     console.log("the API fails, and then the active node");

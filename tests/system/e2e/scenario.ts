@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import {
   checkLabSupport,
-  type HbCommand,
+  type HbCommandLine,
   type HttpProbe,
   Lab,
   type LabCluster,
@@ -16,12 +16,12 @@ import {
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
-export const COMPILED_HB: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
+export const COMPILED_HB: HbCommandLine = [new URL("../../../dist/hb", import.meta.url).pathname];
 /**
  * The hb command under test: dist/hb, or the uncompiled bundle if `deno task e2e --uncompiled` has
  * set HB_UNCOMPILED.
  */
-export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
+export const HB: HbCommandLine = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
 /** The virtual IP of all tests that have one group. */
 export const SERVICE_ADDRESS = "10.77.0.200";
 export const GROUP_NAME = "web";
@@ -31,7 +31,7 @@ export const DEADTIME = 1000;
 /** The margin that every time limit adds for scheduling, spawning and polling on a busy machine. */
 export const TIMING_SLACK = 4000;
 /** The timeout for a condition that must eventually hold, if speed is not under test. */
-export const EVENTUALLY = 60_000;
+export const EVENTUAL_TIMEOUT_MS = 60_000;
 /** A gap between two responses up to this many milliseconds does not count as downtime. */
 export const MAX_UNDISTURBED_GAP = 400;
 
@@ -90,7 +90,7 @@ export function scenario(
       try {
         await lab.configure(labClusterToml({
           nodes: lab.names,
-          room: lab.room,
+          directory: lab.directory,
           groups: [{
             name: GROUP_NAME,
             address: SERVICE_ADDRESS,
@@ -124,12 +124,12 @@ export function scenarioServedByN1(
     lab.nodes.forEach((node) => node.start());
     await until(
       "an answer",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.last !== null,
       () => lab.node(1).diagnostics(),
     );
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
-    await until("the client is served by n1", EVENTUALLY, () => probe.last?.from === "n1");
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    await until("the client is served by n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     await play({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
   });
 }

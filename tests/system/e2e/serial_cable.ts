@@ -6,7 +6,7 @@
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import {
   HelperProcess,
-  reportToLab,
+  reportToParentProcess,
   withRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
 import { NullModem } from "../../unit/daemon/null_modem.ts";
@@ -23,14 +23,14 @@ export class SerialCable {
     const process = new HelperProcess<Pick<NullModem, "devices">>(
       withRealTimePriority([Deno.execPath(), "run", "-A", import.meta.filename!, String(baud)]),
     );
-    const { devices } = await until("the cable exists", TIMEOUT, () => process.told[0] ?? null);
+    const { devices } = await until("the cable exists", TIMEOUT, () => process.messages[0] ?? null);
     return new SerialCable(process, devices);
   }
 
   async setCut(isCut: boolean): Promise<void> {
-    const replies = this.process.told.length;
+    const replies = this.process.messages.length;
     await this.process.write(isCut ? "1" : "0");
-    await until("the cable has switched", TIMEOUT, () => this.process.told.length > replies);
+    await until("the cable has switched", TIMEOUT, () => this.process.messages.length > replies);
   }
 
   close(): Promise<void> {
@@ -40,10 +40,10 @@ export class SerialCable {
 
 if (import.meta.main) {
   const modem = new NullModem(Number(Deno.args[0]));
-  reportToLab({ devices: modem.devices });
+  reportToParentProcess({ devices: modem.devices });
   for await (const command of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     modem.isCut = command === "1";
-    reportToLab({});
+    reportToParentProcess({});
   }
   modem.close();
 }

@@ -9,7 +9,7 @@ import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -34,7 +34,7 @@ scenarioServedByN1("a killed nginx is restarted on the same node", {
     () => probe.firstFrom("n1", died + 50) !== null,
     () => n1.diagnostics(),
   );
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assertEquals(probe.firstFrom("n2", died), null, "it moved");
   assertEquals(await failures(stage, "n1"), 1);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
@@ -53,7 +53,7 @@ scenarioServedByN1("with migration_threshold = 1, nginx moves after its first fa
     () => n2.diagnostics(),
   );
   console.log(`nginx death, moved: the client waited ${Math.round(probe.longestGap(died))} ms`);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
   const cleaned = await n2.hb("cleanup");
@@ -71,13 +71,13 @@ scenarioServedByN1("nginx can return to a node after its fail count expires with
 }, async (stage) => {
   const { lab, n1, probe, holding } = stage;
   const died = await kill(stage);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
-  await until("n1 serves again", FAILURE_TIMEOUT + EVENTUALLY, () => {
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+  await until("n1 serves again", FAILURE_TIMEOUT + EVENTUAL_TIMEOUT_MS, () => {
     const moved = probe.firstFrom("n2", died);
     return moved !== null && probe.firstFrom("n1", moved) !== null;
   });
   assertLess(FAILURE_TIMEOUT - 500, labNow() - died, "it came back too early");
-  await awaitAllReportActive(lab, "n1", EVENTUALLY);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assert((await eventKindsOf(n1)).includes("failuresForgotten"));
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
@@ -87,9 +87,9 @@ scenarioServedByN1("nginx moves if it cannot restart, and the status shows the f
   cluster: { defaults: MONITOR_SETTING },
 }, async (stage) => {
   const { lab, n1, n2 } = stage;
-  await n1.shell(`echo 'not a directive' > ${n1.room}/nginx.conf`);
+  await n1.shell(`echo 'not a directive' > ${n1.directory}/nginx.conf`);
   await kill(stage);
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   const status = await n2.hb("status", "-1");
   assert(/n1/.test(status.output) && /nginx|service/.test(status.output), status.output);
   const ready = await n1.get(`/standby/${GROUP_NAME}`);

@@ -12,7 +12,7 @@ import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   MAX_UNDISTURBED_GAP,
   scenario,
@@ -47,7 +47,7 @@ scenario(
       () => lab.node(1).diagnostics(),
     );
     console.log(`cold start: ${Math.round((probe.last?.at ?? 0) - began)} ms`);
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.last?.from, "n1");
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
@@ -68,8 +68,8 @@ scenarioServedByN1(
   async ({ n1, n2, probe, holding }) => {
     const began = labNow();
     assertEquals(await n1.stop(), 0);
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
     assertLess(probe.longestGap(began), PLANNED);
     assertEquals(n1.processes(), [], "something still runs on n1");
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
@@ -80,11 +80,11 @@ scenarioServedByN1(
 scenarioServedByN1("without auto_failback, a returning node causes no move", {}, async (stage) => {
   const { lab, n1, n2, probe, holding } = stage;
   await n1.stop();
-  await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
-  await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
+  await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+  await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
   const began = labNow();
   n1.start();
-  await awaitAllReportActive(lab, "n2", EVENTUALLY);
+  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
   assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
 });
@@ -96,10 +96,10 @@ scenarioServedByN1(
   },
   async ({ lab, n1, n2, probe, holding }) => {
     await n1.stop();
-    await n2.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     n1.start();
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
-    await until("n1 answers", EVENTUALLY, () => probe.last?.from === "n1");
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -113,15 +113,15 @@ scenarioServedByN1(
     const standby = await n2.hb("standby", "n1");
     assertEquals(standby.code, 0, standby.output);
     assertStringIncludes(standby.output, "n2");
-    await awaitAllReportActive(lab, "n2", EVENTUALLY);
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
     assertLess(probe.longestGap(began), PLANNED);
 
     const online = await n1.hb("online");
     assertEquals(online.code, 0, online.output);
     const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -130,7 +130,7 @@ scenarioServedByN1("standby survives a restart of the daemon", {}, async ({ n1, 
   assertEquals((await n1.hb("standby")).code, 0);
   assertEquals(await n1.stop(), 0);
   n1.start();
-  await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
+  await n1.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
   const view = (await n2.status())?.snapshot.nodes.find(({ name }) => name === n1.name);
   assertEquals(view?.standby, true);
 });

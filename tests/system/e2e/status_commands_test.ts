@@ -5,7 +5,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 import { HB, scenario } from "./scenario.ts";
-import { PACEMAKER_RECORDING, recordStates } from "./status_comparison.ts";
+import { PACEMAKER_STATUS_RECORDING_URL, recordStatusOutputs } from "./status_comparison.ts";
 
 const resource = (name: string, agent: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "ocf:${agent}"\n`;
@@ -43,7 +43,7 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const text = labClusterToml({
     nodes: lab.names,
-    room: lab.room,
+    directory: lab.directory,
     deadtime: "2s",
     defaults: 'monitor = "2s"',
     groups: [],
@@ -52,12 +52,12 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     text.replace("[cluster]\n", "$&wait_for_all = false\n")
       .replace('name = "n1"\n', '$&attributes = { site = "north" }\n') + RESOURCES,
   );
-  const tools = `${lab.room}/sbin`;
+  const tools = `${lab.directory}/sbin`;
   await Deno.mkdir(tools);
   for (const name of ["cibadmin", "crm_mon", "crm_resource", "pcs"]) {
     await Deno.symlink(HB[0], `${tools}/${name}`);
   }
-  const recorded = await recordStates(
+  const recorded = await recordStatusOutputs(
     {
       start: (node) => node.start(),
       stop: (node) => node.stop(),
@@ -67,7 +67,7 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     [n1, n2],
     () => checkExporter(n1, tools),
   );
-  assertEquals(recorded, await Deno.readTextFile(PACEMAKER_RECORDING));
+  assertEquals(recorded, await Deno.readTextFile(PACEMAKER_STATUS_RECORDING_URL));
 });
 
 /** Checks that ha_cluster_exporter, which runs crm_mon and cibadmin, collects metrics from hb. */

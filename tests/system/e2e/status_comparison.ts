@@ -1,12 +1,12 @@
 /**
- * Takes one cluster through a series of states, under Pacemaker or under hb, and records the output of the
- * status commands in each state.
+ * Takes one cluster through a series of states, under Pacemaker or under hb, and records the output
+ * of the status commands in each state.
  */
 import { assertEquals } from "@std/assert";
 import { type CommandResult, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS } from "./scenario.ts";
 
-export const PACEMAKER_RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);
+export const PACEMAKER_STATUS_RECORDING_URL = new URL("status_of_pacemaker.txt", import.meta.url);
 
 /** Controls a two-node cluster under either Pacemaker or hb. */
 export interface RecordedCluster {
@@ -27,7 +27,7 @@ const IN_EVERY_STATE = ["crm_mon -1rfA", SIMPLE, "pcs status xml", "pcs status"]
  * Takes the cluster through a series of states and returns the output of the status commands in
  * each, with times and versions masked. `whileFailed` is called while a resource has a failure.
  */
-export async function recordStates(
+export async function recordStatusOutputs(
   cluster: RecordedCluster,
   [n1, n2]: readonly [LabNode, LabNode],
   whileFailed: () => Promise<void> = async () => {},
@@ -51,7 +51,7 @@ export async function recordStates(
       ({ output } = await cluster.run("crm_mon -1rfA"));
       return pattern.test(output) && !/(Start|Stopp|Promot|Demot|Monitor)ing|FAILED/.test(output);
     };
-    await until(`crm_mon shows ${pattern}`, EVENTUALLY, matches, () => output, 300);
+    await until(`crm_mon shows ${pattern}`, EVENTUAL_TIMEOUT_MS, matches, () => output, 300);
   };
 
   // n1 starts alone, so that it becomes the DC and receives the resources.

@@ -7,7 +7,7 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { COMPILED_HB, EVENTUALLY } from "./scenario.ts";
+import { COMPILED_HB, EVENTUAL_TIMEOUT_MS } from "./scenario.ts";
 
 /**
  * Caches that compiled Deno programs are known to read, and files that Deno or Node.js search for.
@@ -149,7 +149,7 @@ Deno.test("commands and the daemon read no file from the working directory or De
         stderr: "null",
       }).spawn();
       try {
-        await until("the daemon answers", EVENTUALLY, async () => {
+        await until("the daemon answers", EVENTUAL_TIMEOUT_MS, async () => {
           const { code, said } = await run("status", "--socket", socket!);
           return code === 0 && /n1/.test(said);
         });

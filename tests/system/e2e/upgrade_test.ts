@@ -9,7 +9,7 @@
  */
 import { assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import {
-  type HbCommand,
+  type HbCommandLine,
   type Lab,
   type LabNode,
   labNow,
@@ -21,7 +21,7 @@ import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   eventKindsOf,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   HB,
   MAX_UNDISTURBED_GAP,
@@ -42,13 +42,13 @@ const ROLLING_DEADTIME = 3000;
 const PLANNED = 2500;
 const HEAL = 1000;
 
-const NEXT: HbCommand = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
-const versionOf = (hb: HbCommand): string => hb === HB ? "today's" : "tomorrow's";
+const NEXT: HbCommandLine = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
+const versionOf = (hb: HbCommandLine): string => hb === HB ? "today's" : "tomorrow's";
 
 /** Defines a test in which each node starts with the executable at its index in `versions`. */
 function withVersions(
   name: string,
-  versions: readonly HbCommand[],
+  versions: readonly HbCommandLine[],
   needs: ScenarioOptions,
   play: (stage: ServingCluster) => Promise<void>,
 ): void {
@@ -65,7 +65,7 @@ function withVersions(
  */
 async function awaitProtocolLevel(lab: Lab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
-    await until(`${node.name} speaks level ${level}`, EVENTUALLY, async () => {
+    await until(`${node.name} speaks level ${level}`, EVENTUAL_TIMEOUT_MS, async () => {
       const text = (await node.hb("status")).output;
       return (await node.status())?.snapshot.level === level &&
         text.includes("MIXED-VERSION") === isMixed;
@@ -96,8 +96,12 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
 
       const switched = labNow();
       assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
-      await awaitAllReportActive(lab, "n2", EVENTUALLY);
-      await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", switched) !== null);
+      await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+      await until(
+        "n2 answers",
+        EVENTUAL_TIMEOUT_MS,
+        () => probe.firstFrom("n2", switched) !== null,
+      );
       assertLess(probe.longestGap(switched), PLANNED);
 
       const crashed = await n2.crash();
@@ -108,7 +112,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       );
       const returned = labNow();
       await n2.powerOn();
-      await awaitAllReportActive(lab, "n1", EVENTUALLY);
+      await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
       assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
       assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
@@ -125,7 +129,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
         const [one, ...others] = holding.holders(SERVICE_ADDRESS);
         return one !== undefined && others.length === 0 ? one : null;
       });
-      await awaitAllReportActive(lab, kept, EVENTUALLY);
+      await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
       await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
       assertLessOrEqual(probe.longestGap(healed), HEAL);
       await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
@@ -155,9 +159,13 @@ async function createLastingState({ n1, n2, probe }: ServingCluster): Promise<vo
   assertEquals((await n1.hb("attribute", "n2", "site", "north")).code, 0);
   assertEquals((await n2.hb("standby", "n3")).code, 0);
   n1.killService();
-  await until("n1 has counted the failure", EVENTUALLY, async () => await failcount(n1) === 1);
-  await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > labNow() - 50);
-  await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+  await until(
+    "n1 has counted the failure",
+    EVENTUAL_TIMEOUT_MS,
+    async () => await failcount(n1) === 1,
+  );
+  await until("it answers again", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > labNow() - 50);
+  await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
 }
 
 async function failcount(node: LabNode): Promise<number> {
@@ -175,7 +183,7 @@ async function awaitLastingState(lab: Lab): Promise<void> {
     };
     await until(
       `${node.name} has the attribute, the standby and the fail count`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await read()).join() === "north,true,1",
       async () => `${await read()}${await node.diagnostics()}`,
     );
@@ -188,7 +196,7 @@ async function awaitLastingState(lab: Lab): Promise<void> {
  */
 async function replaceByKill(
   { lab, probe, holding }: ServingCluster,
-  next: HbCommand,
+  next: HbCommandLine,
 ): Promise<void> {
   for (const node of lab.nodes) {
     const [holder = ""] = holding.holders(SERVICE_ADDRESS);
@@ -197,8 +205,8 @@ async function replaceByKill(
     await node.killDaemon();
     node.executable = next;
     node.start();
-    await until(`${node.name} is back`, EVENTUALLY, async () => await isBack(lab, node));
-    await awaitAllReportActive(lab, holder, EVENTUALLY);
+    await until(`${node.name} is back`, EVENTUAL_TIMEOUT_MS, async () => await isBack(lab, node));
+    await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
     assertEquals(node.processes("nginx"), service, `nginx was restarted on ${node.name}`);
     assertEquals((await eventKindsOf(node)).includes("adopted"), node.name === holder);
     assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
@@ -211,16 +219,16 @@ async function replaceByKill(
  */
 async function replaceByStop(
   { lab, probe, holding }: ServingCluster,
-  next: HbCommand,
+  next: HbCommandLine,
 ): Promise<void> {
   for (const node of lab.nodes) {
     const stopped = labNow();
     assertEquals(await node.stop(), 0);
     node.executable = next;
     node.start();
-    await until(`${node.name} is back`, EVENTUALLY, async () => await isBack(lab, node));
+    await until(`${node.name} is back`, EVENTUAL_TIMEOUT_MS, async () => await isBack(lab, node));
     const [holder = ""] = holding.holders(SERVICE_ADDRESS);
-    await awaitAllReportActive(lab, holder, EVENTUALLY);
+    await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
     assertLess(probe.longestGap(stopped), PLANNED);
   }
 }
@@ -262,7 +270,7 @@ for (
       // After the downgrade, the future version's state file is preserved, and the log reports
       // that.
       for (const node of lab.nodes) {
-        await node.shell(`grep -q '"format": 2' ${node.room}/state/state.json.format2`);
+        await node.shell(`grep -q '"format": 2' ${node.directory}/state/state.json.format2`);
         assertMatch(
           await Deno.readTextFile(node.logFile),
           /Newer state format: .*state\.json has format 2/,

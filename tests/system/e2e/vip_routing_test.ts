@@ -2,10 +2,10 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
 const configure = (lab: Lab, params: string): Promise<void> =>
-  lab.configure(`${labClusterToml({ nodes: lab.names, room: lab.room, groups: [] })}
+  lab.configure(`${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] })}
 [[resource]]
 name = "vip"
 agent = "hb:vip"
@@ -41,7 +41,7 @@ scenario(
       const found = async () => (await routesOn(node)).join("\n");
       return until(
         "the routes",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => await found() === routes.join("\n"),
         found,
       );
@@ -51,7 +51,7 @@ scenario(
     for (const node of lab.nodes) {
       node.start();
     }
-    await n1.sees("vip", "n1", EVENTUALLY);
+    await n1.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals([await routesOn(n1), await routesOn(n2)], [ROUTES, []]);
     assertMatch(
       await n1.diagnostics(),
@@ -85,7 +85,7 @@ scenario(
       const entry = () => client("ip neighbor show fe80::1");
       await until(
         "the client has the MAC",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => (await entry()).includes(mac!),
         entry,
       );
@@ -98,7 +98,7 @@ scenario(
       node.start();
     }
     assertMatch(await entryWith(n1), / router /);
-    await n2.sees("vip", "n1", EVENTUALLY);
+    await n2.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals((await n1.hb("move", "vip", "n2")).code, 0);
     assertEquals((await entryWith(n2)).includes("router"), false);
   },

@@ -11,7 +11,7 @@ import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
@@ -35,12 +35,17 @@ function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<voi
     await using softdog = await Softdog.open(n1.space.enter([]));
     n1.spared.add(softdog.pid);
     const groups = [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }];
-    const cluster = { nodes: lab.names, room: lab.room, groups, deadtime: `${LATE_DEATH}ms` };
+    const cluster = {
+      nodes: lab.names,
+      directory: lab.directory,
+      groups,
+      deadtime: `${LATE_DEATH}ms`,
+    };
     const watchdog = `[watchdog]\ndevice = "${softdog.path}"\ntimeout = "${TIMEOUT}ms"\n`;
     await lab.configure(labClusterToml({ ...cluster, initdead: "5s" }) + watchdog);
     lab.nodes.forEach((node) => node.start());
-    await awaitAllReportActive(lab, "n1", EVENTUALLY);
-    await until("it is armed", EVENTUALLY, async () => (await report(n1))?.armed === true);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    await until("it is armed", EVENTUAL_TIMEOUT_MS, async () => (await report(n1))?.armed === true);
     await play(lab, softdog);
   });
 }
@@ -50,7 +55,7 @@ watched(
   async (lab, softdog) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
     const holding = monitorAddresses(lab);
-    await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
     const before = softdog.events.length;
     n1.signal("SIGSTOP");
     await softdog.until((events) => events.slice(before).includes("reset"));
@@ -70,7 +75,11 @@ watched(
     await softdog.until((events) => events.includes("left"));
     assert(!softdog.events.includes("stopped"));
     n1.start();
-    await until("it is armed again", EVENTUALLY, async () => (await report(n1))?.armed === true);
+    await until(
+      "it is armed again",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await report(n1))?.armed === true,
+    );
     assertEquals(softdog.events.includes("reset"), false, "the daemon restarted too late");
     assertEquals(await n1.stop(), 0);
     await softdog.until((events) => events.includes("stopped"));

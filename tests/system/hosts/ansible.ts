@@ -3,9 +3,9 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
+import { manualSetupSteps, withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
@@ -24,7 +24,7 @@ bareHostScenario(
 
     const [config = ""] = codeBlocks(manualSetupSteps(), "toml");
     const [prepare, preview, deploy] = codeBlocks(
-      withLabNames(readPage("docs/start/ansible.md")),
+      withLabNamesAndAddresses(readPage("docs/start/ansible.md")),
       "sh",
     );
     assert(prepare && preview && deploy, "the manual lacks a step");
@@ -66,7 +66,7 @@ bareHostScenario(
     await play(deploy);
     await awaitBothReportActive({ n1, n2 }, "n1");
     const probe = lab.probe(SERVICE_ADDRESS);
-    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
+    await until("n1 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     const processes = () => onBoth("systemctl show -p MainPID hb nginx");
     const before = await processes();
     assertEquals((await play(deploy)).changed, []);
@@ -86,7 +86,7 @@ bareHostScenario(
     assertEquals((await play(deploy)).changed, ["Copy the configuration", "Reload hb"]);
     const isActive = async () =>
       (await onBoth("hb config")).every((text) => text.includes('deadtime = "7s"'));
-    await until("both nodes use the new deadtime", EVENTUALLY, isActive);
+    await until("both nodes use the new deadtime", EVENTUAL_TIMEOUT_MS, isActive);
 
     // Changing the ELF header's padding makes a different executable, which must load without a
     // restart.

@@ -1,7 +1,7 @@
 /** Converts a Heartbeat cluster with nginx, and tunes its failover with crm's commands. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
@@ -31,7 +31,7 @@ bareHostScenario(
     }
     const probe = lab.probe(SERVICE_ADDRESS);
     await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
-    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
+    await until("n1 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
 
     await n1.shell("crm configure rsc_defaults migration-threshold=1");
     await n1.shell("crm configure rsc_defaults failure-timeout=10s");
@@ -51,9 +51,13 @@ bareHostScenario(
         await n2.shell("crm_mon -1 --failcounts"),
       );
     await n1.shell("systemctl stop nginx");
-    await until("crm_mon shows the failure", EVENTUALLY, showsFailure);
-    await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
-    await until("the failure expires", 10_000 + EVENTUALLY, async () => !await showsFailure());
+    await until("crm_mon shows the failure", EVENTUAL_TIMEOUT_MS, showsFailure);
+    await until("n2 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
+    await until(
+      "the failure expires",
+      10_000 + EVENTUAL_TIMEOUT_MS,
+      async () => !await showsFailure(),
+    );
     assertEquals((await n2.shell("systemctl is-active nginx")).trim(), "active");
   },
 );

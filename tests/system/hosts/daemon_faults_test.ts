@@ -1,7 +1,9 @@
-/** Under systemd, a failed reload, restart or start never leaves resources running without a daemon. */
+/**
+ * Under systemd, a failed reload, restart or start never leaves resources running without a daemon.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_scenario.ts";
 
@@ -79,9 +81,10 @@ hostScenario("resources stop if the daemon does not come back", CLUSTER, async (
   let [active, standby] = [n1, n2];
   for (const [fault, command] of Object.entries(FAULTS)) {
     await active.shell(command);
-    await standby.sees(GROUP_NAME, standby.name, EVENTUALLY);
+    await standby.sees(GROUP_NAME, standby.name, EVENTUAL_TIMEOUT_MS);
     assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
-    // If the removal of the virtual IP interrupts a request, nginx's stop takes longer than deadtime.
+    // If the removal of the virtual IP interrupts a request, nginx's stop takes longer than
+    // deadtime.
     await until(
       `nginx has stopped after ${fault}`,
       NGINX_STOP_LIMIT,
@@ -109,7 +112,7 @@ async function restartsAfter(hosts: BootedCluster, command: string): Promise<voi
   await hosts.n1.shell(command);
   await until(
     `a restart after ${command}`,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await generation() ?? before) !== before,
   );
   await awaitBothReportActive(hosts, "n1");

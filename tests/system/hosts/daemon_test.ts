@@ -1,7 +1,7 @@
 /** Restarts the daemon under systemd in several ways. The service must not be disturbed. */
 import { assertEquals, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   awaitBothReportActive,
   type BootedCluster,
@@ -63,7 +63,7 @@ async function staysWhile(hosts: BootedCluster, what: string, command: string): 
   const generation = (await n1.status())?.snapshot.generation;
   const began = labNow();
   await n1.shell(command);
-  await until("a new generation of the daemon", EVENTUALLY, async () => {
+  await until("a new generation of the daemon", EVENTUAL_TIMEOUT_MS, async () => {
     const status = await n1.status();
     return status !== null && status.snapshot.generation !== generation;
   });

@@ -8,7 +8,7 @@ import {
   labClusterToml,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
@@ -33,7 +33,12 @@ export function hostScenario(
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
     await setUpWebCluster([n1, n2], cluster);
-    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.diagnostics());
+    await until(
+      "n1 serves",
+      EVENTUAL_TIMEOUT_MS,
+      () => probe.last?.from === "n1",
+      () => n1.diagnostics(),
+    );
     await awaitBothReportActive({ n1, n2 }, "n1");
     await play({ n1, n2, probe, holding });
   });
@@ -67,7 +72,7 @@ export async function awaitBothReportActive(
   { n1, n2 }: Pick<BootedCluster, "n1" | "n2">,
   activeNode: string,
 ): Promise<void> {
-  await Promise.all([n1, n2].map((host) => host.sees(GROUP_NAME, activeNode, EVENTUALLY)));
+  await Promise.all([n1, n2].map((host) => host.sees(GROUP_NAME, activeNode, EVENTUAL_TIMEOUT_MS)));
 }
 
 /**
@@ -102,7 +107,7 @@ export async function setUpWebCluster(
 ): Promise<void> {
   const file = labClusterToml({
     nodes: hosts.map(({ name }) => name),
-    room: "/etc/hb",
+    directory: "/etc/hb",
     groups: [{
       name: GROUP_NAME,
       address: SERVICE_ADDRESS,

@@ -1,7 +1,7 @@
 /** `deno task membership-test`: replaces nodes of a running cluster. It is too slow for CI. */
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { expectExit } from "./expect_exit.ts";
@@ -47,7 +47,7 @@ function scenario(
     const serves = ({ name }: BootedHost): Promise<unknown> =>
       until(
         `${name} serves`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () =>
           (await lab.runOnClient(`curl -s --noproxy '*' -m 1 http://${SERVICE_ADDRESS}/`))
             .output ===
@@ -72,7 +72,7 @@ scenario(
     await expectExit(n1.run("sh", "-c", INTERRUPT), 130);
     await until(
       "ssh has ended",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => await n1.shell("find /tmp -name 'hb-ssh-*'; pgrep -x ssh || true") === "",
     );
     await hb(n1, "maintenance on");
@@ -115,7 +115,7 @@ scenario("a node can join while another node is dead", async ([n1, n2, n3], serv
   await n3.shell("systemctl stop hb");
   await until(
     "n2 loses quorum",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await n2.status())?.snapshot.quorum.held === false,
   );
   await hb(n2, "node remove n1 --no-ssh --yes", 1, /no quorum/);
@@ -123,7 +123,7 @@ scenario("a node can join while another node is dead", async ([n1, n2, n3], serv
   await n3.shell("systemctl start hb");
   await until(
     "n3 has quorum",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await n3.status())?.snapshot.quorum.held === true,
   );
   await hb(n3, "fence confirm n1 --yes");

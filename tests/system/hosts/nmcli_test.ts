@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabCluster, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import {
@@ -22,7 +22,9 @@ const SWITCH_REBOOT = 8500;
 
 const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
 
-/** Starts a cluster with the timers of `hb setup`, in which n1 serves a client behind the router. */
+/**
+ * Starts a cluster with the timers of `hb setup`, in which n1 serves a client behind the router.
+ */
 async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableNetworkManager(lab.hosts);
@@ -35,7 +37,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
     const from = labNow() + 50;
     await until(
       `${hosts.map(({ name }) => name).join(" or ")} serves`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => hosts.some(({ name }) => probe.firstFrom(name, from) !== null),
     );
   };
@@ -43,7 +45,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
   const recovered = async (): Promise<void> => {
     await until(
       "the cluster is healthy",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () =>
         holding.holders(SERVICE_ADDRESS).length === 1 &&
         lab.hosts.every(({ cables }) => holding.holders(cables[0]!.address).length === 1) &&

@@ -4,13 +4,13 @@
  */
 import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
-  assertRemoved,
+  assertPackageRemoved,
   assertRunsPackage,
-  DEB,
-  RPM,
-  runCleanly,
+  DEB_PACKAGE_MANAGER,
+  RPM_PACKAGE_MANAGER,
+  runAndAssertNoWarnings,
   uploadPackage,
 } from "../packages/rpm_and_dpkg.ts";
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
@@ -22,18 +22,18 @@ hostScenario(
     const { n1, n2, probe, holding } = hosts;
     const pids = () => n1.shell("systemctl show -P MainPID hb nginx");
     const before = await pids();
-    for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
+    for (const [host, manager] of [[n1, RPM_PACKAGE_MANAGER], [n2, DEB_PACKAGE_MANAGER]] as const) {
       await uploadPackage(host, manager, 1);
-      await runCleanly(host, manager.install);
+      await runAndAssertNoWarnings(host, manager.install);
       await assertRunsPackage(host);
       await awaitBothReportActive(hosts, "n1");
     }
     assertEquals(await pids(), before);
 
-    await runCleanly(n1, RPM.remove);
-    await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
-    await runCleanly(n2, DEB.remove);
-    for (const host of [n1, n2]) await assertRemoved(host);
+    await runAndAssertNoWarnings(n1, RPM_PACKAGE_MANAGER.remove);
+    await until("n2 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
+    await runAndAssertNoWarnings(n2, DEB_PACKAGE_MANAGER.remove);
+    for (const host of [n1, n2]) await assertPackageRemoved(host);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -3,7 +3,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
 import { bareHostScenario } from "./host_scenario.ts";
@@ -15,7 +15,11 @@ bareHostScenario(
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
     const serves = ({ name }: BootedHost): Promise<unknown> => {
       const since = labNow();
-      return until(`${name} serves`, EVENTUALLY, () => probe.firstFrom(name, since) !== null);
+      return until(
+        `${name} serves`,
+        EVENTUAL_TIMEOUT_MS,
+        () => probe.firstFrom(name, since) !== null,
+      );
     };
     await prepareHostsForPcs(lab.hosts);
 

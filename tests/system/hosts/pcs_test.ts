@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
@@ -16,7 +16,7 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
     const since = labNow();
     return until(
       `${host.name} serves`,
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.firstFrom(host.name, since) !== null,
       () => host.diagnostics(),
     );
@@ -33,7 +33,7 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
   await installCluster(lab.hosts, HB[0], file.replace("[cluster]\n", '$&deadtime = "3s"\n'));
   for (const host of lab.hosts) {
     await serveHostName(host);
-    await until(`${host.name} has joined`, EVENTUALLY, async () => {
+    await until(`${host.name} has joined`, EVENTUAL_TIMEOUT_MS, async () => {
       const snapshot = (await host.status())?.snapshot;
       return snapshot?.phase === "joined" && snapshot.quorum.held &&
         snapshot.nodes.every(({ standing }) => standing === "online");

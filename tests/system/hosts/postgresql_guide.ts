@@ -1,6 +1,6 @@
 /**
- * `deno task postgresql-guide`: runs the commands of docs/operate/postgresql.md while a client inserts rows.
- * The lab replaces only names, addresses and the fence agent.
+ * `deno task postgresql-guide`: runs the commands of docs/operate/postgresql.md while a client
+ * inserts rows. The lab replaces only names, addresses and the fence agent.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -8,11 +8,11 @@ import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown
 import { RowWriter } from "../e2e/postgres.ts";
 import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { withLabNames } from "./readme_steps.ts";
+import { withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 
-const GUIDE = withLabNames(readPage("docs/operate/postgresql.md"));
+const GUIDE = withLabNamesAndAddresses(readPage("docs/operate/postgresql.md"));
 const stepsOf = (heading: string) => codeBlocks(sectionText(GUIDE, `## ${heading}`), "sh");
 const [variables, configure, createUser, copy, share, start] = stepsOf("Set-up");
 const [switchover] = stepsOf("Planned switchover");
@@ -21,7 +21,7 @@ const [unlock] = stepsOf("No node is promoted");
 
 const PROTECTED = /^(?![^]*(Former primary|Failover not possible))[^]*HS:sync/;
 const WITHIN = 240_000;
-const CLIENT_ACCESS = withLabNames("host postgres postgres 192.168.1.0/24 trust");
+const CLIENT_ACCESS = withLabNamesAndAddresses("host postgres postgres 192.168.1.0/24 trust");
 
 function follow(host: BootedHost, step: string | undefined): Promise<string> {
   assert(step !== undefined, "the guide lacks a step");

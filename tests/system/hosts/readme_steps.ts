@@ -2,10 +2,10 @@
 import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 
-export const withLabNames = (text: string): string =>
+export const withLabNamesAndAddresses = (text: string): string =>
   text.replaceAll("192.168.1.100", SERVICE_ADDRESS)
     .replaceAll("192.168.1.", SERVICE_ADDRESS.replace(/\d+$/, ""))
     .replaceAll(/\bnode(\d)\b/g, "n$1");
 
 export const manualSetupSteps = (): string =>
-  withLabNames(sectionText(readPage("docs/start/installation.md"), "## Manual set-up"));
+  withLabNamesAndAddresses(sectionText(readPage("docs/start/installation.md"), "## Manual set-up"));

@@ -7,15 +7,17 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import haproxyExample from "../../../config/haproxy.toml" with { type: "text" };
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks } from "../../contracts/docs/markdown.ts";
-import { EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { manualSetupSteps, withLabNames } from "./readme_steps.ts";
+import { manualSetupSteps, withLabNamesAndAddresses } from "./readme_steps.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 /**
  * The resources of config/haproxy.toml, moved to port 8080 so that they do not conflict with nginx.
  */
-const BALANCERS = withLabNames(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))
+const BALANCERS = withLabNamesAndAddresses(
+  haproxyExample.slice(haproxyExample.indexOf("[[clone]]")),
+)
   .replaceAll(":80", ":8080")
   .replace('agent = "systemd:haproxy"', "$&\nmigration_threshold = 1");
 
@@ -36,7 +38,7 @@ function outputOf(
 ): Promise<RegExpExecArray> {
   let output = "";
   const match = async () => pattern.exec(output = (await command()).output);
-  return until(`the output matches ${pattern}`, 2 * EVENTUALLY, match, () => output, 500);
+  return until(`the output matches ${pattern}`, 2 * EVENTUAL_TIMEOUT_MS, match, () => output, 500);
 }
 
 bareHostScenario(
@@ -82,7 +84,7 @@ bareHostScenario(
 
     const nagios = () => n1.hb("status", "--nagios");
     const get = (url: string) => () =>
-      lab.runOnClient(`curl -s --noproxy '*' -m 1 ${withLabNames(url)}`);
+      lab.runOnClient(`curl -s --noproxy '*' -m 1 ${withLabNamesAndAddresses(url)}`);
 
     console.log("firewalld blocks the port on the active node");
     await n2.shell("firewall-cmd --permanent --remove-service=http");

@@ -1,7 +1,7 @@
 /** Tests `hb report` across hosts, and `hb reload` of a service. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
 import { hostScenario } from "./host_scenario.ts";
 
 const FRESH_SSH = "rm -rf ~/.ssh; mkdir -m 700 ~/.ssh";
@@ -39,7 +39,11 @@ hostScenario(
     await n1.shell(`sed -i 's/"n1/"new/' ${page}`);
     const reloaded = await n1.hb("reload", "web-service");
     assertMatch(reloaded.output, /^web-service was reloaded on n1 after /);
-    await until("the new file is served", EVENTUALLY, async () => await served() === "new\n");
+    await until(
+      "the new file is served",
+      EVENTUAL_TIMEOUT_MS,
+      async () => await served() === "new\n",
+    );
     await n1.shell(`echo nonsense >>${page}`);
     const refused = await n1.hb("reload", "web-service");
     assertEquals(refused.code, 1);

@@ -1,7 +1,7 @@
 /** Imitates the peculiarities of RHEL on booted hosts. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
@@ -35,7 +35,13 @@ async function crashDaemon(host: BootedHost): Promise<void> {
   const isBack = async () =>
     (await host.run("systemctl", "is-active", "hb")).code === 0 &&
     ![killed, "0\n"].includes(await pid());
-  await until("the daemon has restarted", EVENTUALLY, isBack, () => host.diagnostics(), 100);
+  await until(
+    "the daemon has restarted",
+    EVENTUAL_TIMEOUT_MS,
+    isBack,
+    () => host.diagnostics(),
+    100,
+  );
 }
 
 bareHostScenario("hb copes with RHEL's paths, units and host names", async (lab) => {
@@ -55,7 +61,7 @@ bareHostScenario("hb copes with RHEL's paths, units and host names", async (lab)
   const status = async () => (await n1.hb("status")).output;
   await until(
     "the check passes",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => /1\/ passing/.test(await status()),
     status,
     300,
@@ -64,7 +70,7 @@ bareHostScenario("hb copes with RHEL's paths, units and host names", async (lab)
   console.log("the preflight leaves no PID file");
   await until(
     "n2 is verified",
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (await n2.run("ls", "/root/verified")).code === 0,
   );
   assertNotMatch(await n2.shell("ls /run"), /nginx\.pid/);

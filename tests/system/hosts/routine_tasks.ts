@@ -5,10 +5,10 @@
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
-import { withLabNames } from "./readme_steps.ts";
+import { withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh, runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
 import { bareHostScenario, printDowntime, serveHostName } from "./host_scenario.ts";
 
@@ -36,7 +36,10 @@ bareHostScenario(
     await enableSsh(lab.hosts);
     await Promise.all(nodes.map(serveHostName));
     await workstation.copy(HB[0], "/usr/local/bin/hb", 0o755);
-    await workstation.write("/root/web.toml", withLabNames(readPage("config/minimal.toml")));
+    await workstation.write(
+      "/root/web.toml",
+      withLabNamesAndAddresses(readPage("config/minimal.toml")),
+    );
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
 
     console.log("an example is deployed, although n1 has a neighbor entry for its address");
@@ -56,7 +59,7 @@ bareHostScenario(
       /No changes are needed/,
     );
     await expectExit(sh(n1, "hb set cluster.deadtime 3s"), 0);
-    await until("a node serves", EVENTUALLY, () => probe.last !== null);
+    await until("a node serves", EVENTUAL_TIMEOUT_MS, () => probe.last !== null);
 
     console.log("an interrupted rotation is resumed on the other node");
     const [before, began] = [await keys(), probe.last!.at];
@@ -64,7 +67,7 @@ bareHostScenario(
     await n2.shell("systemctl restart hb");
     await until(
       "n2 is back",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => (await sh(n2, "hb key rotate --dry-run")).code === 0,
     );
     await expectExit(sh(n2, "hb key rotate --yes"), 0, /Resuming/);
@@ -86,7 +89,9 @@ bareHostScenario(
 
     console.log("the manual's backup is restored on wiped hosts");
     const [backup = "", restore = ""] = codeBlocks(
-      withLabNames(sectionText(readPage("docs/operate/operations.md"), "## Backup and restore")),
+      withLabNamesAndAddresses(
+        sectionText(readPage("docs/operate/operations.md"), "## Backup and restore"),
+      ),
       "sh",
     );
     await expectExit(sh(workstation, backup), 0);
@@ -97,7 +102,7 @@ bareHostScenario(
     const lost = probe.last;
     await expectExit(sh(workstation, `${restore.trim()} --yes`), 0, /status 200/);
     assertEquals(await keys(), after);
-    await until("a node serves again", EVENTUALLY, () => probe.last?.at !== lost?.at);
+    await until("a node serves again", EVENTUAL_TIMEOUT_MS, () => probe.last?.at !== lost?.at);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
   3,

@@ -1,7 +1,7 @@
 /** Real nginx under systemd recovers from failing checks, failing starts and wrong definitions. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { hostScenario, serveHostName } from "./host_scenario.ts";
 
@@ -25,12 +25,12 @@ hostScenario(
     const serves = (...names: readonly string[]) => {
       const before = probe.last;
       const isServed = () => probe.last !== before && names.includes(probe.last?.from ?? "");
-      return until(`${names.join(" or ")} serves`, EVENTUALLY, isServed);
+      return until(`${names.join(" or ")} serves`, EVENTUAL_TIMEOUT_MS, isServed);
     };
     const reports = (pattern: RegExp) =>
       until(
         `the status matches ${pattern}`,
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => pattern.test((await n1.hb("status", "--nagios")).output),
         () => n1.diagnostics(),
         250,
@@ -77,7 +77,7 @@ hostScenario(
     await apply("s/web-service/nginx-service/g; s/web-vip/site-vip/g");
     await until(
       "the new names are adopted",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () =>
         (await n1.journal() + await n2.journal()).match(/Resource renamed/g)?.length === 2,
     );

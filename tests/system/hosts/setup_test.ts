@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import {
@@ -130,6 +130,6 @@ bareHostScenario("hb setup creates a cluster, and hb node changes its members", 
   assert(!(await n3.shell("cat /etc/hb/cluster.toml")).includes("n1"));
   for (const name of ["n2", "n3"]) {
     await expectExit(hb(n2, `move web ${name}`), 0);
-    await until(`${name} serves`, EVENTUALLY, async () => await page() === `${name}\n`);
+    await until(`${name} serves`, EVENTUAL_TIMEOUT_MS, async () => await page() === `${name}\n`);
   }
 }, 3);

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
@@ -29,7 +29,7 @@ hostScenario(
       [...(await monitoring()).matchAll(/Run on n2: (.+?)(?=;|\. | \|)/g)].map((match) =>
         match[1]!
       );
-    await until("five warnings", EVENTUALLY, async () => (await commands()).length === 5);
+    await until("five warnings", EVENTUAL_TIMEOUT_MS, async () => (await commands()).length === 5);
     const fixes = await commands();
     assert(fixes.includes("systemctl stop nginx.service"), fixes.join());
     for (const fix of fixes) if (fix !== "systemctl stop nginx.service") await n2.shell(fix);
@@ -39,11 +39,15 @@ hostScenario(
     await awaitBothReportActive(hosts, "n2");
     await until(
       "n2 serves its new configuration",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.last?.from === "renewed",
     );
     assertMatch(await n2.shell("journalctl -u hb"), /Stray copy restarted/);
-    await until("no warning", EVENTUALLY, async () => (await monitoring()).includes("CLUSTER OK"));
+    await until(
+      "no warning",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await monitoring()).includes("CLUSTER OK"),
+    );
     assertEquals(
       await n2.shell("systemctl show -p StartLimitIntervalUSec nginx"),
       "StartLimitIntervalUSec=0\n",

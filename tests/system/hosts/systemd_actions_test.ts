@@ -6,7 +6,7 @@ import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import { invocationOf } from "../../../src/engine/executor/mod.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { HOST, operation } from "../../unit/engine/executor/agents.ts";
-import { EVENTUALLY, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   awaitBothReportActive,
   failCountOnN1,
@@ -28,8 +28,16 @@ hostScenario(
     await n1.shell(ALWAYS);
     const killed = labNow();
     await killNginx(n1);
-    await until("hb has seen it", EVENTUALLY, async () => await failCountOnN1(hosts) === 1);
-    await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > killed + 500);
+    await until(
+      "hb has seen it",
+      EVENTUAL_TIMEOUT_MS,
+      async () => await failCountOnN1(hosts) === 1,
+    );
+    await until(
+      "it answers again",
+      EVENTUAL_TIMEOUT_MS,
+      () => (probe.last?.at ?? 0) > killed + 500,
+    );
     printDowntime(probe, killed, "nginx with Restart=always killed");
     assertEquals(
       await n1.shell("systemctl show --property=NRestarts,Restart nginx"),
@@ -47,7 +55,7 @@ hostScenario(
     await n1.shell("systemctl unmask nginx && hb cleanup");
     const off = labNow();
     await n2.run("systemctl", "poweroff");
-    await n1.sees("web", "n1", EVENTUALLY);
+    await n1.sees("web", "n1", EVENTUAL_TIMEOUT_MS);
     printDowntime(probe, off, "poweroff of the active host");
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },

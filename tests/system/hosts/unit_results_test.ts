@@ -1,7 +1,7 @@
 /** A cluster of units that stop slowly, cannot start or crash at their start. */
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { hostScenario } from "./host_scenario.ts";
 
@@ -44,13 +44,15 @@ hostScenario(
       /stop of crashes fails after 30s, but systemd allows/,
     );
     for (const host of [n1, n2]) await host.shell("systemctl reload hb");
-    for (const name of ["slow", "missing", "crashes"]) await n1.sees(name, "n1", EVENTUALLY);
+    for (const name of ["slow", "missing", "crashes"]) {
+      await n1.sees(name, "n1", EVENTUAL_TIMEOUT_MS);
+    }
     assertEquals(await n1.shell("systemctl show -p Restart slow@example.com"), "Restart=no\n");
 
     const slowMove = n1.hb("move", "slow", "n2");
     await until(
       "a readiness warning",
-      EVENTUALLY,
+      EVENTUAL_TIMEOUT_MS,
       async () => /n2 would fail to start missing/.test((await n1.hb("status", "--nagios")).output),
     );
     assertMatch(
@@ -59,7 +61,9 @@ hostScenario(
     );
     assertNotEquals((await n1.hb("move", "missing", "n2", "--force")).code, 0);
     await n1.hb("move", "crashes", "n2");
-    for (const mark of [1002, 1003]) await until("back on n1", EVENTUALLY, () => runs(n1, mark));
+    for (const mark of [1002, 1003]) {
+      await until("back on n1", EVENTUAL_TIMEOUT_MS, () => runs(n1, mark));
+    }
     const { code, output } = await slowMove;
     assertEquals([code, await runs(n1, 1001), await runs(n2, 1001)], [0, false, true], output);
   },

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import {
-  type InterpretedResult,
+  type InterpretedAgentResult,
   interpretOutcome,
   invocationOf,
 } from "../../../src/engine/executor/mod.ts";
@@ -48,7 +48,7 @@ async function runAction(
   unit: string,
   action: AgentAction,
   staleBefore = monotonicNow(),
-): Promise<InterpretedResult> {
+): Promise<InterpretedAgentResult> {
   const signalsReadiness = SERVICES[unit]?.startsWith(FORKS) ?? false;
   const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
   const { programs, args } = invocationOf(run, HOST)!;

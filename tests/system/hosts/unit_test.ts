@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   failCountOnN1,
   hostScenario,
@@ -25,7 +25,7 @@ hostScenario(
     for (const deaths of [1, 2]) {
       await until(
         "it runs",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => (await serviceStateOnN1(hosts))?.state === "started",
       );
       const before = labNow();
@@ -33,11 +33,15 @@ hostScenario(
       const died = labNow();
       await until(
         "that is known",
-        EVENTUALLY,
+        EVENTUAL_TIMEOUT_MS,
         async () => await failCountOnN1(hosts) !== deaths - 1,
       );
       assertEquals(await failCountOnN1(hosts), deaths);
-      await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > died + 500);
+      await until(
+        "it answers again",
+        EVENTUAL_TIMEOUT_MS,
+        () => (probe.last?.at ?? 0) > died + 500,
+      );
       printDowntime(probe, before, "nginx killed, monitor every hour");
     }
     assertEquals([probe.last?.from, holding.overlaps(SERVICE_ADDRESS)], ["n1", []]);
@@ -60,9 +64,13 @@ hostScenario("a unit that dies during a monitor is started again", SELDOM, async
   const { n1, probe } = hosts;
   await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
   await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
-  await until("the failure is counted", EVENTUALLY, async () => await failCountOnN1(hosts) === 1);
+  await until(
+    "the failure is counted",
+    EVENTUAL_TIMEOUT_MS,
+    async () => await failCountOnN1(hosts) === 1,
+  );
   const counted = labNow();
-  await until("nginx responds again", EVENTUALLY, () => (probe.last?.at ?? 0) > counted);
+  await until("nginx responds again", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > counted);
   assertEquals(probe.last?.from, "n1");
 });
 
@@ -73,7 +81,11 @@ hostScenario(
     const { n1, probe } = hosts;
     await n1.shell("systemctl stop nginx");
     const stopped = labNow();
-    await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > stopped + 500);
+    await until(
+      "it answers again",
+      EVENTUAL_TIMEOUT_MS,
+      () => (probe.last?.at ?? 0) > stopped + 500,
+    );
     printDowntime(probe, stopped, "systemctl stop nginx");
     assertEquals((await n1.hb("stop", "web-service")).code, 0);
     assertMatch((await n1.run("systemctl", "is-active", "nginx")).output, /^inactive/);

@@ -9,7 +9,7 @@ import { type HttpProbe, labClusterToml, labNow, until } from "../../../src/cli/
 import { exitWithError } from "../../../tools/command.ts";
 import { inTemporaryDirectory } from "../../../tools/package/contents.ts";
 import { requireBinary, ROOT } from "../../../tools/suite.ts";
-import { EVENTUALLY, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   awaitBothReportActive,
   bareHostScenario,
@@ -18,27 +18,27 @@ import {
   setUpWebCluster,
 } from "../hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
-import { buildRelease } from "../upgrade/release.ts";
+import { buildLastRelease } from "../upgrade/release.ts";
 import {
-  assertRemoved,
+  assertPackageRemoved,
   assertRunsPackage,
-  DEB,
+  DEB_PACKAGE_MANAGER,
   PACKAGE_PATH,
-  RPM,
-  runCleanly,
+  RPM_PACKAGE_MANAGER,
+  runAndAssertNoWarnings,
   uploadPackage,
 } from "./rpm_and_dpkg.ts";
 
 const problem = await bootProblem();
 if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
 await requireBinary();
-const OLD = Deno.args[0] ?? await buildRelease();
+const OLD = Deno.args[0] ?? await buildLastRelease();
 const TIMERS = { deadtime: "10s", initdead: "20s" } as const;
 
 type Pair = readonly [BootedHost, BootedHost];
 
 const serves = (probe: HttpProbe, node: string) =>
-  until(`${node} serves`, EVENTUALLY, () => probe.last?.from === node);
+  until(`${node} serves`, EVENTUAL_TIMEOUT_MS, () => probe.last?.from === node);
 
 const SECOND_CLUSTER = `set -e
 sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\
@@ -46,7 +46,7 @@ sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\
 printf '[status]\\nlisten = "off"\\n' >>/etc/hb/two.toml
 systemctl enable --now hb@two`;
 
-for (const manager of [RPM, DEB]) {
+for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
   bareHostScenario(
     `${manager.name}: the package replaces the last release, upgrades, downgrades and is removed`,
     async (lab) => {
@@ -68,7 +68,7 @@ for (const manager of [RPM, DEB]) {
       // package upgrades the first.
       for (const release of [1, 2]) {
         await uploadPackage(n1, manager, release);
-        await runCleanly(n1, manager.install);
+        await runAndAssertNoWarnings(n1, manager.install);
         await assertUndisturbed();
       }
       printDowntime(probe, began, "two upgrades of the active node");
@@ -87,13 +87,13 @@ for (const manager of [RPM, DEB]) {
       await n1.shell("sed -i '$d' /etc/hb/cluster.toml && systemctl reload hb");
       await assertUndisturbed();
 
-      await runCleanly(n1, manager.remove);
+      await runAndAssertNoWarnings(n1, manager.remove);
       await serves(probe, "n2");
-      await assertRemoved(n1);
+      await assertPackageRemoved(n1);
       await n1.shell("firewall-cmd --reload");
       assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
-      if (manager === DEB) {
-        await runCleanly(n1, "dpkg --purge hb");
+      if (manager === DEB_PACKAGE_MANAGER) {
+        await runAndAssertNoWarnings(n1, "dpkg --purge hb");
         assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
       }
 
@@ -164,9 +164,9 @@ bareHostScenario(
       agent: "systemd:nginx",
       prefer: ["n1"],
     }];
-    const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
-    for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
-      await runCleanly(host, manager.install);
+    const file = labClusterToml({ nodes: ["n1", "n2"], directory: "/etc/hb", groups, ...TIMERS });
+    for (const [host, manager] of [[n1, RPM_PACKAGE_MANAGER], [n2, DEB_PACKAGE_MANAGER]] as const) {
+      await runAndAssertNoWarnings(host, manager.install);
       await host.shell("cmp /root/hb /usr/bin/hb && test -s /etc/hb/cluster.toml");
       const idle = "systemctl is-active hb; systemctl is-enabled hb; firewall-cmd --list-ports";
       assertEquals(await host.shell(idle), "inactive\ndisabled\n\n");
@@ -184,7 +184,10 @@ bareHostScenario(
 
     // n2 switches from the package to the standalone executable. A later purge must not delete its
     // configuration.
-    await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
+    await runAndAssertNoWarnings(
+      n2,
+      `${DEB_PACKAGE_MANAGER.remove} && /root/hb install && dpkg --purge hb`,
+    );
     await n2.shell("systemctl enable --now hb");
     await awaitBothReportActive({ n1, n2 }, "n1");
     await n1.powerOff();
@@ -192,7 +195,7 @@ bareHostScenario(
 
     await n1.powerOn();
     await assertRunsPackage(n1);
-    await n1.sees(GROUP_NAME, "n2", EVENTUALLY);
+    await n1.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     await n2.powerOff();
     await serves(probe, "n1");
   },

@@ -28,7 +28,7 @@ const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-de
  * The rpm commands. They use `--nodeps` because the hosts run Debian, so rpm's database lacks the
  * dependencies. The scriptlets run without a network, as with the unshare plugin of rpm 4.20.
  */
-export const RPM: PackageManager = {
+export const RPM_PACKAGE_MANAGER: PackageManager = {
   name: "rpm",
   build: buildRpm,
   install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE_PATH}`,
@@ -40,7 +40,7 @@ export const RPM: PackageManager = {
  * The dpkg commands. `--path-include` installs the documentation that minimal images exclude, and
  * `--no-triggers` skips man-db's slow trigger.
  */
-export const DEB: PackageManager = {
+export const DEB_PACKAGE_MANAGER: PackageManager = {
   name: "deb",
   build: buildDeb,
   install: `dpkg --no-triggers --path-include='*' --install ${PACKAGE_PATH}`,
@@ -70,7 +70,7 @@ export function uploadPackage(
  * Runs a package manager command and asserts that it prints no warning or error, because rpm can
  * exit with status 0 after a scriptlet has failed.
  */
-export async function runCleanly(host: BootedHost, command: string): Promise<void> {
+export async function runAndAssertNoWarnings(host: BootedHost, command: string): Promise<void> {
   assertNotMatch(await host.shell(command), /^(warning|error|Cannot)|failed/im);
 }
 
@@ -86,7 +86,7 @@ export async function assertRunsPackage(host: BootedHost, unit: string = "hb"): 
 }
 
 /** Asserts that only the configuration and the state remain. */
-export async function assertRemoved(host: BootedHost): Promise<void> {
+export async function assertPackageRemoved(host: BootedHost): Promise<void> {
   const leftovers = await host.shell(`pgrep -a -x hb; pgrep -a -x nginx
     find /usr/bin /usr/sbin /usr/local/bin /etc/systemd/system /usr/lib/systemd/system \\
       '(' -name hb -o -name 'hb*.service' -o -name 'hb*.target' -o -lname '*/hb' ')'

@@ -1,6 +1,7 @@
 /**
- * `deno task upgrade [EXECUTABLE]`: the procedure of docs/operate/upgrade.md on booted hosts, from the last
- * release and back. CI does not run it, because building the release needs the git history.
+ * `deno task upgrade [EXECUTABLE]`: the procedure of docs/operate/upgrade.md on booted hosts, from
+ * the last release and back. CI does not run it, because building the release needs the git
+ * history.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { editToml } from "../../../src/config/mod.ts";
@@ -11,7 +12,7 @@ import { requireBinary } from "../../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
 import {
   awaitSoleActiveNode,
-  EVENTUALLY,
+  EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   HB,
   MAX_UNDISTURBED_GAP,
@@ -21,15 +22,16 @@ import { setUpWebCluster } from "../hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
-import { buildRelease, RELEASES } from "./release.ts";
+import { buildLastRelease, RELEASE_COMMITS } from "./release.ts";
 
 const problem = await bootProblem();
 if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
 await requireBinary();
 const [NEW] = HB;
-const OLD = Deno.args[0] ?? await buildRelease();
+const OLD = Deno.args[0] ?? await buildLastRelease();
 const oldVersion = await runOrThrow([OLD, "version"]);
-const [RELEASE] = Object.entries(RELEASES).find(([, commit]) => oldVersion.includes(commit)) ?? [];
+const [RELEASE] =
+  Object.entries(RELEASE_COMMITS).find(([, commit]) => oldVersion.includes(commit)) ?? [];
 assert(RELEASE !== undefined, `not a release: ${oldVersion}`);
 
 const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
@@ -40,7 +42,7 @@ async function eventually(what: string, obstacle: () => Promise<string | null>):
   let last: string | null = null;
   await until(
     what,
-    EVENTUALLY,
+    EVENTUAL_TIMEOUT_MS,
     async () => (last = await obstacle()) === null,
     () => `${last}`,
     200,
@@ -105,7 +107,7 @@ class Administrator {
   async verify(): Promise<void> {
     for (const host of this.online) {
       await eventually(`${host.name} has the runtime settings`, () => this.#lostState(host));
-      await host.sees(GROUP_NAME, "n1", EVENTUALLY);
+      await host.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     }
     await eventually("the files converge", () => this.ledger.divergence(this.online, fileOf));
   }
@@ -143,7 +145,7 @@ function fromRelease(
         { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' },
         OLD,
       );
-      await n1.sees(GROUP_NAME, "n1", EVENTUALLY);
+      await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
       await n1.shell("hb attribute n2 site north && hb standby n3");
       const admin = new Administrator(hosts);
       await admin.verify();
@@ -152,16 +154,20 @@ function fromRelease(
       // busy machine.
       await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
       const client = lab.probe(SERVICE_ADDRESS);
-      await until("the client gets a response", EVENTUALLY, () => client.last !== null);
+      await until("the client gets a response", EVENTUAL_TIMEOUT_MS, () => client.last !== null);
       const began = labNow();
       await play(admin, hosts);
       const ended = labNow();
-      await until("n1 still responds", EVENTUALLY, () => client.firstFrom("n1", ended) !== null);
+      await until(
+        "n1 still responds",
+        EVENTUAL_TIMEOUT_MS,
+        () => client.firstFrom("n1", ended) !== null,
+      );
       const gap = Math.round(client.longestGap(began));
       console.log(`The longest gap between two responses was ${gap} ms`);
       assertLess(gap, MAX_UNDISTURBED_GAP);
       assertEquals(await nginxPid(n1), pid, "nginx was restarted");
-      await awaitSoleActiveNode(holding, "n1", EVENTUALLY);
+      await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
       assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
     } catch (cause) {
       for (const host of hosts) console.error(await host.diagnostics());

@@ -3,11 +3,11 @@ import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { ROOT } from "../../../tools/suite.ts";
 
 /** The commit of each release. */
-export const RELEASES = { "0.1.0": "0af3ec1", "0.2.0": "958691f" } as const;
-const RELEASE = RELEASES["0.2.0"];
+export const RELEASE_COMMITS = { "0.1.0": "0af3ec1", "0.2.0": "958691f" } as const;
+const RELEASE = RELEASE_COMMITS["0.2.0"];
 
 /** Builds the release from the repository's history, once, with the release's own build script. */
-export async function buildRelease(): Promise<string> {
+export async function buildLastRelease(): Promise<string> {
   const directory = `${ROOT}/.cache/release-${RELEASE}`;
   const executable = `${directory}/dist/hb`;
   if (await Deno.stat(executable).then(() => true, () => false)) return executable;

@@ -5,18 +5,18 @@ import { assertEquals } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 scenario(
   "with address.toml, the virtual IP fails over if the active node loses power",
   {},
   async (lab) => {
-    await nameWebPages(lab.guests);
+    await writeHostNameWebPages(lab.guests);
     await Promise.all(lab.guests.map((guest) => guest.sh("systemctl start nginx")));
     await installHb(lab.guests, await readExampleConfig("address"));
     await startHb(lab.guests);

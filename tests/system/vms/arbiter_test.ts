@@ -3,11 +3,11 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 const START_ETCD = `
@@ -23,7 +23,7 @@ scenario(
   {},
   async (lab) => {
     await lab.sh(`ip address add 203.0.113.1/32 dev lo; cd '${lab.room}'${START_ETCD}`);
-    await nameWebPages(lab.guests);
+    await writeHostNameWebPages(lab.guests);
     await installHb(lab.guests, await readExampleConfig("arbiter"));
     const authority = await Deno.readTextFile(`${lab.room}/ca.pem`);
     for (const guest of lab.guests) await guest.write("/etc/hb/etcd-ca.pem", authority);

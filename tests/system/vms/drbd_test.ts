@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { EVENTUALLY, type Guest } from "./lab/guest.ts";
+import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./lab/guest.ts";
 import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";
 
@@ -62,7 +62,7 @@ async function servesAllRows(lab: VmLab, server: Guest): Promise<void> {
   const { length } = await acknowledged(lab);
   await until(
     `${server.name} commits rows`,
-    EVENTUALLY,
+    VM_EVENTUAL_TIMEOUT_MS,
     async () => (await acknowledged(lab)).length > length + 10,
     () => "",
     1000,
@@ -82,7 +82,7 @@ const reaches = (
   what: string,
   holds: (snapshot: Snapshot) => boolean,
 ): Promise<unknown> =>
-  until(what, EVENTUALLY, async () => holds(await snapshotOf(guest)), () => "", 4000);
+  until(what, VM_EVENTUAL_TIMEOUT_MS, async () => holds(await snapshotOf(guest)), () => "", 4000);
 
 /**
  * Sets up DRBD, MariaDB and hb, and starts a client that inserts rows. Returns the DRBD primary and
@@ -115,8 +115,8 @@ scenario(
     const [primary, secondary] = await startCluster(lab);
     await primary.powerOff();
     await servesAllRows(lab, secondary);
-    // DRBD must have called the fence-peer handler during the promotion. Status 7 means that the peer
-    // was fenced.
+    // DRBD must have called the fence-peer handler during the promotion. Status 7 means that the
+    // peer was fenced.
     await secondary.sh("dmesg | grep 'fence-peer helper returned 7'");
     assertEquals((await snapshotOf(secondary)).bans?.[0]?.nodes.join(), secondary.name);
     assertNotMatch(await secondary.sh("hb check"), /DRBD/);

@@ -3,11 +3,11 @@ import { assertEquals } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 const FILES = {
@@ -22,7 +22,7 @@ scenario(
   {},
   async (lab) => {
     const [node1, node2] = [lab.guest(1), lab.guest(2)];
-    await nameWebPages(lab.guests);
+    await writeHostNameWebPages(lab.guests);
     for (const [name, text] of Object.entries(FILES)) {
       for (const guest of lab.guests) await guest.write(`/etc/ha.d/${name}`, text, "600");
     }

@@ -4,11 +4,11 @@ import type { Guest } from "./lab/guest.ts";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 const DISK = "/dev/vdc";
@@ -25,7 +25,7 @@ scenario(
   "with sbd.toml, a node is fenced only if it runs sbd, and the service fails over after a power failure",
   {},
   async (lab) => {
-    await nameWebPages(lab.guests);
+    await writeHostNameWebPages(lab.guests);
     await installHb(
       lab.guests,
       await readExampleConfig("sbd", { "/dev/disk/by-id/scsi-SBD": DISK }),

@@ -3,10 +3,10 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 const ALERT = '\n[[alert]]\nname = "ops"\nmail = ["root@localhost"]\ntimeout = "2m"\n';
@@ -30,12 +30,13 @@ scenario(
   },
   async (lab) => {
     await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE)));
-    await nameWebPages(lab.guests);
+    await writeHostNameWebPages(lab.guests);
     await installHb(lab.guests, await readExampleConfig("cluster") + ALERT);
     await startHb(lab.guests);
     const active = await awaitServingGuest(lab, lab.guests);
     const standby = lab.guest(3 - active.number);
-    // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong label.
+    // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong
+    // label.
     await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
     assertNotMatch(
       await standby.sh("ls /run; journalctl -u hb"),

@@ -6,10 +6,10 @@ import { PG_HBA_CLIENT_LINE, PostgresqlClient } from "./lab/postgresql_client.ts
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";
 
@@ -19,7 +19,7 @@ const THREE_NODES = { guests: ["node1", "node2", "node3"] };
 
 /** Follows the set-up in three-nodes.toml, and returns a client that is writing. */
 async function startExample(lab: VmLab, name: string): Promise<PostgresqlClient> {
-  await nameWebPages(lab.guests);
+  await writeHostNameWebPages(lab.guests);
   await Promise.all(lab.guests.map((guest) => guest.sh("mkdir -p /srv/postgresql")));
   await lab.guest(1).sh(`mkfs.xfs /dev/vdc
     mount /dev/vdc /srv/postgresql; cd /srv/postgresql; chown postgres: .

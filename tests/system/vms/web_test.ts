@@ -3,11 +3,11 @@ import { assertEquals } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 for (const name of ["minimal", "cluster", "fencing", "nginx-on-both"]) {
@@ -15,7 +15,7 @@ for (const name of ["minimal", "cluster", "fencing", "nginx-on-both"]) {
     `with ${name}.toml, the web server fails over if the active node loses power`,
     {},
     async (lab) => {
-      await nameWebPages(lab.guests);
+      await writeHostNameWebPages(lab.guests);
       await installHb(lab.guests, await readExampleConfig(name));
       await startHb(lab.guests);
       const active = await awaitServingGuest(lab, lab.guests);

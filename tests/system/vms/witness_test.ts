@@ -3,11 +3,11 @@ import { assert, assertEquals } from "@std/assert";
 import {
   awaitServingGuest,
   installHb,
-  nameWebPages,
   readExampleConfig,
   scenario,
   startHb,
   VIP,
+  writeHostNameWebPages,
 } from "./lab/scenario.ts";
 
 const guests = ["node1", "node2", "witness"];
@@ -19,7 +19,7 @@ scenario(
     const nodes = [lab.guest(1), lab.guest(2)];
     const config = (await readExampleConfig("witness"))
       .replace('deadtime = "10s"', 'deadtime = "30s"').replace('timeout = "7s"', 'timeout = "21s"');
-    await nameWebPages(nodes);
+    await writeHostNameWebPages(nodes);
     await installHb(lab.guests, config);
     await startHb(lab.guests);
     await lab.guest(3).until("hb status | grep 'Watchdog: armed on node1, node2 and witness'");

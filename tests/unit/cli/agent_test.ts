@@ -88,10 +88,10 @@ Deno.test("hb agent test fails if the agent is not installed", async () => {
 });
 
 Deno.test("hb agent test passes if the agent does not implement validate-all", async () => {
-  const runInquiry = () => Promise.resolve(exitedOutcome(3, "usage"));
+  const queryAgent = () => Promise.resolve(exitedOutcome(3, "usage"));
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2", {
     runOperation: () => Promise.resolve(exitedOutcome(7)),
-    runInquiry,
+    queryAgent,
   });
   assertEquals(code, 0);
   assertMatch(text, /validate +3 .*unimplemented feature/);
@@ -99,13 +99,13 @@ Deno.test("hb agent test passes if the agent does not implement validate-all", a
 
 Deno.test("hb agent test passes the parameters to validate-all and reports its failure", async () => {
   const seen: unknown[] = [];
-  const runInquiry: World["runInquiry"] = (resource, inquiry, _host, timeout) => {
+  const queryAgent: World["queryAgent"] = (resource, inquiry, _host, timeout) => {
     seen.push(resource.params, inquiry, timeout);
     return Promise.resolve(exitedOutcome(6, "ocf-exit-reason:ip is missing"));
   };
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2 nic=eth0 x=a=b --timeout 3s", {
     ...service(),
-    runInquiry,
+    queryAgent,
   });
   assertEquals(code, 1);
   assertEquals(seen, [{ nic: "eth0", x: "a=b" }, "validate-all", 3000]);
@@ -138,9 +138,9 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
 });
 
 Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
-  const runInquiry: World["runInquiry"] = ({ agent }, inquiry) =>
+  const queryAgent: World["queryAgent"] = ({ agent }, inquiry) =>
     Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${inquiry}/>\n`) : null);
-  const world = fakeWorld({ changes: { runInquiry } });
+  const world = fakeWorld({ changes: { queryAgent } });
   assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], world), 0);
   assertEquals(world.printed, ["<meta-data/>"]);
   assertEquals(await main(["agent", "meta", "lsb:nginx"], world), 1);
@@ -153,11 +153,11 @@ Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB a
 Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing", async () => {
   const { steps, runOperation } = service();
   const validate = async (agent: string, status: number | null) => {
-    const runInquiry = () =>
+    const queryAgent = () =>
       Promise.resolve(
         status === null ? null : exitedOutcome(status, "ocf-exit-reason:no such file"),
       );
-    const world = fakeWorld({ changes: { runInquiry, runOperation } });
+    const world = fakeWorld({ changes: { queryAgent, runOperation } });
     return [
       await main(["agent", "validate", agent], world),
       [...world.printed, ...world.complaints].join(),

@@ -1,10 +1,10 @@
 /** The DRBD warnings of `hb check`, with the real drbdadm. */
 import { assertEquals } from "@std/assert";
 import { checkDrbd } from "../../../src/cli/check/drbd.ts";
-import { realWorld } from "../../../src/cli/real_world.ts";
+import { realSystemIo } from "../../../src/cli/real_world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { PrivateRun } from "../../../src/daemon/checks/readiness/private_run.ts";
-import { verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
+import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
+import { verifyResourcePrograms } from "../../../src/daemon/checks/readiness/verify.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -31,14 +31,19 @@ Deno.test("hb check and the failover readiness check warn if DRBD's fencing poli
   );
   const warnings = async (common: string, own: string, node = "node1") => {
     await Deno.writeTextFile(conf, drbdConf(common, own));
-    const problems = await checkDrbd(parsed, nodeName(node), "c.toml", realWorld);
+    const problems = await checkDrbd(parsed, nodeName(node), "c.toml", realSystemIo);
     return problems.map(({ message }) => message.split(/( for)? mysql/)[0]);
   };
   const readiness = async () => {
     const drbd = parsed.config!.resources.filter(({ agent }) => agent.type === "drbd");
     const { signal } = new AbortController();
-    const host = realWorld.hostFacts("/nonexistent");
-    const findings = await verifyPrograms(drbd, host, new PrivateRun(() => {}), signal);
+    const host = realSystemIo.hostFacts("/nonexistent");
+    const findings = await verifyResourcePrograms(
+      drbd,
+      host,
+      new PrivateRunDirectory(() => {}),
+      signal,
+    );
     return findings.map(({ kind, reason }) => `${kind}: ${reason.split(" must ")[0]}`);
   };
   const handler = (name: string) =>
@@ -97,7 +102,7 @@ Deno.test("hb check suggests a fix if an outdated DRBD secondary could start wit
       "c.toml",
     );
     assertEquals(parsed.problems.filter(({ severity }) => severity === "error"), []);
-    const problems = await checkDrbd(parsed, nodeName("n1"), "c.toml", realWorld);
+    const problems = await checkDrbd(parsed, nodeName("n1"), "c.toml", realSystemIo);
     const remedies = problems.flatMap(({ message }) =>
       /^DRBD ban can be missed.*\. (.*)/.exec(message)?.[1] ?? []
     );

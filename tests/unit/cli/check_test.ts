@@ -146,7 +146,7 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
   const world = fakeWorld({
     files: { "/c.toml": text, "/keys": KEYS },
     changes: {
-      runInquiry: ({ id }, inquiry) => {
+      queryAgent: ({ id }, inquiry) => {
         asked.push(`${inquiry} of ${id}`);
         const actions = ["start", "stop"].map((name) => `<action name="${name}" timeout="20s"/>`);
         return Promise.resolve(exitedOutcome(

@@ -1,7 +1,11 @@
 /** Runs real editors on real files, against a fake daemon. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { createDraft, type EditorDraft, readPackedText } from "../../../src/host/mod.ts";
+import {
+  createEditableTempFile,
+  type EditableTempFile,
+  readTextOrBzip2,
+} from "../../../src/host/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -27,13 +31,13 @@ async function edit(
     refusal: "no quorum",
   };
   const world = fakeWorld(scene);
-  const drafts: EditorDraft[] = [];
+  const drafts: EditableTempFile[] = [];
   const code = await main(["config", "edit"], {
     ...world,
-    readFile: readPackedText,
+    readFile: readTextOrBzip2,
     confirm: () => answers.shift() ?? null,
     createDraft: async (name, text) => {
-      const draft = await createDraft(name, text);
+      const draft = await createEditableTempFile(name, text);
       if (draft.ok) drafts.push(draft.value);
       scene.inForce = activeLater;
       return draft;

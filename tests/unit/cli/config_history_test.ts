@@ -2,7 +2,11 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { Revision } from "../../../src/model/mod.ts";
-import { addRevisionRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import {
+  addRevisionRoutes,
+  createStatusApp,
+  REVISIONS_PATH,
+} from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -23,7 +27,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   const history = rig.open();
   for (const [revision, text] of revisions) history.record(revision, text);
   await history.idle();
-  const app = statusApp(() => statusDocumentOf());
+  const app = createStatusApp(() => statusDocumentOf());
   addRevisionRoutes(app, history, 0);
   const world = fakeWorld({
     documents: [statusDocumentOf()],
@@ -32,7 +36,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   });
   const code = await main(["config", ...line.split(" ")], {
     ...world,
-    runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)),
+    queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
     request: async (socket, method, path, body) => {
       if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
       const response = await app.request(path, {}, { by: null, uid });

@@ -42,7 +42,7 @@ async function config(...more: readonly string[]) {
   const world = fakeWorld({
     documents: [statusDocumentOf()],
     inForce: IN_FORCE,
-    changes: { runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)) },
+    changes: { queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)) },
   });
   const code = await main(["config", ...more], world);
   return { code, text: world.printed.join("\n"), complaints: world.complaints };

@@ -10,7 +10,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   web,
   webResourcesOn,
 } from "../views/status/documents.ts";
@@ -28,7 +28,7 @@ const set: Partial<NodeView> = { standing: "standby", standby: true };
 const onN1 = statusDocumentOf();
 const moving = statusDocumentOf({
   units: [
-    unit(
+    unitViewOf(
       webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped", { busy: "start" })),
       { holder: null },
     ),
@@ -36,7 +36,9 @@ const moving = statusDocumentOf({
 });
 const onN2 = statusDocumentOf({
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+      holder: n2,
+    }),
   ],
 });
 const withNodes = (document: StatusDocument, nodes: readonly NodeView[]): StatusDocument => ({
@@ -65,7 +67,7 @@ Deno.test("hb standby reports the resources that can no longer run on any node",
     statusDocumentOf({
       nodes: [localNodeView(set), peerView({ standing: "offline", because: "silent" })],
       units: [
-        unit(webResourcesOn(reportOnNode(n1, "stopped")), {
+        unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), {
           holder: null,
           blocked: "no node may run it",
         }),
@@ -95,7 +97,7 @@ Deno.test("hb move of a resource moves its group and prints the new node", async
 
 Deno.test("hb move fails immediately if a stop fails and no fencing can follow", async () => {
   const stuck = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "stopFailed")), { holder: null })],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopFailed")), { holder: null })],
   });
   const { code, complaints } = await order("move web n2", { documents: [onN1, stuck] });
   assertEquals(code, 1);
@@ -110,7 +112,7 @@ Deno.test("hb move succeeds without a request if the resource already runs on th
 Deno.test("hb move reports that the resource moved back, and why", async () => {
   const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const back = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "started"), failed))],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],
   });
   const { code, complaints } = await order("move web", { documents: [onN1, moving, back] });
   assertEquals(code, 1);
@@ -123,7 +125,7 @@ Deno.test("hb move reports that the resource moved back, and why", async () => {
 Deno.test("hb move does not mistake a stop left over from a previous move for a failure of its own move", async () => {
   const late = statusDocumentOf({
     units: [
-      unit(
+      unitViewOf(
         webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started", { busy: "stop" })),
       ),
     ],
@@ -159,7 +161,7 @@ Deno.test("hb standby reports an unknown node and lists the known nodes", async 
 
 Deno.test("hb move reports what blocks it if it times out", async () => {
   const blocked = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "started")), { blocked: "n2 is late" })],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started")), { blocked: "n2 is late" })],
   });
   const { code, complaints } = await order("move web --timeout 500ms", { documents: [blocked] });
   assertEquals(code, 1);
@@ -176,7 +178,7 @@ Deno.test("hb move --no-wait returns immediately", async () => {
 Deno.test("hb cleanup waits until the failures are cleared, and names them", async () => {
   const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const before = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "started"), failed))],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],
   });
   const { code, said, requests } = await order("cleanup nginx --node n2", {
     documents: [before, before, onN1],

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { parseConfig, parseKeys } from "../../../src/config/mod.ts";
+import { parseConfig, parseKeysFile } from "../../../src/config/mod.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const FILES = {
@@ -35,7 +35,7 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   // The Heartbeat secret is kept only as a comment in the keys file, so hb does not accept it as a
   // key.
   assertStringIncludes(keys?.text ?? "", "# heartbeat-1 30313233343536373839616263646566");
-  assertEquals(parseKeys(keys?.text ?? "", "keys").keys?.length, 1);
+  assertEquals(parseKeysFile(keys?.text ?? "", "keys").keys?.length, 1);
 
   const there = { ...FILES, "/new/keys": "old" };
   const again = await run("/etc/ha.d -o /new", there);

@@ -13,7 +13,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -39,13 +39,15 @@ const ON_N1 = statusDocumentOf({ ...NODES });
 const ON_N2 = statusDocumentOf({
   ...NODES,
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+      holder: n2,
+    }),
   ],
 });
 const NOWHERE = statusDocumentOf({
   ...NODES,
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
+    unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
       holder: null,
     }),
   ],

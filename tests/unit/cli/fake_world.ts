@@ -8,7 +8,7 @@ import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import type { SystemIo } from "../../../src/cli/world.ts";
 import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
-import { controlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
+import { createControlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 
 export interface FakeWorld extends SystemIo {
@@ -51,7 +51,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
   const written = new Map<string, NewFile>();
   const files = scene.files ?? {};
   let now = 0;
-  const app = controlApp(
+  const app = createControlApp(
     () => documents[0] as StatusDocument,
     (request) => {
       requests.push(request);
@@ -71,7 +71,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
     written,
     archives,
     print: (text) => printed.push(text),
-    complain: (text) => complaints.push(text),
+    printError: (text) => complaints.push(text),
     colour: false,
     calledAs: "hb",
     runtime: "deno 1.2.3, v8 4.5",
@@ -157,7 +157,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
       socket: null,
     }),
     runOperation: () => Promise.resolve(exitedOutcome(0)),
-    runInquiry: () => Promise.resolve(null),
+    queryAgent: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),
     queryFenceMetadata: () => Promise.resolve(parseMetadata("<resource-agent/>")),
     checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),

@@ -11,7 +11,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
 import { n1 } from "../views/status/documents.ts";
@@ -120,7 +120,7 @@ const unclean = (changes: Partial<NodeView> = {}): StatusDocument =>
       }),
     ],
     units: [
-      unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+      unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
         holder: null,
       }),
     ],

@@ -4,11 +4,11 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
-import { version } from "../../../src/cli/version.ts";
+import { versionCommand } from "../../../src/cli/version.ts";
 import { readCommandLine } from "../../../src/base/mod.ts";
 
 const command = {
-  ...version,
+  ...versionCommand,
   operands: "[FILE…]",
   options: [
     { name: "json", letter: "j", help: "" },

@@ -6,7 +6,11 @@ import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, printConfig, redactConfig, redactToml } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { addRevisionRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import {
+  addRevisionRoutes,
+  createStatusApp,
+  REVISIONS_PATH,
+} from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
@@ -84,7 +88,7 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
     inForce: TOML,
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
     changes: {
-      runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)),
+      queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
       queryFenceMetadata: () => Promise.resolve(parseMetadata(METADATA)),
       runTool: () => Promise.resolve({ status: 0, output: "" }),
     },
@@ -95,7 +99,7 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   history.record(revisionOf(1), EMPTY);
   history.record(revisionOf(2), TOML);
   await history.idle();
-  const app = statusApp(() => statusDocumentOf());
+  const app = createStatusApp(() => statusDocumentOf());
   addRevisionRoutes(app, history, 0);
   const request: FakeWorld["request"] = async (socket, method, path, body) => {
     if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
@@ -173,7 +177,7 @@ Deno.test("the status, the history and the HTTP API contain no secret", async ()
       "tool pcs status --full",
     ]
   ) assertEquals(secretsIn(await hb(line, { documents: [document] })), [], line);
-  const app = statusApp(() => document);
+  const app = createStatusApp(() => document);
   let bodies = "";
   for (const { path } of app.routes.filter(({ path }) => !/[:*]/.test(path))) {
     bodies += await (await app.request(path, {}, { by: null, uid: null })).text();

@@ -5,9 +5,9 @@ import {
   n1,
   n2,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
 } from "../views/status/documents.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
@@ -31,11 +31,11 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
   };
   const places = nodes.map((node) => reportOnNode(node, "started"));
   const resources = [
-    resource("vip", "hb:vip", places),
-    resource(`nginx${number}`, "lsb:nginx", places),
+    resourceViewOf("vip", "hb:vip", places),
+    resourceViewOf(`nginx${number}`, "lsb:nginx", places),
   ];
   const world = fakeWorld({
-    documents: [statusDocumentOf({ units: [unit(resources)] })],
+    documents: [statusDocumentOf({ units: [unitViewOf(resources)] })],
     inForce: IN_FORCE,
     changes: { runOperation },
   });

@@ -15,9 +15,9 @@ import {
   operationEntry,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
@@ -38,7 +38,7 @@ function web(
 ): UnitView {
   const { targetRole = null, managed = true, maintenance = false } = changes;
   const wanted = { targetRole, managed, maintenance };
-  return unit(webResourcesOn(...places).map((one) => ({ ...one, ...wanted })), {
+  return unitViewOf(webResourcesOn(...places).map((one) => ({ ...one, ...wanted })), {
     holder: null,
     ...changes,
   });
@@ -70,7 +70,7 @@ Deno.test("hb stop waits until all members of the group have stopped", async () 
 
 Deno.test("hb stop lists the other resources that stopped as a result", async () => {
   const app = (state: "started" | "stopped") =>
-    unit([resource("app", "lsb:app", [reportOnNode(n1, state)])], {
+    unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, state)])], {
       name: "app" as UnitView["name"],
       isGroup: false,
     });
@@ -251,9 +251,9 @@ const failures = (count: number) => [
 ];
 const failed = statusDocumentOf({
   units: [
-    unit([
-      resource("vip", "hb:vip", [reportOnNode(n1, "started")]),
-      resource("nginx", "lsb:nginx", [
+    unitViewOf([
+      resourceViewOf("vip", "hb:vip", [reportOnNode(n1, "started")]),
+      resourceViewOf("nginx", "lsb:nginx", [
         reportOnNode(n1, "started", { failcount: 2, failures: failures(2) }),
         reportOnNode(n2, "stopped", {
           failcount: 1_000_000,

@@ -4,7 +4,7 @@ import type { SystemIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
-import { controlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
+import { createControlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -37,7 +37,7 @@ export async function hb(
 ): Promise<string> {
   const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
   const tracker = new FailoverTracker();
-  const app = controlApp(
+  const app = createControlApp(
     () => ({
       ...statusDocumentOf(),
       madeBy: name,

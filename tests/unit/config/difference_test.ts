@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
 import { changedQuorumKeys, type ConfigDifference, diffConfigs } from "../../../src/config/mod.ts";
-import { type ClusterConfig, QUORUM_KEYS } from "../../../src/model/mod.ts";
+import { type ClusterConfig, QUORUM_CONFIG_KEYS } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../support/cluster_config.ts";
 import { fuzzRuns } from "../../support/fuzz.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
@@ -102,7 +102,7 @@ Deno.test("diffConfigs reports a change that all nodes must apply together if an
         const difference = diffConfigs(one, mixed);
         const { atOnce, redefined } = difference;
         assertEquals(isSilent(difference), changedQuorumKeys(one, mixed).length === 0, key);
-        const isShared = QUORUM_KEYS.some((term) => term === key);
+        const isShared = QUORUM_CONFIG_KEYS.some((term) => term === key);
         if (isShared && key !== "nodes" && key !== "arbiter") assertEquals(atOnce, []);
         if (key !== "resources") assertEquals(redefined.size, 0);
       }

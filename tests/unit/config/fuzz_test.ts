@@ -9,7 +9,7 @@ import {
   checkHost,
   parseConfig,
   type ParsedConfig,
-  parseKeys,
+  parseKeysFile,
   printConfig,
 } from "../../../src/config/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
@@ -123,7 +123,7 @@ Deno.test("any mutated keys file parses or is rejected, and no message quotes a 
   const secret = "0123456789abcdef".repeat(4);
   fc.assert(
     fc.property(mutatedText(`# keys\nk1 ${secret}\nk2 ${"f".repeat(64)}\n`), (text) => {
-      const { keys, problems } = parseKeys(text, "keys");
+      const { keys, problems } = parseKeysFile(text, "keys");
       assertEquals(keys === null, problems.length > 0);
       for (const { message } of problems) assert(!/[0-9a-f]{17}/.test(message), message);
     }),

@@ -1,18 +1,23 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
-import { formatProblem, generateKeys, parseKeys, printKeys } from "../../../src/config/mod.ts";
+import {
+  formatProblem,
+  generateKeysFileText,
+  parseKeysFile,
+  printKeysFile,
+} from "../../../src/config/mod.ts";
 import type { ClusterKey, ClusterKeys } from "../../../src/model/mod.ts";
 
 const SECRET = "00112233445566778899aabbccddeeff";
 const OTHER = "ffeeddccbbaa99887766554433221100";
 
 const problemsOf = (text: string): readonly string[] =>
-  parseKeys(text, "keys").problems.map(formatProblem);
+  parseKeysFile(text, "keys").problems.map(formatProblem);
 
 Deno.test("a generated keys file parses and contains usage instructions", () => {
   const bytes = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
-  const text = generateKeys((count) => bytes.slice(0, count));
-  assertEquals(parseKeys(text, "keys"), {
+  const text = generateKeysFileText((count) => bytes.slice(0, count));
+  assertEquals(parseKeysFile(text, "keys"), {
     keys: [{ id: "key-00070e15", secret: bytes }],
     problems: [],
   });
@@ -20,7 +25,7 @@ Deno.test("a generated keys file parses and contains usage instructions", () => 
 });
 
 Deno.test("parseKeysFile keeps the order of the keys, because the first key signs outgoing messages", () => {
-  const { keys } = parseKeys(
+  const { keys } = parseKeysFile(
     `# new\nnew ${SECRET}  # signs\r\n\nold ${OTHER.toUpperCase()}\n`,
     "keys",
   );
@@ -41,7 +46,7 @@ Deno.test("each error in a keys file has its line number, and no message contain
     `${SECRET} swapped`,
   ].join("\n");
   const problems = problemsOf(text);
-  assertEquals(parseKeys(text, "keys").keys, null);
+  assertEquals(parseKeysFile(text, "keys").keys, null);
   assertEquals(problems, [
     "keys:2:1: error: Cannot use this key: its ID is already used on line 1; each key " +
     "needs a unique ID",
@@ -81,7 +86,7 @@ Deno.test("printKeysFile and parseKeysFile round-trip", () => {
   });
   fc.assert(fc.property(keys, (some) => {
     assertEquals(
-      parseKeys(printKeys(some as unknown as ClusterKeys), "keys").keys,
+      parseKeysFile(printKeysFile(some as unknown as ClusterKeys), "keys").keys,
       some as unknown as ClusterKeys,
     );
   }));

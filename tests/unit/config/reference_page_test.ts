@@ -1,6 +1,6 @@
 /**
- * Checks that docs/reference/configuration.md matches the schema behind `hb help config`. To regenerate it:
- * `deno test -A tests/unit/config/reference_page_test.ts -- --rewrite`.
+ * Checks that docs/reference/configuration.md matches the schema behind `hb help config`. To
+ * regenerate it: `deno test -A tests/unit/config/reference_page_test.ts -- --rewrite`.
  */
 import { assertEquals } from "@std/assert";
 import {

@@ -7,7 +7,9 @@ import { makeAgentTools, testAgentTools } from "../../../src/daemon/agent/tools.
 
 const MODULE: string = new URL("../../../src/daemon/agent/tools.ts", import.meta.url).href;
 
-/** Installs the tools in a private mount namespace, runs `command` there, and returns all output. */
+/**
+ * Installs the tools in a private mount namespace, runs `command` there, and returns all output.
+ */
 async function withMounts(runtime: string, fallback: string, command: string): Promise<string> {
   const root = await Deno.makeTempDir();
   const server = Deno.serve(

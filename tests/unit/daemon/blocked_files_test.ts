@@ -3,8 +3,8 @@
  * because each blocked access occupies a thread.
  */
 import { assertEquals } from "@std/assert";
-import { checkFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
-import { verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
+import { checkTrackedFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
+import { verifyResourcePrograms } from "../../../src/daemon/checks/readiness/verify.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { stubProperty } from "./replaced.ts";
 
@@ -12,9 +12,9 @@ const NOT_ISOLATED = { wrap: (command: readonly string[]) => Promise.resolve(com
 
 const host = { fileExists: () => true, commandPath: () => null };
 const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
-  "a tracked file": () => checkFile("/nfs/value", 0),
+  "a tracked file": () => checkTrackedFile("/nfs/value", 0),
   "readiness": () =>
-    verifyPrograms([dummyResource("a")], host, NOT_ISOLATED, new AbortController().signal),
+    verifyResourcePrograms([dummyResource("a")], host, NOT_ISOLATED, new AbortController().signal),
 };
 
 for (const [name, check] of Object.entries(CHECKS)) {

@@ -3,8 +3,8 @@
  * restarts.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { within } from "../../../src/host/system/time_limit.ts";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 
 const PATIENCE = 30_000;
 
@@ -21,7 +21,7 @@ Deno.exit(70);`;
 Deno.test("a standard error pipe that is never read blocks neither reopening the logger nor exiting", async () => {
   const args = ["eval", FLOOD_AND_REOPEN];
   const child = new Deno.Command(Deno.execPath(), { args, stderr: "piped" }).spawn();
-  const status = await within(PATIENCE, child.status);
+  const status = await awaitWithTimeout(PATIENCE, child.status);
   await child.stderr.cancel();
   await child.status;
   assertEquals(status?.code, 70);
@@ -34,7 +34,7 @@ Deno.test("a daemon restart does not wait for a stalled write of the generation 
   await Deno.writeTextFile(`${directory}/generation`, "41\n");
   // Opening a FIFO for writing blocks until it has a reader.
   await new Deno.Command("mkfifo", { args: [fifo] }).output();
-  const opened = await within(PATIENCE, openState(directory, 0, null, copies));
+  const opened = await awaitWithTimeout(PATIENCE, openStateDirectory(directory, 0, null, copies));
   using _reader = await Deno.open(fifo, { read: true, write: true });
   assert(opened?.ok);
   await opened.value.store.close();

@@ -5,7 +5,7 @@ import {
   interpretOutcome,
   parseMetadata,
 } from "../../../src/engine/executor/mod.ts";
-import { runInquiry, runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { queryAgent, runOperation } from "../../../src/daemon/agent/run_agent.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
@@ -88,7 +88,7 @@ Deno.test("a check fails to start if its command is missing or a number is inval
 });
 
 Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
-  const outcome = await runInquiry(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
+  const outcome = await queryAgent(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
   const metadata = parseMetadata(outcome?.kind === "exited" ? outcome.output : "");
   assertEquals(
     metadata.ok && metadata.value.parameters.map(({ name }) => name),

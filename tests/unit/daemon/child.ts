@@ -9,7 +9,7 @@ import {
 } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { Links } from "../../../src/daemon/link/links.ts";
-import { Pings } from "../../../src/daemon/ping/pings.ts";
+import { PingNodeMonitor } from "../../../src/daemon/ping/pings.ts";
 import {
   type AgentAction,
   type LinkConfig,
@@ -138,7 +138,11 @@ function countAddresses(): number {
   return new TextDecoder().decode(stdout).match(/"local"/g)?.length ?? 0;
 }
 
-async function execute(command: ChildCommand, links: Links, pings: Pings): Promise<unknown> {
+async function execute(
+  command: ChildCommand,
+  links: Links,
+  pings: PingNodeMonitor,
+): Promise<unknown> {
   switch (command.kind) {
     case "vip":
       return await runVip(command);
@@ -173,7 +177,7 @@ if (import.meta.main) {
     onFlood: (flood) => emit({ flood }),
     onState: (link, state, why) => emit({ link, state, why }),
   });
-  const pings = new Pings({
+  const pings = new PingNodeMonitor({
     onAnswer: (ping) => emit({ ping }),
     onProblem: (problem) => emit({ problem }),
   });

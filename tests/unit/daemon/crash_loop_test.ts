@@ -1,7 +1,7 @@
 /** Tests the crash-loop backoff, which delays a start depending on how the previous runs ended. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
-import { type LastRun, startDelayAfter } from "../../../src/daemon/state/crash_loop.ts";
+import { type LastDaemonRun, startDelayAfter } from "../../../src/daemon/state/crash_loop.ts";
 
 /**
  * Returns the delay in seconds before each of `runCount` runs, which all last `duration` ms and end
@@ -9,7 +9,7 @@ import { type LastRun, startDelayAfter } from "../../../src/daemon/state/crash_l
  */
 function waits(runCount: number, duration: number, why: string | null): readonly number[] {
   const waited: number[] = [];
-  let last: LastRun | null = null;
+  let last: LastDaemonRun | null = null;
   let now = 1_000_000;
   for (let run = 0; run < runCount; run++) {
     const { count, wait } = startDelayAfter(last, instant(now));

@@ -7,7 +7,7 @@ import { claimRestartHint } from "../../../src/daemon/core/early_heartbeat.ts";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { writeRestartHint } from "../../../src/daemon/state/restart_hint.ts";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { lockDirectory } from "../../../src/daemon/state/own_directory.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
@@ -50,7 +50,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
     await Deno.mkdir(paths.runtime);
     await Deno.writeTextFile(usual.config, "one");
     await Deno.writeTextFile(`${room}/keys`, `# keys\nk1 ${SECRET}\nk2 ${SECRET}00\n`);
-    const opened = await openState(paths.state, WALL);
+    const opened = await openStateDirectory(paths.state, WALL);
     assert(opened.ok);
     const generation = await opened.value.store.reserveNextGeneration();
     const [config, keys] = [fileMarkOf(usual.config), fileMarkOf(`${room}/keys`)];

@@ -3,7 +3,7 @@
  * last write of state.json succeeded.
  */
 import { assert, assertEquals } from "@std/assert";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 
@@ -29,7 +29,7 @@ Deno.test("a failed write of state.json invalidates the saved records of nodes u
    * loaded at startup, and whether the save succeeded.
    */
   const runDaemon = async (nodes: SavedState["nodes"]) => {
-    const opened = await openState(directory, Date.now());
+    const opened = await openStateDirectory(directory, Date.now());
     assert(opened.ok);
     const { store, saved } = opened.value;
     const isSaved = await store.save(stateOf(nodes)) === null;

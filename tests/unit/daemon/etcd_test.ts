@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
-import { WriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
+import { ArbiterWriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../../src/model/mod.ts";
 import { arbiterConfig, EtcdMembers, type EtcdTlsFiles, HAS_ETCD } from "./etcd_members.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -304,7 +304,7 @@ etcdTest(
 etcdTest("a full etcd is reported as not writable until its alarm is cleared", async () => {
   await using etcd = await EtcdMembers.start(1, null, ["--quota-backend-bytes=120000"]);
   const lines: string[] = [];
-  const checker = new WriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
+  const checker = new ArbiterWriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
   try {
     checker.configure(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
     await eventually(() => checker.result?.problem === null, "the first check");

@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
 import { ExternalCheckRounds } from "../../../src/daemon/checks/external/rounds.ts";
-import { externalTargets } from "../../../src/daemon/checks/external/targets.ts";
+import { externalCheckTargets } from "../../../src/daemon/checks/external/targets.ts";
 import { readFirewall } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import type { CheckResult, NodeName } from "../../../src/model/mod.ts";
@@ -137,7 +137,7 @@ Deno.test("maintenance suspends external checks", async () => {
 
 Deno.test("a health check runs from other nodes only if its target is a virtual IP", () => {
   const ports = (check: string): readonly number[] =>
-    externalTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
+    externalCheckTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
   assertEquals(ports('http = "https://10.0.0.9/"'), [443]);
   assertEquals(ports('tcp = "[fd00::0:9]:25"'), [25]);
   assertEquals(ports('http = "http://127.0.0.1/"'), []);

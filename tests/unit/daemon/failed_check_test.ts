@@ -8,10 +8,10 @@ import { clusterConfig } from "../../support/cluster_config.ts";
 import {
   n1,
   reportOnNode,
-  resource,
+  resourceViewOf,
   snapshotOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
 } from "../views/status/documents.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -34,7 +34,9 @@ async function failed(): Promise<ExecutorRig> {
 
 Deno.test("the status shows a failed health check with the check's interval, not the monitor's", async () => {
   const { lastFailure } = (await failed()).of("a");
-  const units = [unit([resource("a", "lsb:a", [reportOnNode(n1, "failed", { lastFailure })])])];
+  const units = [
+    unitViewOf([resourceViewOf("a", "lsb:a", [reportOnNode(n1, "failed", { lastFailure })])]),
+  ];
   assertStringIncludes(
     renderStatusText(statusDocumentOf({ units }), {}).join("\n"),
     "a 2s-interval health check on n1 returned 'error'",

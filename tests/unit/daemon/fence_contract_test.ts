@@ -2,7 +2,7 @@
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
-import { runFence } from "../../../src/daemon/fence/run_fence.ts";
+import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import {
   COMMAND_DEVICES,
   FENCE_AGENT_DEVICES,
@@ -20,23 +20,26 @@ const DONE: FenceOutcome = { kind: "done" };
 
 const CASES: Readonly<Record<string, Case>> = {
   "passes its monitor": async (kind, host, dir) => {
-    assertEquals(await runFence(fenceOperationFor(await kind.works(dir), "monitor"), host), DONE);
+    assertEquals(
+      await runFenceOperation(fenceOperationFor(await kind.works(dir), "monitor"), host),
+      DONE,
+    );
   },
 
   "switches a node off and on": async (kind, host, dir) => {
     const device = await kind.works(dir);
-    assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "off"), host), DONE);
     assertEquals(await power(dir), "off");
-    assertEquals(await runFence(fenceOperationFor(device, "on"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "on"), host), DONE);
     assertEquals(await power(dir), "on");
-    assertEquals(await runFence(fenceOperationFor(device, "reboot"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "reboot"), host), DONE);
     assertEquals(await power(dir), "on");
   },
 
   "reports the power state, or that status is unsupported": async (kind, host, dir) => {
     const device = await kind.works(dir);
-    await runFence(fenceOperationFor(device, "off"), host);
-    const status = await runFence(fenceOperationFor(device, "status"), host);
+    await runFenceOperation(fenceOperationFor(device, "off"), host);
+    const status = await runFenceOperation(fenceOperationFor(device, "status"), host);
     if (!kind.reportsPowerState) {
       assertMatch(
         failureReason(status),
@@ -45,13 +48,13 @@ const CASES: Readonly<Record<string, Case>> = {
       return;
     }
     assertEquals(status, { kind: "isOff" });
-    await runFence(fenceOperationFor(device, "on"), host);
-    assertEquals(await runFence(fenceOperationFor(device, "status"), host), DONE);
+    await runFenceOperation(fenceOperationFor(device, "on"), host);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "status"), host), DONE);
   },
 
   "reports a failure in one line": async (kind, host, dir) => {
     const why = failureReason(
-      await runFence(fenceOperationFor(await kind.fails(dir), "off"), host),
+      await runFenceOperation(fenceOperationFor(await kind.fails(dir), "off"), host),
     );
     assertMatch(
       why,
@@ -62,7 +65,7 @@ const CASES: Readonly<Record<string, Case>> = {
   "is killed with its children after the timeout": async (kind, host, dir) => {
     const began = performance.now();
     const why = failureReason(
-      await runFence(fenceOperationFor(await kind.hangs(dir), "off", 1000), host),
+      await runFenceOperation(fenceOperationFor(await kind.hangs(dir), "off", 1000), host),
     );
     assertMatch(why, /^no response within \d+(\.\d)? s/);
     assertLess(performance.now() - began, 5000);
@@ -71,7 +74,9 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 
   "fails if it is not installed": async (kind, host) => {
-    const why = failureReason(await runFence(fenceOperationFor(kind.missing, "off"), host));
+    const why = failureReason(
+      await runFenceOperation(fenceOperationFor(kind.missing, "off"), host),
+    );
     assertMatch(why, /^\S+ (does not exist|was not found in .*); install it$/);
   },
 };

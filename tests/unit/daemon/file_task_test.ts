@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../../src/config/mod.ts";
-import { runFileTask } from "../../../src/daemon/core/file_task.ts";
+import { runConfigFileTask } from "../../../src/daemon/core/file_task.ts";
 
 const LOADER = { validate: () => Promise.resolve(null), reload: () => Promise.resolve(null) };
 const STAGE = { action: "stage", text: "new", replaces: [hashOfText("old")] } as const;
@@ -27,9 +27,9 @@ function test(name: string, run: (path: string, files: () => unknown) => Promise
 }
 
 test("discarding a staged cluster.toml removes the staged copy", async (path, files) => {
-  await runFileTask(STAGE, path, LOADER);
+  await runConfigFileTask(STAGE, path, LOADER);
   assertEquals(files(), { f: "old", "f.staged": "new" });
-  await runFileTask({ action: "discard" }, path, LOADER);
+  await runConfigFileTask({ action: "discard" }, path, LOADER);
   assertEquals(files(), { f: "old" });
 });
 
@@ -38,7 +38,7 @@ test(
   async (path, files) => {
     await Deno.chmod(path, 0o640);
     await Deno.symlink(path, `${path}-link`);
-    assertEquals((await runFileTask(INSTALL, `${path}-link`, LOADER)).problem, null);
+    assertEquals((await runConfigFileTask(INSTALL, `${path}-link`, LOADER)).problem, null);
     assertEquals(files(), { f: "new", "f-link": "new", "f.old": "old" });
     assertEquals((await Deno.stat(path)).mode! & 0o777, 0o640);
   },
@@ -47,13 +47,16 @@ test(
 test("a manual edit of cluster.toml before or during the installation of a new version is not overwritten", async (path) => {
   const validate = () => Deno.writeTextFile(path, "edited").then(() => null);
   for (const loader of [{ ...LOADER, validate }, LOADER]) {
-    assertStringIncludes((await runFileTask(INSTALL, path, loader)).problem ?? "", "manual edit");
+    assertStringIncludes(
+      (await runConfigFileTask(INSTALL, path, loader)).problem ?? "",
+      "manual edit",
+    );
     assertEquals(await Deno.readTextFile(path), "edited");
   }
 });
 
 test("a failed reload restores the previous cluster.toml", async (path) => {
   const loader = { ...LOADER, reload: () => Promise.resolve("refused") };
-  assertEquals((await runFileTask(INSTALL, path, loader)).problem, "refused");
+  assertEquals((await runConfigFileTask(INSTALL, path, loader)).problem, "refused");
   assertEquals(await Deno.readTextFile(path), "old");
 });

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { MAX_GENERATION, MAX_SAVED_EPOCH, MAX_SAVED_STAMP } from "../../../src/model/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../support/fuzz.ts";
 
@@ -42,7 +42,7 @@ Deno.test("any mutated state file is either loaded, or left on disk and reported
       try {
         await Deno.writeTextFile(`${directory}/state.json`, text);
         await Deno.writeTextFile(`${directory}/generation`, stored);
-        const opened = await openState(directory, WALL);
+        const opened = await openStateDirectory(directory, WALL);
         assert(opened.ok);
         const { store, generation, saved, problems } = opened.value;
         await store.close();

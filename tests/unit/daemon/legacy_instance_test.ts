@@ -2,7 +2,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.ts";
 import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 // hb at commit 0af3ec1 wrote the imported `config`, `state` and `generation` files after `hb
 // standby n1`.
 import config from "../../system/upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
@@ -50,7 +50,10 @@ class Host {
    * release saved.
    */
   async inherits(name: string, isOldSystemd = true): Promise<boolean> {
-    const opened = await openState((await this.paths(name, isOldSystemd)).state, wallNow());
+    const opened = await openStateDirectory(
+      (await this.paths(name, isOldSystemd)).state,
+      wallNow(),
+    );
     assert(opened.ok);
     await opened.value.store.close();
     assertEquals(opened.value.problems, []);

@@ -1,6 +1,6 @@
 /** Tests the stream of status changes over real connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
+import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
 import { HttpServer, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -18,7 +18,7 @@ async function withFeed(
     made: 0,
     close: () => server.close(),
   };
-  const feed = new LiveFeed(
+  const feed = new LiveStatusFeed(
     () => ({ ...UPDATE, main: play.main, time: `${++play.made}` }),
     20,
     200,

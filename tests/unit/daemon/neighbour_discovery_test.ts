@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { internetChecksum } from "../../../src/host/net/ip.ts";
 import {
-  advertiserIn,
+  neighbourAdvertiserMac,
   neighbourAnnouncement,
   neighbourProbe,
 } from "../../../src/daemon/vip/neighbour_discovery.ts";
@@ -44,8 +44,8 @@ Deno.test("an unsolicited neighbor advertisement goes to all nodes with the over
 
 Deno.test("only a complete advertisement for the same address identifies its owner", () => {
   const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
-  assertEquals(advertiserIn(frame!, ADDRESS), "02:fc:00:00:00:01");
-  assertEquals(advertiserIn(frame!, parseIpv6("fd00::1")!), null);
-  assertEquals(advertiserIn(neighbourProbe(ADDRESS, 1, MAC).probe, ADDRESS), null);
-  assertEquals(advertiserIn(frame!.subarray(0, 77), ADDRESS), null);
+  assertEquals(neighbourAdvertiserMac(frame!, ADDRESS), "02:fc:00:00:00:01");
+  assertEquals(neighbourAdvertiserMac(frame!, parseIpv6("fd00::1")!), null);
+  assertEquals(neighbourAdvertiserMac(neighbourProbe(ADDRESS, 1, MAC).probe, ADDRESS), null);
+  assertEquals(neighbourAdvertiserMac(frame!.subarray(0, 77), ADDRESS), null);
 });

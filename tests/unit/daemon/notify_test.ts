@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { Notifier } from "../../../src/daemon/notify/notifier.ts";
+import { NotifyScriptDispatcher } from "../../../src/daemon/notify/notifier.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { resourceId, type ResourceState } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
@@ -12,9 +12,9 @@ import {
   localNodeView,
   n1,
   reportOnNode,
-  resource,
+  resourceViewOf,
   snapshotOf,
-  unit,
+  unitViewOf,
 } from "../views/status/documents.ts";
 
 const CLUSTER = `cluster = { name = "c" }
@@ -36,7 +36,7 @@ class Fixture {
   maintenance: "node" | "resource" | null = null;
   #snapshot = snapshotOf();
   #reads = 0;
-  #notifier: Notifier | undefined;
+  #notifier: NotifyScriptDispatcher | undefined;
 
   /**
    * Starts a new notifier, as a restarted daemon would. Any previous notifier is dropped without
@@ -54,7 +54,7 @@ priority = { n1 = 120 }`,
     );
     assert(config !== null, JSON.stringify(problems));
     this.#notifier?.configure({ ...config, notifyScripts: [] });
-    this.#notifier = new Notifier(n1, `${this.directory}/states`, () => {
+    this.#notifier = new NotifyScriptDispatcher(n1, `${this.directory}/states`, () => {
       this.#reads += 1;
       return this.#snapshot;
     }, (_, text) => this.log.push(text));
@@ -72,8 +72,8 @@ priority = { n1 = 120 }`,
           }),
         ],
         units: [
-          unit([{
-            ...resource("web", "lsb:web", [reportOnNode(n1, state)]),
+          unitViewOf([{
+            ...resourceViewOf("web", "lsb:web", [reportOnNode(n1, state)]),
             managed: this.maintenance !== "resource",
           }]),
         ],

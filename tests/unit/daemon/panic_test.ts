@@ -1,6 +1,10 @@
 /** Tests which self-fencing methods are tried. No test really reboots or powers off the host. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { type HostPower, panic, runPanicCommand } from "../../../src/daemon/fence/panic.ts";
+import {
+  type HostPowerControl,
+  runPanicCommand,
+  selfFenceHost,
+} from "../../../src/daemon/fence/panic.ts";
 import { fenceHostIn } from "./fence_devices.ts";
 
 /** Returns a fake host that records each attempt to reboot it or power it off. */
@@ -10,7 +14,7 @@ function fakeHost(problem: string | null) {
     tried.push(what);
     return problem;
   };
-  const power: HostPower = {
+  const power: HostPowerControl = {
     sysrq: (key) => note(`sysrq ${key}`),
     reboot: (how) => note(`reboot ${how.toString(16)}`),
     command: (command) => Promise.resolve(note(command.join(" "))),
@@ -22,7 +26,7 @@ Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the re
   for (const problem of [null, "Cannot"]) {
     const { power, tried } = fakeHost(problem);
     const complaints: string[] = [];
-    panic("reboot", power, (text) => complaints.push(text));
+    selfFenceHost("reboot", power, (text) => complaints.push(text));
     assertEquals(tried, ["sysrq b", "reboot 1234567"]);
     assertEquals(complaints, problem === null ? [] : [problem, problem]);
   }
@@ -30,14 +34,14 @@ Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the re
 
 Deno.test("a self-fencing power-off tries SysRq and then reboot(2)", () => {
   const { power, tried } = fakeHost(null);
-  panic("off", power, () => {});
+  selfFenceHost("off", power, () => {});
   assertEquals(tried, ["sysrq o", "reboot 4321fedc"]);
 });
 
 Deno.test("a configured panic command replaces the other methods, and its failure is reported", async () => {
   const { power, tried } = fakeHost("Cannot");
   const reported = Promise.withResolvers<string>();
-  panic(["power", "off"], power, reported.resolve);
+  selfFenceHost(["power", "off"], power, reported.resolve);
   assertEquals(tried, ["power off"]);
   assertEquals(await reported.promise, "Cannot");
 });

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { echoRequest, readEchoReply } from "../../../src/daemon/ping/icmp_echo.ts";
+import { buildEchoRequest, readEchoReply } from "../../../src/daemon/ping/icmp_echo.ts";
 import { type PingConfig, pingName } from "../../../src/model/mod.ts";
 import { NamespaceChild } from "./child.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
@@ -7,7 +7,7 @@ import { eventually } from "../../support/eventually.ts";
 
 Deno.test("an echo request has the layout of RFC 792, and only echo replies are parsed", () => {
   const echo = { sequence: 0x0203, token: Uint8Array.of(0xab, 0xcd, 0xef) };
-  const request = echoRequest(4, 0x1234, echo);
+  const request = buildEchoRequest(4, 0x1234, echo);
   assertEquals([...request], [8, 0, 0x48, 0xfa, 0x12, 0x34, 2, 3, 0xab, 0xcd, 0xef]);
   assertEquals(readEchoReply(4, request), null);
   const reply = Uint8Array.from(request).fill(0, 0, 1);

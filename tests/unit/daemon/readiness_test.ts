@@ -4,9 +4,12 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { hostFacts } from "../../../src/host/facts/host.ts";
-import { PrivateRun } from "../../../src/daemon/checks/readiness/private_run.ts";
+import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
-import { verifyInterfaces, verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
+import {
+  verifyResourcePrograms,
+  verifyVipInterfaces,
+} from "../../../src/daemon/checks/readiness/verify.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { classifyReadinessFindings } from "../../../src/engine/node/readiness/findings.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -42,10 +45,10 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
     const commandPath = (name: string): string | null =>
       name === "systemctl" ? systemctl : host.commandPath(name);
     const { signal } = new AbortController();
-    const findings = await verifyPrograms(
+    const findings = await verifyResourcePrograms(
       config.resources,
       { ...host, commandPath },
-      new PrivateRun(() => {}),
+      new PrivateRunDirectory(() => {}),
       signal,
     );
     const result = classifyReadinessFindings(
@@ -97,7 +100,7 @@ for (const [name, expected, properties, ...lines] of CASES) {
 Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", () => {
   const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
   const reason = (up: boolean, address: string): string =>
-    verifyInterfaces(resources, nodeName("n1"), [{
+    verifyVipInterfaces(resources, nodeName("n1"), [{
       name: "eth0",
       up,
       broadcast: true,
@@ -120,7 +123,7 @@ Deno.test("readiness verification is requested at startup and every minute until
   const verifier = new ReadinessVerifier(
     nodeName("n1"),
     () => hostFacts("/nonexistent"),
-    new PrivateRun(() => {}),
+    new PrivateRunDirectory(() => {}),
     ({ kind }) => inputs.push(kind),
   );
   verifier.start();

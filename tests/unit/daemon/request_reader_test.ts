@@ -1,15 +1,17 @@
 import { assert, assertEquals } from "@std/assert";
-import { RequestReader } from "../../../src/daemon/http/request.ts";
+import { HttpRequestReader } from "../../../src/daemon/http/request.ts";
 import { MAX_REQUEST_BYTES } from "../../../src/model/mod.ts";
 
 const post = (body: string): string =>
   `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
 
-/** Delivers `text` in reads of at most `chunk` bytes, and records the size of each read's buffer. */
-function connect(text: string, chunk = Infinity): { reader: RequestReader; sizes: number[] } {
+/**
+ * Delivers `text` in reads of at most `chunk` bytes, and records the size of each read's buffer.
+ */
+function connect(text: string, chunk = Infinity): { reader: HttpRequestReader; sizes: number[] } {
   let unread = new TextEncoder().encode(text);
   const sizes: number[] = [];
-  const reader = new RequestReader({
+  const reader = new HttpRequestReader({
     read(into) {
       assert(into.length > 0, "the reader's buffer is full");
       sizes.push(into.buffer.byteLength);

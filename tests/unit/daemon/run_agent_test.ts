@@ -7,7 +7,7 @@ import {
   type Outcome,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
-import { AgentRunner, runInquiry, runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { AgentRunner, queryAgent, runOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
@@ -112,7 +112,7 @@ Deno.test({
   fn: () =>
     onHost(async (host) => {
       const dummy = resource("ocf:heartbeat:Dummy", { state: "/proc/no/such/dir" });
-      const outcome = await runInquiry(dummy, "validate-all", host, 20_000);
+      const outcome = await queryAgent(dummy, "validate-all", host, 20_000);
       assert(outcome?.kind === "exited" && outcome.status === 2);
       assertStringIncludes(outcome.output, "is not writable");
     }),
@@ -267,7 +267,7 @@ esac`,
     const stopped = await runOperation(operation(leaky, "stop", { timeout: 500 }), ocf);
     assert(stopped.kind === "timedOut");
     assertEquals(stopped.output, "connecting as hb with ****");
-    const asked = await runInquiry(leaky, "validate-all", ocf, 5000);
+    const asked = await queryAgent(leaky, "validate-all", ocf, 5000);
     assert(asked?.kind === "exited");
     assertEquals(asked.output, "ocf-exit-reason:login hb:**** pin 4711 failed\n");
     await script(`${dir}/old`, `echo "open $1"; exit 1`);

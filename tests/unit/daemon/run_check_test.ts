@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { standaloneOperation } from "../../../src/engine/executor/mod.ts";
 import { resumeService } from "../../../src/daemon/agent/resume_service.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
-import { within } from "../../../src/host/system/time_limit.ts";
+import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
 import type { CheckRequest } from "../../../src/model/mod.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
@@ -92,7 +92,7 @@ Deno.test("an HTTPS check closes its connection during an unanswered handshake",
     await result;
     const readToEnd = async (): Promise<string> =>
       await connection.read(buffer) === null ? "closed" : readToEnd();
-    assertEquals(await within(timeout, readToEnd()), "closed");
+    assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
   }));
 
 Deno.test("a slow, endless response body does not extend the timeout", async () => {

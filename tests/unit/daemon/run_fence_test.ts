@@ -1,9 +1,9 @@
 /** Tests how fence agents are called, with scripts that record their input. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
-import { FenceAgents } from "../../../src/daemon/fence/agents.ts";
+import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
-import { FenceRunner, runFence } from "../../../src/daemon/fence/run_fence.ts";
+import { FenceRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -60,7 +60,7 @@ Deno.test("a fence agent gets its options on standard input, with the target und
       ] as const
     ) {
       const device = await agent(dir, metadata(parameters, ALL));
-      assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
+      assertEquals(await runFenceOperation(fenceOperationFor(device, "off"), host), DONE);
       assertEquals(await calls(dir), [
         "action=metadata",
         "nodename=n2",
@@ -76,14 +76,14 @@ Deno.test("a fence agent gets its options on standard input, with the target und
 Deno.test("a fence agent with unreadable meta-data gets the target in both the `plug` and `port` options", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
-    assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "off"), host), DONE);
     assertEquals((await calls(dir)).slice(1, 4), ["nodename=n2", "plug=plug-7", "port=plug-7"]);
   }));
 
 Deno.test("a fence agent's monitor action is called without a target node", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["action", "plug"], ALL));
-    assertEquals(await runFence(fenceOperationFor(device, "monitor"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "monitor"), host), DONE);
     const expected = ["action=metadata", "ip=10.0.0.9", "password=sesame", "action=monitor"];
     assertEquals(await calls(dir), expected);
   }));
@@ -91,22 +91,22 @@ Deno.test("a fence agent's monitor action is called without a target node", () =
 Deno.test("a fence agent's meta-data is cached once it has been read successfully", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
-    const agents = new FenceAgents(host);
+    const agents = new FenceMetadataCache(host);
     const asked = async () =>
       (await calls(dir)).filter((line) => line === "action=metadata").length;
-    await runFence(fenceOperationFor(device, "off"), host, agents);
-    await runFence(fenceOperationFor(device, "off"), host, agents);
+    await runFenceOperation(fenceOperationFor(device, "off"), host, agents);
+    await runFenceOperation(fenceOperationFor(device, "off"), host, agents);
     assertEquals(await asked(), 2);
     await agent(dir, metadata(["plug"], ALL));
-    await runFence(fenceOperationFor(device, "off"), host, agents);
-    await runFence(fenceOperationFor(device, "off"), host, agents);
+    await runFenceOperation(fenceOperationFor(device, "off"), host, agents);
+    await runFenceOperation(fenceOperationFor(device, "off"), host, agents);
     assertEquals(await asked(), 3);
   }));
 
 Deno.test("an unsupported reboot falls back to off, and other unsupported actions fail", () =>
   inDirectory(async (dir, host) => {
     const cuts = await agent(dir, metadata(["plug"], ["on", "off", "monitor"]));
-    assertEquals(await runFence(fenceOperationFor(cuts, "reboot"), host), DONE);
+    assertEquals(await runFenceOperation(fenceOperationFor(cuts, "reboot"), host), DONE);
     assertEquals((await calls(dir)).at(-1), "action=off");
     const resets = await agent(dir, metadata(["plug"], ["reboot", "monitor"]));
     for (
@@ -116,7 +116,7 @@ Deno.test("an unsupported reboot falls back to off, and other unsupported action
         ["status", "fence_test does not support the status action; set verify = false"],
       ] as const
     ) {
-      assertEquals(await runFence(fenceOperationFor(resets, action), host), {
+      assertEquals(await runFenceOperation(fenceOperationFor(resets, action), host), {
         kind: "failed",
         why,
       });
@@ -131,14 +131,14 @@ Deno.test("secrets are redacted from the output of fence agents and fence comman
       `#!/bin/sh\nread -r first; sed -n 's/^password=/ERROR: no login with /p'; exit 1\n`,
       { mode: 0o755 },
     );
-    assertEquals(await runFence(fenceOperationFor(device, "off"), host), {
+    assertEquals(await runFenceOperation(fenceOperationFor(device, "off"), host), {
       kind: "failed",
       why: "no login with ****; exit status 1",
     });
     const body = `#!/bin/sh\necho "cannot log in: $*"; exit 1\n`;
     await Deno.writeTextFile(`${dir}/bin/pdu`, body, { mode: 0o755 });
     const pdu = fenceDeviceFor({ kind: "command", command: ["pdu", "--password", "tops3cret"] });
-    const outcome = await runFence(fenceOperationFor(pdu, "off"), host);
+    const outcome = await runFenceOperation(fenceOperationFor(pdu, "off"), host);
     assert(outcome.kind === "failed" && outcome.why.startsWith("cannot log in: --password ****"));
   }));
 
@@ -147,7 +147,7 @@ Deno.test("a parameter with a newline is rejected, because it could inject an op
     const device = await agent(dir, metadata(["plug"], ALL));
     const params = { ip: "10.0.0.9\naction=monitor" };
     const why = "the value of ip has more than one line";
-    assertEquals(await runFence(fenceOperationFor({ ...device, params }, "off"), host), {
+    assertEquals(await runFenceOperation(fenceOperationFor({ ...device, params }, "off"), host), {
       kind: "failed",
       why,
     });
@@ -162,9 +162,12 @@ Deno.test({
   fn: () =>
     inDirectory(async (_, host) => {
       const device = fenceDeviceFor({ kind: "stonith", name: "null" }, { hostlist: "plug-7" });
-      assertEquals(await runFence(fenceOperationFor(device, "monitor"), host), DONE);
-      assertEquals(await runFence(fenceOperationFor(device, "reboot"), host), DONE);
-      const outcome = await runFence(fenceOperationFor({ ...device, params: {} }, "monitor"), host);
+      assertEquals(await runFenceOperation(fenceOperationFor(device, "monitor"), host), DONE);
+      assertEquals(await runFenceOperation(fenceOperationFor(device, "reboot"), host), DONE);
+      const outcome = await runFenceOperation(
+        fenceOperationFor({ ...device, params: {} }, "monitor"),
+        host,
+      );
       const why = outcome.kind === "failed" ? outcome.why : "";
       assertMatch(why, /^Invalid config info for null device; exit status \d+$/);
     }),
@@ -174,7 +177,7 @@ Deno.test("calling a manual or watchdog fence device fails", () =>
   inDirectory(async (_, host) => {
     for (const kind of ["manual", "watchdog"] as const) {
       assertEquals(
-        (await runFence(fenceOperationFor(fenceDeviceFor({ kind }), "off"), host)).kind,
+        (await runFenceOperation(fenceOperationFor(fenceDeviceFor({ kind }), "off"), host)).kind,
         "failed",
       );
     }
@@ -236,7 +239,10 @@ Deno.test("a fence agent's internal timeouts are disabled unless the device's pa
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug", "disable_timeout"], ALL));
     for (const name of ["ip", "power_timeout", "disable_timeout"]) {
-      await runFence(fenceOperationFor({ ...device, params: { [name]: "0" } }, "off"), host);
+      await runFenceOperation(
+        fenceOperationFor({ ...device, params: { [name]: "0" } }, "off"),
+        host,
+      );
     }
     assertEquals((await calls(dir)).filter((line) => line.includes("timeout")), [
       "disable_timeout=true",
@@ -250,6 +256,6 @@ Deno.test("fence_scsi receives a reservation key that stays the same across hb v
     await agent(dir, metadata(["plug", "key"], ALL));
     await Deno.rename(`${dir}/bin/fence_test`, `${dir}/bin/fence_scsi`);
     const device = fenceDeviceFor({ kind: "fence", name: "fence_scsi" });
-    await runFence(fenceOperationFor(device, "off"), { ...host, cluster: "shop" });
+    await runFenceOperation(fenceOperationFor(device, "off"), { ...host, cluster: "shop" });
     assert((await calls(dir)).includes("key=1c7dad3a58f299d9"));
   }));

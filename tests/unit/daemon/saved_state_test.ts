@@ -1,8 +1,8 @@
 /** Tests state files from other versions of hb, and counters that are implausibly large. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import {
-  newerFormat,
+  newerStateFormatOf,
   printSavedState,
   readSavedState,
 } from "../../../src/daemon/state/saved_state.ts";
@@ -36,7 +36,7 @@ async function start(files: Readonly<Record<string, string>>) {
     for (const [name, text] of Object.entries(files)) {
       await Deno.writeTextFile(`${directory}/${name}`, text);
     }
-    const opened = await openState(directory, WALL);
+    const opened = await openStateDirectory(directory, WALL);
     assert(opened.ok, opened.ok ? "" : opened.problem);
     const { store, ...rest } = opened.value;
     assertEquals(await store.save(read(FORMAT_1)), null);
@@ -56,7 +56,7 @@ Deno.test("every field of a format 1 state file is read", () => {
   // Format 1 did not yet record the generation that saved the file.
   assertEquals({ format: 1, ...state }, { ...JSON.parse(FORMAT_1), generation: 0 });
   assertEquals(read(printSavedState(state)), state);
-  assertEquals(newerFormat(FORMAT_1), null);
+  assertEquals(newerStateFormatOf(FORMAT_1), null);
 });
 
 Deno.test("fields that an early format 1 file lacks get their defaults", () => {
@@ -81,7 +81,7 @@ const newer = (format: number, more: Readonly<Record<string, unknown>> = {}): st
 
 Deno.test("an incompatible newer state file is preserved and reported, and the daemon starts without it", async () => {
   for (const text of [newer(2), newer(3, { readableFrom: 2 }), newer(2).slice(0, 100)]) {
-    const format = newerFormat(text);
+    const format = newerStateFormatOf(text);
     const { saved, problems, found } = await start({ "state.json": text });
     assertEquals([saved, found[`state.json.format${format}`]], [null, text]);
     assertEquals(read(found["state.json"] ?? ""), read(FORMAT_1));
@@ -104,7 +104,10 @@ Deno.test("a compatible newer state file is preserved, and its known fields are 
   const before = { "state.json": text, "state.json.format4": "an older one" };
   const { saved, problems, found } = await start(before);
   assertEquals(saved, read(FORMAT_1));
-  assertEquals([found["state.json.format4"], newerFormat(found["state.json"] ?? "")], [text, null]);
+  assertEquals([found["state.json.format4"], newerStateFormatOf(found["state.json"] ?? "")], [
+    text,
+    null,
+  ]);
   assertEquals(problems, [
     "Newer state format: /state.json has format 4. This version of hb uses only the " +
     "fields that it supports. The original " +

@@ -3,7 +3,7 @@
  * directory.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { runFence } from "../../../src/daemon/fence/run_fence.ts";
+import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";
 import { SbdMonitor } from "../../../src/daemon/fence/sbd_monitor.ts";
 import { type FencingConfig, nodeName } from "../../../src/model/mod.ts";
@@ -91,6 +91,9 @@ Deno.test("a running sbd still counts as usable for fencing when its disk watche
 Deno.test("fencing with fence_sbd still waits for the reset if the agent reports that the node is already off", () =>
   onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
     const start = performance.now();
-    await runFence(fenceOperationFor(fencing(DEVICE).devices[0]!, "off", 1000), fenceHostIn(root));
+    await runFenceOperation(
+      fenceOperationFor(fencing(DEVICE).devices[0]!, "off", 1000),
+      fenceHostIn(root),
+    );
     assertLess(500, performance.now() - start);
   }));

@@ -1,7 +1,7 @@
 /** Tests serial links on a slow and noisy line. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
-import { encodeSerialFrames, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
+import { encodeSerialFrames, SerialFrameReader } from "../../../src/daemon/link/serial_frames.ts";
 import type { MessageKind } from "../../../src/daemon/link/transport.ts";
 import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
@@ -26,7 +26,7 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
       fc.integer({ min: 20, max: 1500 }),
       fc.integer({ min: 1, max: 50 }),
       (said, piece, chunk) => {
-        const reader = new FrameReader();
+        const reader = new SerialFrameReader();
         const line = said.flatMap((datagram) => encodeSerialFrames(datagram, piece)).flatMap((
           one,
         ) => [...one]);
@@ -44,7 +44,7 @@ Deno.test("an unfragmented serial datagram may arrive between the fragments of a
   fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
     const pieces = encodeSerialFrames(long, 20);
     const [whole] = encodeSerialFrames(short) as [Uint8Array];
-    const reader = new FrameReader();
+    const reader = new SerialFrameReader();
     const receive = (frames: readonly Uint8Array[]) =>
       frames.flatMap((one) => reader.take(one)).map(text);
     const mixed = pieces.flatMap((piece, at) => at === 0 ? [piece] : [whole, piece]);
@@ -59,7 +59,7 @@ Deno.test("an unfragmented serial datagram may arrive between the fragments of a
 
 Deno.test("the frame reader recovers from noise and loses at most one datagram", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
-    const reader = new FrameReader();
+    const reader = new SerialFrameReader();
     reader.take(noise);
     const after = [...encodeSerialFrames(datagram), ...encodeSerialFrames(datagram)].flatMap((
       one,

@@ -3,7 +3,7 @@
  * before that time counts as stale, and is restarted instead of adopted.
  */
 import { assertEquals } from "@std/assert";
-import type { InterpretedResult } from "../../../src/engine/executor/mod.ts";
+import type { InterpretedAgentResult } from "../../../src/engine/executor/mod.ts";
 import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";
 import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
@@ -19,7 +19,7 @@ function probedSequence() {
     at: number,
     id: string,
     action: AgentAction,
-    verdict: InterpretedResult["verdict"],
+    verdict: InterpretedAgentResult["verdict"],
   ) => {
     now = at;
     const begun = operation({ ...resource(`systemd:${id}`), id: resourceId(id) }, action);

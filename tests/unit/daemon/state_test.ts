@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
-import { openState } from "../../../src/daemon/state/state.ts";
+import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
 import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
@@ -91,7 +91,7 @@ async function inDirectory(act: (directory: string) => Promise<void>): Promise<v
 }
 
 async function open(directory: string, wall = WALL) {
-  const opened = await openState(directory, wall);
+  const opened = await openStateDirectory(directory, wall);
   assert(opened.ok, opened.ok ? "" : opened.problem);
   return opened.value;
 }
@@ -134,7 +134,10 @@ Deno.test("a daemon that sent a heartbeat before opening its state keeps that he
     await first.store.save(STATE);
     await first.store.close();
     let unlocked = 0;
-    const opened = await openState(directory, WALL, { generation, unlock: () => unlocked += 1 });
+    const opened = await openStateDirectory(directory, WALL, {
+      generation,
+      unlock: () => unlocked += 1,
+    });
     assert(opened.ok);
     const { store, saved, problems } = opened.value;
     assertEquals([opened.value.generation, saved, problems], [WALL + 1, STATE, []]);
@@ -180,7 +183,7 @@ Deno.test("a state that is saved while the store closes still reaches the disk",
 Deno.test("two daemons cannot use the same state directory", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
-    const other = await openState(directory, WALL);
+    const other = await openStateDirectory(directory, WALL);
     assert(!other.ok);
     assertMatch(
       other.problem,
@@ -301,7 +304,7 @@ Deno.test("after the daemon is killed, a lost or outdated state file is recovere
   inDirectory(async (directory) => {
     const copies = `${directory}-copies`;
     const openWithCopies = async () => {
-      const opened = await openState(directory, WALL, null, copies);
+      const opened = await openStateDirectory(directory, WALL, null, copies);
       assert(opened.ok);
       return opened.value;
     };

@@ -4,8 +4,11 @@
  */
 import { assertEquals } from "@std/assert";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
-import { addressOwners, findAddresses } from "../../../src/daemon/checks/strays/addresses.ts";
-import { UnitScanner } from "../../../src/daemon/checks/strays/units.ts";
+import {
+  findAssignedVirtualIps,
+  virtualIpOwnersOf,
+} from "../../../src/daemon/checks/strays/addresses.ts";
+import { SystemdUnitScanner } from "../../../src/daemon/checks/strays/units.ts";
 import { singleInstanceResources } from "../../../src/model/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -24,7 +27,7 @@ function link(name: string, mac: NetworkInterface["mac"]): [string, NetworkInter
 function found(agent: string, params: Readonly<Record<string, string>>): readonly string[] {
   const mac = new Uint8Array(6);
   const interfaces = new Map([link("lo", mac), link("tunl0", null), link("eth0", mac)]);
-  return findAddresses(addressOwners([resource(agent, params)]), interfaces)
+  return findAssignedVirtualIps(virtualIpOwnersOf([resource(agent, params)]), interfaces)
     .map((stray) => `${stray.name} ${stray.interface}`);
 }
 
@@ -42,7 +45,7 @@ Deno.test("the scan for stray virtual IPs finds them, but ignores copies on loop
 
 Deno.test("a repeated scan for stray services calls systemctl once for all units and their sockets", async () => {
   const queries: (readonly string[])[] = [];
-  const scanner = new UnitScanner((argv) => {
+  const scanner = new SystemdUnitScanner((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);
     queries.push(units);
     const output = units.map((unit) =>

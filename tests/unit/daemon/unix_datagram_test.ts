@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
-import { notify } from "../../../src/daemon/log/systemd.ts";
+import { notifySystemd } from "../../../src/daemon/log/systemd.ts";
 import { sendToSyslog } from "../../../src/daemon/log/syslog.ts";
 import { sendToUnixSocket } from "../../../src/host/net/socket.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -29,7 +29,7 @@ testInOwnProcess(
   async () => {
     const datagram = await received((path) => {
       Deno.env.set("NOTIFY_SOCKET", path);
-      notify("STATUS", "attribute x is 1\nMAINPID=1\u2028\x1b[2J");
+      notifySystemd("STATUS", "attribute x is 1\nMAINPID=1\u2028\x1b[2J");
     });
     assertEquals(datagram, "STATUS=attribute x is 1 | MAINPID=1\\u2028\\u001b[2J");
   },

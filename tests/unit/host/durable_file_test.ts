@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { writeTogether } from "../../../src/host/file/durable_file.ts";
+import { writeFilesAtomically } from "../../../src/host/file/durable_file.ts";
 
 const FILES = [
   { name: "a", text: "new a", mode: 0o640 },
@@ -13,9 +13,9 @@ const contentOf = (directory: string): Readonly<Record<string, string>> =>
       .map((name) => [name, Deno.readTextFileSync(`${directory}/${name}`)]),
   );
 
-Deno.test("writeTogether creates the directory and writes all files with their modes", async () => {
+Deno.test("writeFilesAtomically creates the directory and writes all files with their modes", async () => {
   const directory = Deno.makeTempDirSync();
-  await writeTogether(`${directory}/x/y`, FILES, false);
+  await writeFilesAtomically(`${directory}/x/y`, FILES, false);
   assertEquals(contentOf(`${directory}/x/y`), { a: "new a", b: "new b" });
   const modes = FILES.map(({ name }) =>
     (Deno.statSync(`${directory}/x/y/${name}`).mode ?? 0) & 0o777
@@ -24,14 +24,14 @@ Deno.test("writeTogether creates the directory and writes all files with their m
   Deno.removeSync(directory, { recursive: true });
 });
 
-Deno.test("writeTogether writes no file if one exists, unless it may overwrite", async () => {
+Deno.test("writeFilesAtomically writes no file if one exists, unless it may overwrite", async () => {
   const directory = Deno.makeTempDirSync();
   Deno.writeTextFileSync(`${directory}/b`, "old b");
-  const failed = await writeTogether(directory, FILES, false).catch(({ code }) => code);
+  const failed = await writeFilesAtomically(directory, FILES, false).catch(({ code }) => code);
   assertEquals(failed, "EEXIST");
   assertEquals(contentOf(directory), { b: "old b" });
 
-  await writeTogether(directory, FILES, true);
+  await writeFilesAtomically(directory, FILES, true);
   assertEquals(contentOf(directory), { a: "new a", b: "new b" });
   Deno.removeSync(directory, { recursive: true });
 });

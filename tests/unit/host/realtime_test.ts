@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { bootId, bootNow } from "../../../src/host/system/clock.ts";
 import { libc } from "../../../src/host/system/libc.ts";
-import { lockableRanges } from "../../../src/host/system/realtime.ts";
+import { lockableMemoryRanges } from "../../../src/host/system/realtime.ts";
 
 /**
  * Load libc outside the tests. It stays open until the process exits, so a test would report it as
@@ -17,7 +17,7 @@ Deno.test("mapped files, the heap and the stack are locked in memory, but V8's m
 7fff00000000-7fff00001000 rw-p 00000000 00:00 0  [stack]
 7fff00002000-7fff00003000 r--p 00000000 00:00 0  [vvar]
 `;
-  assertEquals(lockableRanges(maps), [
+  assertEquals(lockableMemoryRanges(maps), [
     { start: 0x1000n, end: 0x3000n, file: "/usr/local/bin/hb", offset: 0x2000n },
     { start: 0x7000n, end: 0x8000n, file: null, offset: 0n },
     { start: 0x7fff00000000n, end: 0x7fff00001000n, file: null, offset: 0n },

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import {
   readLegacyText,
-  readPackedText,
   readText,
+  readTextOrBzip2,
   readTextSync,
 } from "../../../src/host/file/text_file.ts";
 
@@ -43,7 +43,7 @@ Deno.test("a bzip2 file is decompressed, unless it is corrupt or exceeds the siz
   const file = await Deno.makeTempFile();
   const read = async (packed: string) => {
     await Deno.writeFile(file, Uint8Array.from(atob(packed), (byte) => byte.charCodeAt(0)));
-    return await readPackedText(file, 2);
+    return await readTextOrBzip2(file, 2);
   };
   const word = "QlpoOTFBWSZTWc/eNuoAAAABjAEAEAAABAgAIAAhmmgzTQy8XckU4UJDP3jbqA==";
   const zeros = "QlpoOTFBWSZTWYo4IyIAEBXEAMAAAIAACCAAMMwFKaakgGwUgHi7kinChIRRwRkQ";

@@ -7,11 +7,11 @@ import { ReportFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
 
 /** The environment variable that makes `hb demo` run the named helper instead of the demo. */
-export const HELPER_VARIABLE = "HB_LAB_PART";
+export const HELPER_NAME_ENV_VARIABLE = "HB_LAB_PART";
 const ARGUMENTS = "HB_LAB_ARGUMENTS";
 
 /** The command that runs hb: the executable, or Deno with `main.ts`. */
-export type HbCommand = readonly [string, ...string[]];
+export type HbCommandLine = readonly [string, ...string[]];
 
 /**
  * Wraps `argv` to start at real-time priority if the machine permits it, as config/hb.service does
@@ -36,24 +36,24 @@ export const withInheritedRealTimePriority = (
 /**
  * Returns the command line that runs hb as the named helper process. Pass it to `Namespace.enter`.
  */
-export function helperCommand(
-  hb: HbCommand,
+export function helperCommandLine(
+  hb: HbCommandLine,
   part: string,
   args: readonly string[],
 ): readonly string[] {
   return [
     "env",
-    `${HELPER_VARIABLE}=${part}`,
+    `${HELPER_NAME_ENV_VARIABLE}=${part}`,
     `${ARGUMENTS}=${JSON.stringify(args)}`,
     ...hb,
     "demo",
   ];
 }
 
-/** Like `helperCommand`, but at real-time priority, for helpers that measure time. */
-export const realTimeHelperCommand = (
-  ...part: Parameters<typeof helperCommand>
-): readonly string[] => withRealTimePriority(helperCommand(...part));
+/** Like `helperCommandLine`, but at real-time priority, for helpers that measure time. */
+export const realTimeHelperCommandLine = (
+  ...part: Parameters<typeof helperCommandLine>
+): readonly string[] => withRealTimePriority(helperCommandLine(...part));
 
 /** Returns the arguments of the current helper process. */
 export function helperArguments(): readonly string[] {
@@ -61,16 +61,16 @@ export function helperArguments(): readonly string[] {
 }
 
 /** Prints a timestamped JSON line, which the parent of this helper process reads. */
-export function reportToLab(what: Record<string, unknown>): void {
+export function reportToParentProcess(what: Record<string, unknown>): void {
   const line = new TextEncoder().encode(`${JSON.stringify({ at: labNow(), ...what })}\n`);
   // Write the line synchronously, so that it is not lost if the helper is killed afterwards.
   Deno.stdout.writeSync(line);
 }
 
 /** The lab's handle on a running helper process. */
-export class HelperProcess<Told> {
+export class HelperProcess<Message> {
   readonly #child: Deno.ChildProcess;
-  readonly #reports: ReportFile<Told> = new ReportFile();
+  readonly #reports: ReportFile<Message> = new ReportFile();
 
   constructor(argv: readonly string[]) {
     const [program = "", ...args] = this.#reports.redirect(argv);
@@ -83,7 +83,7 @@ export class HelperProcess<Told> {
   }
 
   /** The JSON lines that the helper process has printed so far, parsed. */
-  get told(): readonly Told[] {
+  get messages(): readonly Message[] {
     return this.#reports.read();
   }
 

@@ -1,5 +1,5 @@
 /** The entry points of the lab's helper processes, by name. */
-import { HELPER_VARIABLE } from "./child_process.ts";
+import { HELPER_NAME_ENV_VARIABLE } from "./child_process.ts";
 import { runHttpProbe } from "./probe.ts";
 import { runPortForwarder } from "./relay.ts";
 import { runWebServer } from "./web_service.ts";
@@ -12,7 +12,7 @@ const PARTS: Readonly<Record<string, () => Promise<void>>> = {
 
 /** Runs the helper that the environment names. Returns false if this process is not a helper. */
 export async function runLabHelper(): Promise<boolean> {
-  const play = PARTS[Deno.env.get(HELPER_VARIABLE) ?? ""];
+  const play = PARTS[Deno.env.get(HELPER_NAME_ENV_VARIABLE) ?? ""];
   if (play === undefined) return false;
   await play();
   return true;

@@ -25,7 +25,7 @@ export interface LabGroup {
 export interface LabCluster {
   readonly nodes: readonly string[];
   /** The directory with the keys file. */
-  readonly room: string;
+  readonly directory: string;
   readonly keepalive?: string;
   readonly deadtime?: string;
   readonly initdead?: string;
@@ -45,14 +45,14 @@ export const networkPrefix = (index: number): string => `10.77.${index}`;
 
 /** Returns the cluster.toml for all nodes. By default, keepalive is 200 ms and deadtime is 1 s. */
 export function labClusterToml(cluster: LabCluster): string {
-  const { nodes, room, keepalive = "200ms", deadtime = "1s", initdead = "3s" } = cluster;
+  const { nodes, directory, keepalive = "200ms", deadtime = "1s", initdead = "3s" } = cluster;
   return [
     `[cluster]
 name = "lab"
 keepalive = "${keepalive}"
 deadtime = "${deadtime}"
 initdead = "${initdead}"
-keys = "${room}/keys"
+keys = "${directory}/keys"
 auto_failback = ${cluster.autoFailback ?? false}
 no_quorum = "${cluster.noQuorum ?? "stop"}"
 `,

@@ -3,13 +3,13 @@ import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { Namespace } from "./namespace.ts";
 import { PRIVATE_MOUNTS_SCRIPT } from "./own_files.ts";
-import { type HbCommand, helperCommand } from "./child_process.ts";
+import { type HbCommandLine, helperCommandLine } from "./child_process.ts";
 import { HttpProbe } from "./probe.ts";
-import { addClient, LabSite } from "./site.ts";
-import { WEB_PID, webService } from "./web_service.ts";
+import { addClientHost, LabInfrastructure } from "./site.ts";
+import { WEB_SERVER_PID_FILE, webService } from "./web_service.ts";
 
 export interface LabOptions {
-  readonly hb: HbCommand;
+  readonly hb: HbCommandLine;
   /** The number of nodes, at most 50. They are named n1, n2 and so on. */
   readonly nodes: number;
   /**
@@ -28,11 +28,11 @@ export class Lab {
   readonly #parts: { end(): Promise<void> }[] = [];
 
   private constructor(
-    readonly hb: HbCommand,
+    readonly hb: HbCommandLine,
     readonly nodes: readonly LabNode[],
     /** A host on the first network that is not in the cluster. */
     readonly client: Namespace,
-    private readonly site: LabSite,
+    private readonly site: LabInfrastructure,
   ) {}
 
   /**
@@ -41,21 +41,21 @@ export class Lab {
   static async open(
     { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
   ): Promise<Lab> {
-    const site = await LabSite.open(networks);
-    const client = await addClient(site);
+    const site = await LabInfrastructure.open(networks);
+    const client = await addClientHost(site);
     const nodes: LabNode[] = [];
     for (let number = 1; number <= count; number += 1) {
       nodes.push(await makeNode(site, number, hb, realTimeService));
     }
     await runOrThrow([...hb, "keygen"]).then((keys) =>
-      Deno.writeTextFile(`${site.room}/keys`, keys, { mode: 0o600 })
+      Deno.writeTextFile(`${site.directory}/keys`, keys, { mode: 0o600 })
     );
     return new Lab(hb, nodes, client, site);
   }
 
   /** The lab's temporary directory, which `close` removes. */
-  get room(): string {
-    return this.site.room;
+  get directory(): string {
+    return this.site.directory;
   }
 
   /** The name of the web server's init script, for use in an `lsb:` agent. */
@@ -76,7 +76,9 @@ export class Lab {
 
   /** Writes the same cluster.toml for every node. */
   async configure(text: string): Promise<void> {
-    for (const { room } of this.nodes) await Deno.writeTextFile(`${room}/cluster.toml`, text);
+    for (const { directory } of this.nodes) {
+      await Deno.writeTextFile(`${directory}/cluster.toml`, text);
+    }
   }
 
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
@@ -104,9 +106,9 @@ export class Lab {
 }
 
 async function makeNode(
-  site: LabSite,
+  site: LabInfrastructure,
   number: number,
-  hb: HbCommand,
+  hb: HbCommandLine,
   realTimeService: boolean,
 ): Promise<LabNode> {
   const ground = await site.add({
@@ -114,14 +116,14 @@ async function makeNode(
     octet: number,
     script: PRIVATE_MOUNTS_SCRIPT,
   });
-  const { name, room } = ground;
+  const { name, directory } = ground;
   const service = webService(
     name,
-    room,
-    helperCommand(hb, "web", [name, WEB_PID]),
+    directory,
+    helperCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),
     realTimeService,
   );
-  await Deno.writeTextFile(`${room}/init.d/${service.name}`, service.script, { mode: 0o755 });
+  await Deno.writeTextFile(`${directory}/init.d/${service.name}`, service.script, { mode: 0o755 });
   for (const [path, text] of Object.entries(service.files)) await Deno.writeTextFile(path, text);
   return new LabNode(ground, hb, service.name);
 }

@@ -1,12 +1,12 @@
 /** One node of the lab, with methods that control its daemon, its power and its links. */
 import { ClusterNode } from "./cluster_node.ts";
 import { type CommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
-import { type Namespace, processesIn } from "./namespace.ts";
+import { type Namespace, pidsInNetworkNamespace } from "./namespace.ts";
 import { POWER_LOSS_SCRIPT } from "./own_files.ts";
-import { type HbCommand, withRealTimePriority } from "./child_process.ts";
+import { type HbCommandLine, withRealTimePriority } from "./child_process.ts";
 import type { LabHost } from "./site.ts";
 import { labNow } from "./until.ts";
-import { WEB_PID } from "./web_service.ts";
+import { WEB_SERVER_PID_FILE } from "./web_service.ts";
 
 /**
  * The `env` arguments that unset variables which the daemon must not inherit from the lab's caller.
@@ -34,7 +34,7 @@ export class LabNode extends ClusterNode {
      * The hb command for the next daemon start and for CLI calls. An upgrade test replaces it with
      * another version.
      */
-    public executable: HbCommand,
+    public executable: HbCommandLine,
     /** The name of the web server's init script. */
     readonly service: string,
   ) {
@@ -43,8 +43,8 @@ export class LabNode extends ClusterNode {
   }
 
   /** The node's directory, which contains cluster.toml, the state and the logs. */
-  get room(): string {
-    return this.ground.room;
+  get directory(): string {
+    return this.ground.directory;
   }
 
   get space(): Namespace {
@@ -69,11 +69,11 @@ export class LabNode extends ClusterNode {
 
   /** The state directory, which persists across daemon restarts. */
   get state(): string {
-    return `${this.room}/state`;
+    return `${this.directory}/state`;
   }
 
   get logFile(): string {
-    return `${this.room}/hb.log`;
+    return `${this.directory}/hb.log`;
   }
 
   /** The daemon's process. @throws {LabProblem} if it was never started. */
@@ -99,7 +99,7 @@ export class LabNode extends ClusterNode {
       ...this.executable,
       "run",
       "--config",
-      `${this.room}/cluster.toml`,
+      `${this.directory}/cluster.toml`,
       "--state",
       this.state,
     ]));
@@ -163,7 +163,7 @@ export class LabNode extends ClusterNode {
 
   /** Returns the PIDs of all processes on this node, or only of those that run `program`. */
   processes(program?: string): readonly number[] {
-    return processesIn(this.space.net).filter((pid) =>
+    return pidsInNetworkNamespace(this.space.net).filter((pid) =>
       !this.spared.has(pid) && (program === undefined || runsProgram(program, pid))
     );
   }
@@ -171,7 +171,7 @@ export class LabNode extends ClusterNode {
   /** Kills all processes of the web server with SIGKILL. The daemon keeps running. */
   killService(): void {
     if (this.service === "nginx") this.killAll("nginx");
-    else kill(Number(Deno.readTextFileSync(`${this.root}${WEB_PID}`)), "SIGKILL");
+    else kill(Number(Deno.readTextFileSync(`${this.root}${WEB_SERVER_PID_FILE}`)), "SIGKILL");
   }
 
   /**

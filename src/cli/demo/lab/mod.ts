@@ -23,7 +23,7 @@ export { type CommandResult, findProgram, LabProblem, runLabCommand } from "./co
 export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { checkLabSupport } from "./namespace.ts";
-export type { HbCommand } from "./child_process.ts";
+export type { HbCommandLine } from "./child_process.ts";
 export { runLabHelper } from "./child_programs.ts";
 export { HttpProbe, type ProbeResponse } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";

@@ -89,7 +89,7 @@ export class Namespace {
 }
 
 /** Returns the PIDs of all processes whose network namespace is `net`. */
-export function processesIn(net: string): readonly number[] {
+export function pidsInNetworkNamespace(net: string): readonly number[] {
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
     try {
       return Number.isInteger(pid) && Deno.readLinkSync(`/proc/${pid}/ns/net`) === net;

@@ -1,11 +1,11 @@
 /** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
 import type { Namespace } from "./namespace.ts";
 import {
-  type HbCommand,
+  type HbCommandLine,
   helperArguments,
   HelperProcess,
-  realTimeHelperCommand,
-  reportToLab,
+  realTimeHelperCommandLine,
+  reportToParentProcess,
 } from "./child_process.ts";
 import { labNow, pause } from "./until.ts";
 
@@ -42,7 +42,7 @@ export async function runHttpProbe(): Promise<void> {
   };
   while (true) {
     fetchPage(address, Number(port)).then(
-      (from) => from !== "" && reportToLab({ from, stood: stood() }),
+      (from) => from !== "" && reportToParentProcess({ from, stood: stood() }),
       // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
@@ -84,15 +84,15 @@ function quietly(close: () => void): void {
 export class HttpProbe {
   readonly #part: HelperProcess<ProbeResponse>;
 
-  constructor(client: Namespace, hb: HbCommand, address: string, port = 80) {
+  constructor(client: Namespace, hb: HbCommandLine, address: string, port = 80) {
     this.#part = new HelperProcess(
-      client.enter(realTimeHelperCommand(hb, "probe", [address, String(port)])),
+      client.enter(realTimeHelperCommandLine(hb, "probe", [address, String(port)])),
     );
   }
 
   /** All responses, in order of arrival. */
   get answers(): readonly ProbeResponse[] {
-    return this.#part.told;
+    return this.#part.messages;
   }
 
   get last(): ProbeResponse | null {

@@ -4,11 +4,11 @@
  */
 import type { Namespace } from "./namespace.ts";
 import {
-  type HbCommand,
+  type HbCommandLine,
   helperArguments,
-  helperCommand,
+  helperCommandLine,
   HelperProcess,
-  reportToLab,
+  reportToParentProcess,
 } from "./child_process.ts";
 
 /**
@@ -18,7 +18,7 @@ import {
 export async function runPortForwarder(): Promise<void> {
   const [path = "", hostname = "", port = "80"] = helperArguments();
   const listener = Deno.listen({ transport: "unix", path });
-  reportToLab({ listening: true });
+  reportToParentProcess({ listening: true });
   for await (const visitor of listener) {
     join(visitor, () => Deno.connect({ hostname, port: Number(port) }));
   }
@@ -37,13 +37,13 @@ export class PortForwarder {
    */
   constructor(
     space: Namespace,
-    hb: HbCommand,
+    hb: HbCommandLine,
     path: string,
     to: { readonly hostname: string; readonly port: number },
     wanted: number,
   ) {
     this.#part = new HelperProcess(
-      space.enter(helperCommand(hb, "relay", [path, to.hostname, String(to.port)])),
+      space.enter(helperCommandLine(hb, "relay", [path, to.hostname, String(to.port)])),
     );
     this.#listener = listenNear(wanted);
     this.#accept(path);

@@ -8,7 +8,7 @@ import { Namespace } from "./namespace.ts";
 export interface LabHost {
   readonly name: string;
   /** The host's private directory. */
-  readonly room: string;
+  readonly directory: string;
   readonly space: Namespace;
   /** The links of eth0, eth1 and so on. */
   readonly cables: readonly VethLink[];
@@ -27,22 +27,22 @@ export interface LabHostOptions {
   readonly networks?: number;
 }
 
-export class LabSite {
+export class LabInfrastructure {
   private constructor(
     /** The lab's temporary directory, which `close` removes. */
-    readonly room: string,
+    readonly directory: string,
     private readonly outside: Namespace,
     private readonly networks: readonly LabNetwork[],
   ) {}
 
   /** A directory that every host booted with systemd-nspawn can read. */
   get shared(): string {
-    return `${this.room}/shared`;
+    return `${this.directory}/shared`;
   }
 
-  static async open(networkCount: number): Promise<LabSite> {
-    const room = await Deno.makeTempDir({ prefix: "hb-lab-" });
-    const outside = await Namespace.outermost(CLEANUP_SCRIPT, [room]);
+  static async open(networkCount: number): Promise<LabInfrastructure> {
+    const directory = await Deno.makeTempDir({ prefix: "hb-lab-" });
+    const outside = await Namespace.outermost(CLEANUP_SCRIPT, [directory]);
     const networks = Array.from({ length: networkCount }, (_, index): LabNetwork => ({
       bridge: `sw${index}`,
       prefix: networkPrefix(index),
@@ -53,16 +53,16 @@ export class LabSite {
         `link add name ${bridge} type bridge\nlink set ${bridge} up\n`,
       );
     }
-    const site = new LabSite(room, outside, networks);
+    const site = new LabInfrastructure(directory, outside, networks);
     await Deno.mkdir(site.shared);
     return site;
   }
 
   async add({ name, octet, script = "", networks: count }: LabHostOptions): Promise<LabHost> {
-    const room = `${this.room}/${name}`;
-    await Deno.mkdir(room);
-    const space = await this.outside.inner(`hostname ${name}; ${script}`, [room]);
-    await runOrThrow(this.outside.enter(["sh", "-c", PIN, `${room}.net`, String(space.pid)]));
+    const directory = `${this.directory}/${name}`;
+    await Deno.mkdir(directory);
+    const space = await this.outside.inner(`hostname ${name}; ${script}`, [directory]);
+    await runOrThrow(this.outside.enter(["sh", "-c", PIN, `${directory}.net`, String(space.pid)]));
     const cables = this.networks.slice(0, count).map((network, index) =>
       new VethLink({
         outside: this.outside,
@@ -74,7 +74,7 @@ export class LabSite {
       })
     );
     for (const cable of cables) await cable.create();
-    return { name, room, space, cables };
+    return { name, directory, space, cables };
   }
 
   /**
@@ -87,7 +87,7 @@ export class LabSite {
 }
 
 /** Adds a client host to the first network, with an address above those of all nodes. */
-export const addClient = async (site: LabSite): Promise<Namespace> =>
+export const addClientHost = async (site: LabInfrastructure): Promise<Namespace> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**

@@ -85,7 +85,9 @@ export class VethLink {
     await runOrThrow(this.ends.inside.enter(dropNothing(this.interface)));
   }
 
-  /** Adds static ARP entries. Without them a one-way fault becomes two-way when an entry expires. */
+  /**
+   * Adds static ARP entries. Without them a one-way fault becomes two-way when an entry expires.
+   */
   async pinNeighbors(peers: readonly VethLink[]): Promise<void> {
     const entries = peers.map(({ address }) =>
       `neigh replace ${address} lladdr ${macAddressOf(address)} dev ${this.interface} nud permanent`

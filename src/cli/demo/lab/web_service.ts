@@ -2,7 +2,7 @@
  * The web server of the lab's nodes, which responds with its node's name and has an LSB init
  * script. It is nginx if that is installed, and otherwise a server built into hb.
  */
-import { shellWord } from "../../../base/mod.ts";
+import { quoteShellArgument } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
 import { helperArguments, withInheritedRealTimePriority } from "./child_process.ts";
 
@@ -16,7 +16,7 @@ export interface WebService {
 }
 
 /** The PID file of the built-in web server, in the node's private /run. */
-export const WEB_PID = "/run/web.pid";
+export const WEB_SERVER_PID_FILE = "/run/web.pid";
 
 /**
  * Returns the init script and configuration of the web server for `node`: nginx if it is installed,
@@ -24,31 +24,40 @@ export const WEB_PID = "/run/web.pid";
  */
 export function webService(
   node: string,
-  room: string,
+  directory: string,
   own: readonly string[],
   realTime: boolean,
 ): WebService {
   const nginx = findProgram("nginx");
-  return nginx === null ? ownService(room, own) : nginxService(nginx, node, room, realTime);
+  return nginx === null
+    ? ownService(directory, own)
+    : nginxService(nginx, node, directory, realTime);
 }
 
-function nginxService(nginx: string, node: string, room: string, realTime: boolean): WebService {
-  const server = realTime ? withInheritedRealTimePriority([nginx]).map(shellWord).join(" ") : nginx;
-  const config = `${room}/nginx.conf`;
+function nginxService(
+  nginx: string,
+  node: string,
+  directory: string,
+  realTime: boolean,
+): WebService {
+  const server = realTime
+    ? withInheritedRealTimePriority([nginx]).map(quoteShellArgument).join(" ")
+    : nginx;
+  const config = `${directory}/nginx.conf`;
   const pid = "/run/nginx.pid";
   return {
     name: "nginx",
     script: initScript({
       pid,
-      start: `${server} -e ${room}/nginx.log -c ${config} || exit 1`,
+      start: `${server} -e ${directory}/nginx.log -c ${config} || exit 1`,
       // `nginx -s stop` signals the process in the PID file, and returns before nginx has exited.
-      stop: `${nginx} -e ${room}/nginx.log -c ${config} -s stop`,
+      stop: `${nginx} -e ${directory}/nginx.log -c ${config} -s stop`,
     }),
     files: {
       [config]: `user root;
 worker_processes 1;
 pid ${pid};
-error_log ${room}/nginx.log;
+error_log ${directory}/nginx.log;
 events { worker_connections 512; }
 http {
   access_log off;
@@ -64,14 +73,16 @@ http {
   };
 }
 
-function ownService(room: string, own: readonly string[]): WebService {
-  const pid = WEB_PID;
+function ownService(directory: string, own: readonly string[]): WebService {
+  const pid = WEB_SERVER_PID_FILE;
   return {
     name: "web-server",
     script: initScript({
       pid,
       // The server writes its own PID file once it is listening.
-      start: `setsid ${own.map(shellWord).join(" ")} >${room}/web.log 2>&1 </dev/null &`,
+      start: `setsid ${
+        own.map(quoteShellArgument).join(" ")
+      } >${directory}/web.log 2>&1 </dev/null &`,
       stop: `kill $(cat ${pid})`,
     }),
     files: {},

@@ -8,10 +8,10 @@
  */
 import {
   type CheckEndpoint,
-  checkName,
   type CheckResult,
-  type ExternalFailure,
+  type ExternalCheckFailure,
   type HealthCheck,
+  healthCheckName,
   type NodeName,
   truncate,
   type UnreachableService,
@@ -19,7 +19,7 @@ import {
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { ExternalCheckTarget } from "./targets.ts";
 
-export interface CheckHost {
+export interface ExternalCheckHost {
   run(check: HealthCheck): Promise<CheckResult>;
   advise(endpoint: CheckEndpoint): Promise<string>;
 }
@@ -33,7 +33,7 @@ const MAX_DETAIL = 200;
 const MAX_ADVICE = 500;
 
 export class ExternalCheck {
-  failure: ExternalFailure | null = null;
+  failure: ExternalCheckFailure | null = null;
   unreachable: UnreachableService | null = null;
   /**
    * Each standby's failure count when the local check began to pass. Null while the local check is
@@ -44,7 +44,7 @@ export class ExternalCheck {
   constructor(
     readonly target: ExternalCheckTarget,
     private readonly self: NodeName,
-    private readonly host: CheckHost,
+    private readonly host: ExternalCheckHost,
   ) {}
 
   /**
@@ -99,7 +99,7 @@ export class ExternalCheck {
     if (confirmed === undefined) return;
     this.unreachable = {
       resource,
-      check: truncate(checkName(check), MAX_DETAIL),
+      check: truncate(healthCheckName(check), MAX_DETAIL),
       from: confirmed.from,
       detail: confirmed.detail,
       advice: truncate(await this.host.advise(endpoint), MAX_ADVICE),

@@ -1,11 +1,11 @@
 /** Explains why other hosts may be unable to reach a TCP port of this host. */
 import {
-  clientZones,
-  closedScopes,
+  clientFirewallZones,
   type Firewall,
   firewallCmdLine,
+  firewallPortOptions,
   type InterfaceFacts,
-  portOptions,
+  scopesWithPortClosed,
 } from "../../../config/mod.ts";
 import type { Result } from "../../../base/mod.ts";
 import type { CheckEndpoint, NodeName } from "../../../model/mod.ts";
@@ -30,17 +30,17 @@ export function firewallAdvice(
   if (firewall === null) return `firewalld is not running on ${node}. ${otherCauses}`;
   if (!firewall.ok) return `Cannot check the firewall on ${node}: ${firewall.problem}`;
   const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
-  const zones = clientZones(firewall.value, place.name, subnet);
+  const zones = clientFirewallZones(firewall.value, place.name, subnet);
   const zone = zones.findLast((zone) =>
-    closedScopes(firewall.value, { zone, port }).includes("runtime")
+    scopesWithPortClosed(firewall.value, { zone, port }).includes("runtime")
   );
   if (zone === undefined) {
     const where = `in firewalld zone ${zones.join(" and ")}`;
     return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
   }
-  const closed = closedScopes(firewall.value, { zone, port });
+  const closed = scopesWithPortClosed(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
-    firewallCmdLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
+    firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).join(" ")
   );
   return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
     commands.join(" && ")

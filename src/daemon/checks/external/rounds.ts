@@ -4,8 +4,8 @@
  */
 import type { ClusterConfig, ExternalCheckReport, Millis, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type CheckHost, ExternalCheck } from "./external_check.ts";
-import { externalTargets, servingNode } from "./targets.ts";
+import { ExternalCheck, type ExternalCheckHost } from "./external_check.ts";
+import { externalCheckTargets, servingNode } from "./targets.ts";
 
 /**
  * The minimum time between two rounds of external checks. Each round takes an engine snapshot,
@@ -32,7 +32,7 @@ export class ExternalCheckRounds {
   constructor(
     private readonly self: NodeName,
     private readonly engine: ExternalCheckEngine,
-    private readonly host: CheckHost,
+    private readonly host: ExternalCheckHost,
   ) {}
 
   /** The time between two rounds; infinite if there are no checks. */
@@ -46,7 +46,7 @@ export class ExternalCheckRounds {
   /** Loads the checks of a new configuration. An unchanged check keeps its results. */
   configure(config: ClusterConfig): void {
     const known = new Map(this.#checks.map((check) => [JSON.stringify(check.target), check]));
-    this.#checks = externalTargets(config, this.self).map((target) =>
+    this.#checks = externalCheckTargets(config, this.self).map((target) =>
       known.get(JSON.stringify(target)) ?? new ExternalCheck(target, this.self, this.host)
     );
     this.#publish();

@@ -2,9 +2,9 @@
 import { resourceAddressesOf } from "../../../config/mod.ts";
 import {
   type CheckEndpoint,
-  checkEndpoint,
   type ClusterConfig,
   type HealthCheck,
+  healthCheckEndpoint,
   isServing,
   type NodeName,
   type ResourceId,
@@ -22,7 +22,7 @@ export interface ExternalCheckTarget {
  * Returns the services that this node checks through their virtual IPs. A witness checks none,
  * because it may be outside the clients' network.
  */
-export function externalTargets(
+export function externalCheckTargets(
   { nodes, resources }: ClusterConfig,
   self: NodeName,
 ): readonly ExternalCheckTarget[] {
@@ -33,7 +33,7 @@ export function externalTargets(
     ),
   );
   return resources.flatMap(({ id: resource, check }) => {
-    const endpoint = check && checkEndpoint(check);
+    const endpoint = check && healthCheckEndpoint(check);
     const vip = endpoint && owners.get(endpoint.host);
     return check && endpoint && vip ? [{ resource, vip, check, endpoint }] : [];
   });

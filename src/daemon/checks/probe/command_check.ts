@@ -10,7 +10,7 @@ import {
   secretsAmong,
 } from "../../../model/mod.ts";
 import { COMMAND_PATH } from "../../../host/facts/host.ts";
-import { EXEC_AS_USER, NO_USER } from "../../../host/process/as_user.ts";
+import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../../host/process/as_user.ts";
 import { runProgram } from "../../../host/process/program.ts";
 
 export interface CommandCheckOptions {
@@ -38,7 +38,7 @@ export async function runCommandCheck(
   const { status } = outcome;
   if (status === 0) return { verdict: "passed", cause: null, detail: "exit status 0" };
   const line = summarize(outcome.output);
-  const wrapperFailed = user !== undefined && [NO_USER, 126, 127].includes(status) &&
+  const wrapperFailed = user !== undefined && [EXIT_NO_SUCH_USER, 126, 127].includes(status) &&
     /^(id|setpriv|hb-check): /.test(line);
   return wrapperFailed
     ? { verdict: "unknown", cause: "setup", detail: line }
@@ -59,7 +59,11 @@ function invocationOf(
     ...extra,
   };
   if (user !== undefined) {
-    return { programs: ["/bin/sh"], args: ["-c", EXEC_AS_USER, "hb-check", ...command], env };
+    return {
+      programs: ["/bin/sh"],
+      args: ["-c", EXEC_AS_USER_SCRIPT, "hb-check", ...command],
+      env,
+    };
   }
   const [program = "", ...args] = command;
   const [first = program, ...others] = program.includes("/")

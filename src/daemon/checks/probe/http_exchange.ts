@@ -1,7 +1,7 @@
 /** Sends a health check's GET request and evaluates the response (RFC 9112). */
 import { Buffer } from "node:buffer";
 import type { CheckRequest, CheckResult } from "../../../model/mod.ts";
-import { ResponseReader } from "../../../host/net/http_response.ts";
+import { HttpResponseReader } from "../../../host/net/http_response.ts";
 
 /**
  * The maximum number of accepted status codes that a failure message lists. A longer list would
@@ -25,7 +25,7 @@ export async function exchangeHttp(
   while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
   const buffer = new Uint8Array(2048);
   let received = 0;
-  const response = new ResponseReader(async () => {
+  const response = new HttpResponseReader(async () => {
     if (received >= MAX_BYTES) return null;
     // Yield to the event loop between reads. Reads of buffered data complete immediately, so a long
     // response could delay heartbeats.

@@ -6,10 +6,10 @@
  */
 import { Buffer } from "node:buffer";
 import type { CheckAttempt } from "../../../engine/executor/mod.ts";
-import { checkEndpoint, type CheckResult } from "../../../model/mod.ts";
+import { type CheckResult, healthCheckEndpoint } from "../../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, isResourceExhaustion } from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
-import { netlinkQuery, withAttributes } from "../../../host/net/netlink.ts";
+import { buildNetlinkBody, netlinkQuery } from "../../../host/net/netlink.ts";
 import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
 import { runCheck } from "./run_check.ts";
 import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
@@ -35,7 +35,7 @@ export async function runLocalCheck(
   const [address] = absent;
   if (address === undefined) return result;
   const why = `${address} is not on this node`;
-  const port = checkEndpoint(check)?.port ?? 0;
+  const port = healthCheckEndpoint(check)?.port ?? 0;
   return result.verdict === "failed" && await isListening(bytesOf(address), port).catch(() => false)
     ? { verdict: "passed", cause: null, detail: `listening; no request sent because ${why}` }
     : { ...result, detail: `${result.detail} on loopback; ${why}` };
@@ -62,7 +62,7 @@ const RTM_TYPE_OFFSET = 7;
 function isLocal(address: Bytes): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = netlinkQuery(RTM_GETROUTE, withAttributes(rtmsg, [[RTA_DST, address]]));
+  const route = netlinkQuery(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
   // If the route query fails for lack of file descriptors, treat the address as local. The
   // connection attempt then reports the shortage.
   if (!route.ok) return isResourceExhaustion(route.problem.name);

@@ -11,8 +11,8 @@ import {
 } from "../../../model/mod.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
-import { SharedCalls } from "../../../host/system/shared_calls.ts";
-import { within } from "../../../host/system/time_limit.ts";
+import { SingleFlight } from "../../../host/system/shared_calls.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
 import { abortHandshake } from "./abort_handshake.ts";
 import type { TlsServer } from "./certificate_cache.ts";
@@ -34,7 +34,7 @@ const STALL: Millis = 1000;
 /** ENOMEM, ENFILE, EMFILE, EADDRNOTAVAIL (no free source port) and ENOBUFS. */
 const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
 
-const caReads = new SharedCalls<string[]>();
+const caReads = new SingleFlight<string[]>();
 
 export async function runNetworkCheck(
   check: CheckRequest,
@@ -43,7 +43,7 @@ export async function runNetworkCheck(
 ): Promise<CheckResult> {
   const attempt = new Attempt(check, endpoint, redirect, onHandshake);
   const start = bootNow();
-  const result = await within(check.timeout, attempt.run(), signal);
+  const result = await awaitWithTimeout(check.timeout, attempt.run(), signal);
   attempt.close();
   if (result !== null) return result;
   return bootNow() - start > check.timeout + STALL

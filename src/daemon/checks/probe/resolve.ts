@@ -1,7 +1,7 @@
 /** Resolves the host of a health check. */
-import { SharedCalls } from "../../../host/system/shared_calls.ts";
+import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
-const lookups = new SharedCalls<readonly string[]>();
+const lookups = new SingleFlight<readonly string[]>();
 
 export function resolveHost(host: string): Promise<readonly string[]> {
   if (/^[\d.]+$|:/.test(host)) return Promise.resolve([host]);

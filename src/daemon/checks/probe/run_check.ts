@@ -1,5 +1,5 @@
 /** Runs one attempt of a health check. */
-import { checkEndpoint, type CheckRequest, type CheckResult } from "../../../model/mod.ts";
+import { type CheckRequest, type CheckResult, healthCheckEndpoint } from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
 import { type NetworkCheckOptions, runNetworkCheck } from "./network_check.ts";
 
@@ -8,7 +8,7 @@ export async function runCheck(
   check: CheckRequest,
   options: NetworkCheckOptions & CommandCheckOptions = {},
 ): Promise<CheckResult> {
-  const endpoint = checkEndpoint(check);
+  const endpoint = healthCheckEndpoint(check);
   const result = endpoint === null
     ? await runCommandCheck(check, options)
     : await runNetworkCheck(check, endpoint, options);

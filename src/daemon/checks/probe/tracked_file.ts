@@ -1,6 +1,6 @@
 /** Reads a number from a file with the rules of keepalived's `track_file`. */
 import type { CheckResult } from "../../../model/mod.ts";
-import { SharedCalls } from "../../../host/system/shared_calls.ts";
+import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
 export interface TrackedFileResult {
   readonly result: CheckResult;
@@ -9,9 +9,9 @@ export interface TrackedFileResult {
 }
 
 const FAULT = -254;
-const reads = new SharedCalls<number>();
+const reads = new SingleFlight<number>();
 
-export const fileFault = (detail: string): TrackedFileResult => ({
+export const trackedFileFault = (detail: string): TrackedFileResult => ({
   result: { verdict: "failed", cause: "body", detail },
   score: 10 * FAULT,
 });
@@ -20,15 +20,15 @@ export const fileFault = (detail: string): TrackedFileResult => ({
  * Reads the number in a tracked file, and computes the check's result and score from it. With
  * weight 0, any number except 0 fails the check. Never rejects.
  */
-export async function checkFile(path: string, weight: number): Promise<TrackedFileResult> {
+export async function checkTrackedFile(path: string, weight: number): Promise<TrackedFileResult> {
   let number = 0;
   try {
     number = await reads.run(path, () => readNumber(path));
   } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) return fileFault((error as Error).message);
+    if (!(error instanceof Deno.errors.NotFound)) return trackedFileFault((error as Error).message);
   }
   const detail = `the value is ${number}`;
-  if (weight === 0 ? number !== 0 : number * weight <= FAULT) return fileFault(detail);
+  if (weight === 0 ? number !== 0 : number * weight <= FAULT) return trackedFileFault(detail);
   const score = 10 * Math.min(number * weight, 253);
   return { result: { verdict: "passed", cause: null, detail }, score };
 }
@@ -49,7 +49,7 @@ async function readNumber(path: string): Promise<number> {
  * Writes the initial number to a tracked file. It never writes through a symbolic link, because
  * such files are often in shared directories.
  */
-export async function initializeFile(
+export async function initializeTrackedFile(
   path: string,
   number: string,
   overwrite: boolean,

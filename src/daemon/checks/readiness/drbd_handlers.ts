@@ -1,4 +1,6 @@
-/** Reads a DRBD resource's options, and verifies that its fencing handlers would call hb's tools. */
+/**
+ * Reads a DRBD resource's options, and verifies that its fencing handlers would call hb's tools.
+ */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { ResourceConfig } from "../../../model/mod.ts";
 import type { ToolResult } from "../../../host/process/run_tool.ts";
@@ -58,7 +60,7 @@ function optionsOf(name: string, dump: string): DrbdOptions | null {
  * Returns null if DRBD's fence-peer handlers would find hb's `cibadmin` and related commands, or
  * else the problem. Pacemaker's packages replace hb's symlinks without a warning.
  */
-export async function handlerToolsProblem(
+export async function drbdHandlerToolsProblem(
   name: string,
   options: DrbdOptions,
   runTool: RunTool,

@@ -1,4 +1,6 @@
-/** Verifies the files that a resource needs: its agent, or its systemd unit and the unit's programs. */
+/**
+ * Verifies the files that a resource needs: its agent, or its systemd unit and the unit's programs.
+ */
 import { dirname, resolve } from "node:path";
 import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/mod.ts";
 import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
@@ -14,14 +16,19 @@ const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,Ex
 /** The kernel's limit on nested symbolic links; see path_resolution(7). */
 const MAX_LINKS = 40;
 
-export async function verifyAgent(agent: AgentRef, host: Host): Promise<ReadinessProblem | null> {
+export async function verifyAgentInstalled(
+  agent: AgentRef,
+  host: Host,
+): Promise<ReadinessProblem | null> {
   // Only systemd knows its generated and masked units.
   const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
   if (systemctl !== null) return await verifyUnit(fullSystemdUnitName(agent.type), systemctl, host);
   const absent = explainMissingAgent(agent, host);
   const path = agentPath(agent, absent === null ? host : { ...host, fileExists: () => true });
   if (path === null) return null;
-  return absent === null ? await verifyProgram(path, host) : await fileProblem(path, absent);
+  return absent === null
+    ? await verifyProgramInstalled(path, host)
+    : await fileProblem(path, absent);
 }
 
 async function verifyUnit(
@@ -50,13 +57,16 @@ async function verifyUnit(
   for (
     const [, program = ""] of output.matchAll(/^Exec\w+=\{ path=(.+?) ; .* ignore_errors=no /gm)
   ) {
-    const problem = await verifyProgram(program, host);
+    const problem = await verifyProgramInstalled(program, host);
     if (problem !== null) return problem;
   }
   return null;
 }
 
-export async function verifyProgram(name: string, host: Host): Promise<ReadinessProblem | null> {
+export async function verifyProgramInstalled(
+  name: string,
+  host: Host,
+): Promise<ReadinessProblem | null> {
   const path = name.includes("/") ? resolve("/", name) : host.commandPath(name);
   if (path === null) return { kind: "file", path: name, reason: `${name} is not installed` };
   const problem = await execProblem(path, COMMAND_PATH.join(":"));

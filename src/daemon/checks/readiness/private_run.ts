@@ -45,12 +45,12 @@ export const PRIVATE_RUN_WRAPPER: Command = [
  * True if the output shows that setting up the private /run failed, so the command itself never
  * ran.
  */
-export function isWrapperFailure(output: string): boolean {
+export function isPrivateRunSetupFailure(output: string): boolean {
   const last = output.trimEnd().split("\n").at(-1) ?? "";
   return last === MOUNTS_FAILED || last.startsWith("unshare: ");
 }
 
-export class PrivateRun {
+export class PrivateRunDirectory {
   #isAvailable: Promise<boolean> | null = null;
 
   constructor(private readonly warn: (problem: string) => void) {}

@@ -5,8 +5,8 @@
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import type { Input, ReadinessFinding } from "../../../engine/node/mod.ts";
-import type { PrivateRun } from "./private_run.ts";
-import { verifyInterfaces, verifyPrograms } from "./verify.ts";
+import type { PrivateRunDirectory } from "./private_run.ts";
+import { verifyResourcePrograms, verifyVipInterfaces } from "./verify.ts";
 
 const INTERVAL: Millis = 60_000;
 /** Interface events arrive in bursts. */
@@ -22,7 +22,7 @@ export class ReadinessVerifier {
   constructor(
     private readonly self: NodeName,
     private readonly host: () => HostFacts,
-    private readonly privateRun: Pick<PrivateRun, "wrap">,
+    private readonly privateRun: Pick<PrivateRunDirectory, "wrap">,
     private readonly turn: (input: Input) => void,
   ) {}
 
@@ -33,7 +33,7 @@ export class ReadinessVerifier {
 
   async verify(resources: readonly ResourceConfig[]): Promise<void> {
     const { signal } = this.#closed;
-    const programs = await verifyPrograms(resources, this.host(), this.privateRun, signal);
+    const programs = await verifyResourcePrograms(resources, this.host(), this.privateRun, signal);
     if (signal.aborted) return;
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
@@ -59,7 +59,7 @@ export class ReadinessVerifier {
   /** Every host has a loopback interface, so an empty list means that the query failed. */
   #verifyInterfaces(): readonly ReadinessFinding[] {
     const { interfaces } = this.host();
-    return verifyInterfaces(this.#resources, this.self, interfaces).map((finding) =>
+    return verifyVipInterfaces(this.#resources, this.self, interfaces).map((finding) =>
       interfaces.length > 0
         ? finding
         : { ...finding, kind: "inconclusive", reason: "the network interfaces cannot be listed" }

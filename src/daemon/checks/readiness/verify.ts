@@ -1,9 +1,9 @@
 /** Verifies that this host could start resources, without starting them. */
 import {
-  addressWords,
+  canonicalIpv6,
   explainMissingVipInterface,
   type HostFacts,
-  shortIpv6,
+  splitListParam,
 } from "../../../config/mod.ts";
 import {
   formatAgentRef,
@@ -13,18 +13,18 @@ import {
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import type { ReadinessFinding, ReadinessProblem } from "../../../engine/node/mod.ts";
-import { SharedCalls } from "../../../host/system/shared_calls.ts";
-import { within } from "../../../host/system/time_limit.ts";
+import { SingleFlight } from "../../../host/system/shared_calls.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { runTool } from "../../../host/process/run_tool.ts";
 import {
+  drbdHandlerToolsProblem,
   type DrbdResource,
   drbdResourceOf,
-  handlerToolsProblem,
   readDrbdOptions,
 } from "./drbd_handlers.ts";
-import { verifyAgent, verifyProgram } from "./files.ts";
+import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
 import { runPreflight } from "./preflight.ts";
-import type { PrivateRun } from "./private_run.ts";
+import type { PrivateRunDirectory } from "./private_run.ts";
 
 type Test = () => Promise<ReadinessProblem | null>;
 
@@ -39,22 +39,22 @@ const BLOCKED: ReadinessProblem = {
   reason: "a file system does not respond",
 };
 
-const tests = new SharedCalls<ReadinessProblem | null>();
+const tests = new SingleFlight<ReadinessProblem | null>();
 
 /**
  * Verifies each resource's agent, DRBD handlers and preflight command, one at a time. Resources
  * with the same agent or command share its result.
  */
-export async function verifyPrograms(
+export async function verifyResourcePrograms(
   resources: readonly ResourceConfig[],
   host: Pick<HostFacts, "fileExists" | "commandPath">,
-  privateRun: Pick<PrivateRun, "wrap">,
+  privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
 ): Promise<readonly ReadinessFinding[]> {
   const results = new Map<string, ReadinessProblem | null>();
   const once = async (key: string, test: Test): Promise<ReadinessProblem | null> => {
     if (!results.has(key) && !signal.aborted) {
-      const ended = await within(
+      const ended = await awaitWithTimeout(
         BLOCKED_AFTER,
         tests.run(key, test).then((problem) => ({ problem })),
       );
@@ -62,11 +62,11 @@ export async function verifyPrograms(
     }
     return results.get(key) ?? null;
   };
-  const addresses = virtualIps(resources);
+  const addresses = resourceVirtualIps(resources);
   const findings: ReadinessFinding[] = [];
   for (const resource of resources) {
     const { id, agent, preflight, overlap } = resource;
-    let problem = await once(formatAgentRef(agent), () => verifyAgent(agent, host));
+    let problem = await once(formatAgentRef(agent), () => verifyAgentInstalled(agent, host));
     const drbd = drbdResourceOf(resource);
     if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
     if (problem === null && preflight !== undefined) {
@@ -74,7 +74,7 @@ export async function verifyPrograms(
       problem = await once(
         JSON.stringify([preflight, overlap]),
         async () =>
-          await verifyProgram(preflight[0] ?? "", host) ??
+          await verifyProgramInstalled(preflight[0] ?? "", host) ??
             await runPreflight(preflight, overlap ? new Set() : addresses, privateRun, signal),
       );
     }
@@ -90,18 +90,18 @@ async function verifyDrbdTools(drbd: DrbdResource): Promise<ReadinessProblem | n
   if (!options.ok) {
     return { kind: "inconclusive", reason: `DRBD resource ${drbd.name}: ${options.problem}` };
   }
-  const reason = await handlerToolsProblem(drbd.name, options.value, run);
+  const reason = await drbdHandlerToolsProblem(drbd.name, options.value, run);
   return reason === null ? null : { kind: "file", path: "/usr/sbin/cibadmin", reason };
 }
 
-export function verifyInterfaces(
+export function verifyVipInterfaces(
   resources: readonly ResourceConfig[],
   node: NodeName,
   interfaces: HostFacts["interfaces"],
 ): readonly ReadinessFinding[] {
   // Ignore the virtual IPs, so that an interface matches a subnet only through its permanent
   // addresses.
-  const virtual = virtualIps(resources);
+  const virtual = resourceVirtualIps(resources);
   const all = interfaces.map((one) => ({
     ...one,
     addresses: one.addresses.filter((address) => !virtual.has(hostPart(address))),
@@ -128,16 +128,16 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
 }
 
 /** The addresses that the resources add, without their prefix lengths. */
-export const virtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
+export const resourceVirtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
   new Set(
     resources.filter(({ agent }) => isIpAddressAgent(agent)).flatMap(({ agent, params }) =>
       agent.class === "heartbeat"
         ? agent.args.slice(0, 1)
-        : addressWords(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
+        : splitListParam(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
     ).map(hostPart),
   );
 
 function hostPart(text: string): string {
   const [address = ""] = text.split("/");
-  return URL.canParse(`http://[${address}]`) ? shortIpv6(address) : address;
+  return URL.canParse(`http://[${address}]`) ? canonicalIpv6(address) : address;
 }

@@ -1,5 +1,5 @@
 /** Finds the virtual IPs that this host has. */
-import { resourceAddressesOf, shortIpv6 } from "../../../config/mod.ts";
+import { canonicalIpv6, resourceAddressesOf } from "../../../config/mod.ts";
 import type { ResourceConfig, ResourceId, Stray } from "../../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
@@ -14,17 +14,17 @@ interface Owner {
  * The resource that owns each virtual IP, keyed by address. The key of a link-local address ends
  * with `%` and its interface.
  */
-export type AddressOwners = ReadonlyMap<string, Owner>;
+export type VirtualIpOwners = ReadonlyMap<string, Owner>;
 
-export const addressOwners = (resources: readonly ResourceConfig[]): AddressOwners =>
+export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): VirtualIpOwners =>
   new Map(resources.flatMap((config, index) => {
     const { id: resource, params } = config;
     const device = (params["interface"] ?? params["nic"])?.split(":")[0];
     return resourceAddressesOf(config, index).map(({ address }) => [address, { resource, device }]);
   }));
 
-export const findAddresses = (
-  owners: AddressOwners,
+export const findAssignedVirtualIps = (
+  owners: VirtualIpOwners,
   interfaces: NetworkInterfaces,
 ): readonly Stray[] =>
   owners.size === 0
@@ -34,7 +34,7 @@ export const findAddresses = (
         ({ address, prefix }): readonly Stray[] => {
           const text = typeof address === "number"
             ? formatIpv4(address)
-            : shortIpv6(formatIpv6(address));
+            : canonicalIpv6(formatIpv6(address));
           const owner = owners.get(text) ?? owners.get(`${text}%${link.name}`);
           if (owner === undefined || (isForDirectRouting(link) && link.name !== owner.device)) {
             return [];

@@ -14,8 +14,8 @@ import {
 import { statOf } from "../../../host/file/stat.ts";
 import { readInterfaces } from "../../../host/net/interfaces.ts";
 import { runTool } from "../../../host/process/run_tool.ts";
-import { type AddressOwners, addressOwners, findAddresses } from "./addresses.ts";
-import { UnitScanner } from "./units.ts";
+import { findAssignedVirtualIps, type VirtualIpOwners, virtualIpOwnersOf } from "./addresses.ts";
+import { SystemdUnitScanner } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
@@ -26,10 +26,10 @@ const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
 export class StrayScanner {
-  readonly #units = new UnitScanner((argv, kept) => runTool(argv, SYSTEMCTL_TIMEOUT, kept));
+  readonly #units = new SystemdUnitScanner((argv, kept) => runTool(argv, SYSTEMCTL_TIMEOUT, kept));
   #resources: readonly ResourceConfig[] = [];
   #watched: ReadonlySet<ResourceId> = new Set();
-  #owners: AddressOwners = new Map();
+  #owners: VirtualIpOwners = new Map();
   /**
    * The systemd units and virtual IPs that the last successful scan found. A failed scan keeps
    * them, because it does not prove that they have stopped.
@@ -54,7 +54,7 @@ export class StrayScanner {
   configure(config: ClusterConfig): void {
     this.#watched = singleInstanceResources(config, this.self);
     this.#resources = this.#watched.size === 0 ? [] : config.resources;
-    this.#owners = addressOwners(this.#resources);
+    this.#owners = virtualIpOwnersOf(this.#resources);
   }
 
   close(): void {
@@ -68,10 +68,12 @@ export class StrayScanner {
 
   async #scan(): Promise<void> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOf("/run/systemd/system") !== null) await this.#scanUnits();
+    if (statOf("/run/systemd/system") !== null) await this.#scanSystemdUnits();
     if (this.#isClosed) return;
     const interfaces = readInterfaces();
-    if (interfaces.ok) this.#found.addresses = findAddresses(this.#owners, interfaces.value);
+    if (interfaces.ok) {
+      this.#found.addresses = findAssignedVirtualIps(this.#owners, interfaces.value);
+    }
     const findings = [...this.#found.addresses, ...this.#found.units]
       .filter(({ resource }) => this.#watched.has(resource));
     const text = JSON.stringify(findings);
@@ -81,7 +83,7 @@ export class StrayScanner {
     if (hasChanged || findings.length > 0) this.report(findings);
   }
 
-  async #scanUnits(): Promise<void> {
+  async #scanSystemdUnits(): Promise<void> {
     const units = await this.#units.scan(this.#resources);
     if (units.ok) this.#found.units = units.value;
     else if (!this.#isFailing && !this.#isClosed) {

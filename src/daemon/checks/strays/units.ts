@@ -1,4 +1,6 @@
-/** Finds the active and the enabled systemd units of resources, and the units that activate them. */
+/**
+ * Finds the active and the enabled systemd units of resources, and the units that activate them.
+ */
 import { parseUnitProperties } from "../../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
@@ -15,7 +17,7 @@ type Properties = ReadonlyMap<string, string>;
 const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
 const MAX_OUTPUT = 4 * 1024 * 1024;
 
-export class UnitScanner {
+export class SystemdUnitScanner {
   /**
    * The socket, timer and path units that activate the resources' units, as of the last scan.
    * Remembering them lets the next scan call systemctl only once.
@@ -69,10 +71,10 @@ export class UnitScanner {
  * Returns the resources' systemd units that are active or enabled. For CLI commands, which scan
  * only once.
  */
-export const scanUnits = (
+export const scanSystemdUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
-): Promise<Result<readonly Stray[], string>> => new UnitScanner(runTool).scan(resources);
+): Promise<Result<readonly Stray[], string>> => new SystemdUnitScanner(runTool).scan(resources);
 
 function findingsOf(
   resource: ResourceId,

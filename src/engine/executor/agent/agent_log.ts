@@ -11,8 +11,8 @@ import {
 import { interpretOutcome } from "./exit_status.ts";
 import type { Operation, Outcome } from "../operation.ts";
 import { EXIT_REASON_PREFIX } from "./output.ts";
-import { describeRefusal, type RefusedToolCall } from "./refused_call.ts";
-import { hasRestartedStray } from "./systemd_scripts.ts";
+import { describeRefusedToolCall, type RefusedToolCall } from "./refused_call.ts";
+import { hasRestartedStrayService } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
@@ -39,7 +39,7 @@ export class AgentLog {
     secrets: readonly string[],
     now: Instant,
   ): readonly AgentLogMessage[] {
-    const text = truncate(describeRefusal(call, secrets), MAX_LINE);
+    const text = truncate(describeRefusedToolCall(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
       .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
   }
@@ -53,7 +53,7 @@ export class AgentLog {
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";
-      return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
+      return hasRestartedStrayService(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = interpretOutcome(agent, action, outcome).severity !== "none";
     // A built-in agent prints only problems. Skip its output if the operation failed, because the

@@ -3,21 +3,21 @@
  * parameters.
  */
 import {
+  ACTIONS_WITH_TIMEOUT,
+  type ActionWithTimeout,
   type AgentAction,
   formatAgentRef,
   isVirtualIp,
   type Millis,
   type ResourceConfig,
   runsInProcess,
-  TIMED_ACTIONS,
-  type TimedAction,
 } from "../../../model/mod.ts";
 import type { AgentMetadata } from "./metadata.ts";
 import type { ReloadAction } from "../operation.ts";
 
 export interface AgentTraits {
   /** The timeouts that the agent's meta-data recommends. */
-  readonly timeouts: Readonly<Partial<Record<TimedAction, Millis>>>;
+  readonly timeouts: Readonly<Partial<Record<ActionWithTimeout, Millis>>>;
   readonly reload: ReloadSupport | null;
   /** The names of the agent's private parameters. Absent if it declares none. */
   readonly secrets?: readonly string[];
@@ -68,7 +68,7 @@ export const PROVISIONAL_TIMEOUT: Millis = 300_000;
 
 /** The traits of an agent whose meta-data has not been read yet. */
 export const PROVISIONAL_TRAITS: AgentTraits = {
-  timeouts: Object.fromEntries(TIMED_ACTIONS.map((action) => [action, PROVISIONAL_TIMEOUT])),
+  timeouts: Object.fromEntries(ACTIONS_WITH_TIMEOUT.map((action) => [action, PROVISIONAL_TIMEOUT])),
   reload: null,
 };
 
@@ -166,8 +166,8 @@ function pidFileFromParameter(name: string, value: string): readonly string[] {
  * lowest depth is used.
  */
 function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
-  const timeouts: Partial<Record<TimedAction, Millis>> = {};
-  for (const name of TIMED_ACTIONS) {
+  const timeouts: Partial<Record<ActionWithTimeout, Millis>> = {};
+  for (const name of ACTIONS_WITH_TIMEOUT) {
     const timeout = metadata.actions
       .filter((action) => action.name === name && action.timeout !== null)
       .sort((one, other) => one.depth - other.depth)[0]?.timeout;
@@ -201,7 +201,7 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
  * The built-in virtual IP agent can reload every parameter, and does not touch the parts that are
  * unchanged.
  */
-export function isReloadable(
+export function canReloadDefinition(
   old: ResourceConfig,
   wanted: ResourceConfig,
   agents: AgentTraitsMap,

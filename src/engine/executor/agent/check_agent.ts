@@ -10,7 +10,7 @@ type Params = ResourceConfig["params"];
 
 export const isCheckAgent = (agent: AgentRef): boolean => agent.class === "ocf" && isBuiltIn(agent);
 
-export const checkAttributeName = ({ id, params }: ResourceConfig): string =>
+export const attributeNameOfCheckAgent = ({ id, params }: ResourceConfig): string =>
   params["name"] || baseResourceId(id);
 
 /**
@@ -21,7 +21,7 @@ export const trackedFileWeight = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
 /** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */
-export function checkParamsProblem(params: Params): string | null {
+export function checkAgentParamsProblem(params: Params): string | null {
   if (!params["command"] && !params["file"]) return "command is missing";
   if (params["command"] && params["file"]) return "specify either command or file, not both";
   for (const [names, pattern, requirement] of FORMATS) {
@@ -45,13 +45,15 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
  * Returns the timeout of the check's command. It is shorter than the operation's timeout, because
  * an operation that times out would fail the resource.
  */
-export function checkTimeout({ resource: { params }, interval, timeout }: Operation): Millis {
+export function checkAgentCommandTimeout(
+  { resource: { params }, interval, timeout }: Operation,
+): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;
   const maxTimeout = Math.max(1000, timeout - 1000);
   return wanted < 1000 ? maxTimeout : Math.min(wanted, maxTimeout);
 }
 
-export const CHECK_METADATA = `<?xml version="1.0"?>
+export const CHECK_AGENT_METADATA_XML = `<?xml version="1.0"?>
 <resource-agent name="check" version="1.0">
 <version>1.1</version>
 <longdesc lang="en">

@@ -1,9 +1,9 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
 import type { Operation, Outcome } from "../operation.ts";
-import { exitReasonOf, readHeartbeatStatus, readSystemdState } from "./output.ts";
+import { exitReasonOf, isRunningPerHeartbeatScript, readSystemdState } from "./output.ts";
 
-export interface InterpretedResult {
+export interface InterpretedAgentResult {
   /**
    * A probe or monitor yields running, stopped or failed (unhealthy, and possibly still running).
    * Every other action yields done or failed.
@@ -35,7 +35,7 @@ export interface InterpretedResult {
 export type FailureSeverity = "none" | "soft" | "hard" | "fatal";
 
 /** Whether a retry on this node cannot succeed. */
-export const isHardFailure = ({ severity }: InterpretedResult): boolean =>
+export const isHardFailure = ({ severity }: InterpretedAgentResult): boolean =>
   severity === "hard" || severity === "fatal";
 
 /**
@@ -46,12 +46,12 @@ export function interpretOutcome(
   agent: AgentRef,
   action: AgentAction,
   outcome: Outcome,
-): InterpretedResult {
+): InterpretedAgentResult {
   const meaning = judge(agent, action, outcome);
   return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
 }
 
-type Judgement = Omit<InterpretedResult, "promoted">;
+type Judgement = Omit<InterpretedAgentResult, "promoted">;
 
 function judge(agent: AgentRef, action: AgentAction, outcome: Outcome): Judgement {
   switch (outcome.kind) {
@@ -133,7 +133,12 @@ function judgeCheck(
     }
     case "heartbeat": {
       if (status >= CANNOT_RUN) return judgeStatus(action, GENERIC, status, output);
-      return judgeStatus(action, readHeartbeatStatus(output) ? OK : NOT_RUNNING, status, output);
+      return judgeStatus(
+        action,
+        isRunningPerHeartbeatScript(output) ? OK : NOT_RUNNING,
+        status,
+        output,
+      );
     }
     case "systemd": {
       if (status !== 0) return judgeStatus(action, status, status, output);
@@ -149,7 +154,7 @@ function judgeCheck(
  */
 export function ocfStatusesOf(
   { resource: { agent }, action }: Operation,
-  { verdict, status }: InterpretedResult,
+  { verdict, status }: InterpretedAgentResult,
   isPromoted: boolean,
 ): { readonly rc: number; readonly targetRc: number } {
   const isOcf = agent.class === "ocf" || runsInProcess(agent);

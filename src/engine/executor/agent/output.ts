@@ -79,7 +79,7 @@ export function readSystemdState(output: string): ServiceState {
  * Whether a Heartbeat script reports a running resource. Heartbeat evaluates only the output, so
  * the exit status is ignored.
  */
-export function readHeartbeatStatus(output: string): boolean {
+export function isRunningPerHeartbeatScript(output: string): boolean {
   if (/not\s+running|stopped/i.test(output)) return false;
   return /running/i.test(output) || /\bOK\b/.test(output);
 }

@@ -9,14 +9,14 @@ import {
   secretsAmong,
 } from "../../../model/mod.ts";
 
-export const REFUSED_TOOL_CALL = v.object({
+export const REFUSED_TOOL_CALL_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   /** The tool's name and its arguments. */
   command: v.array(v.string()),
   status: v.number(),
   errors: v.array(v.string()),
 });
-export interface RefusedToolCall extends Infer<typeof REFUSED_TOOL_CALL> {}
+export interface RefusedToolCall extends Infer<typeof REFUSED_TOOL_CALL_SCHEMA> {}
 
 /** Matches the tool options whose argument is a value to store. */
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
@@ -25,7 +25,7 @@ const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-valu
  * Describes a refused call for the log, with secrets redacted. @param secrets the secret values in
  * the resource's parameters.
  */
-export function describeRefusal(
+export function describeRefusedToolCall(
   { command, status, errors }: RefusedToolCall,
   secrets: readonly string[],
 ): string {

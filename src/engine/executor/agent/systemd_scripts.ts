@@ -42,7 +42,7 @@ export const wasAwaitingSystemd = (output: string): boolean =>
   output.trimEnd().split("\n").at(-2) === NO_RESPONSE;
 
 /** Whether a start restarted a unit that was active outside of hb. */
-export const hasRestartedStray = (output: string): boolean =>
+export const hasRestartedStrayService = (output: string): boolean =>
   output.split("\n").includes(RESTARTED_STRAY);
 
 /**

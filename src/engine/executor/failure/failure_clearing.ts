@@ -8,8 +8,11 @@ import {
   type ResourceReport,
 } from "../../../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
-import { hasRecoveredWithoutRestart, learnStartDuration } from "../monitoring/check_failures.ts";
-import { clearFailures, failuresExpireAt, hasNewDefinition } from "./failures.ts";
+import {
+  hasPeerRecoveredWithoutRestart,
+  learnStartDuration,
+} from "../monitoring/check_failures.ts";
+import { clearFailures, failuresExpireAt, isRedefinedSinceFailure } from "./failures.ts";
 import { interpretOutcome, isHardFailure } from "../agent/exit_status.ts";
 import type { OperationEnd } from "../operation.ts";
 import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
@@ -63,7 +66,7 @@ export class FailureClearing {
     if (report.check?.state !== "passing") return;
     if (record.backoff?.passedElsewhere === false) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
-      record.isCauseGone = record.hasFailedCheck && hasRecoveredWithoutRestart(record, report);
+      record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
       this.owner.save();
     }
     learnStartDuration(record, report.history);
@@ -87,7 +90,7 @@ export class FailureClearing {
     // A changed definition clears the failures only once the resource is started or stopped again,
     // so that `on_fail` still applies and a failed stop still blocks the resource.
     const isSettled = record.state === "started" || record.state === "stopped";
-    if (isSettled && pendingActionOf(record) === null && hasNewDefinition(record)) {
+    if (isSettled && pendingActionOf(record) === null && isRedefinedSinceFailure(record)) {
       record.hasFailedCheck = false;
       this.cleanUp(record, "redefined");
     }

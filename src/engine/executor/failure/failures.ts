@@ -1,5 +1,5 @@
 /** Counts the failures of a resource on this node, per operation (Pacemaker: fail-count). */
-import { digestOfDefinition } from "../../../config/mod.ts";
+import { digestOfResourceDefinition } from "../../../config/mod.ts";
 import {
   type Event,
   type HistoryEntry,
@@ -44,7 +44,7 @@ export function noteFailure(
 ): void {
   record.failedAt = now;
   record.lastFailure = entry;
-  record.failedAs = failingDefinition(record);
+  record.failedAs = digestOfFailingDefinition(record);
   if (!(final || COUNTED.has(entry.action)) || configuredOnFail(record, entry) === "ignore") return;
   record.backoff = nextBackoff(record.backoff, entry.wall, now);
   if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
@@ -63,15 +63,17 @@ export function noteFailure(
  * definition with which the resource was started, unless the configured one has the same agent and
  * parameters: a changed health check applies without a restart.
  */
-export function failingDefinition({ running, runningAs, config }: ResourceRecord): string | null {
+export function digestOfFailingDefinition(
+  { running, runningAs, config }: ResourceRecord,
+): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
   if (used === null) return null;
-  return digestOfDefinition(config !== null && isSameService(used, config) ? config : used);
+  return digestOfResourceDefinition(config !== null && isSameService(used, config) ? config : used);
 }
 
 /** Whether the agent, the parameters or the check have changed since the last failure. */
-export const hasNewDefinition = ({ failedAs, config }: ResourceRecord): boolean =>
-  failedAs !== null && config !== null && failedAs !== digestOfDefinition(config);
+export const isRedefinedSinceFailure = ({ failedAs, config }: ResourceRecord): boolean =>
+  failedAs !== null && config !== null && failedAs !== digestOfResourceDefinition(config);
 
 /**
  * The actions whose soft failures increase the fail count. As in Pacemaker, migrations and reloads

@@ -7,6 +7,7 @@
  * this rule.
  */
 import {
+  type ActionWithTimeout,
   type CheckResult,
   type Event,
   type HealthCheck,
@@ -16,7 +17,6 @@ import {
   type Millis,
   type OnFail,
   type ResourceReport,
-  type TimedAction,
   truncate,
 } from "../../../model/mod.ts";
 import { failCountEvent, failcountOf, noteFailure } from "../failure/failures.ts";
@@ -41,7 +41,7 @@ const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "b
  * only after several times the usual start time. No response never ends it early, because the
  * service may be in a long crash recovery.
  */
-export function endsStartupWait(
+export function shouldAbortStartupWait(
   record: ResourceRecord,
   { interval }: HealthCheck,
   result: CheckResult,
@@ -62,7 +62,7 @@ const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis):
  * Whether a peer that now passes the check had failed it too, and has recovered without a restart.
  * The cause was then probably outside of both nodes, such as a backend.
  */
-export function hasRecoveredWithoutRestart(
+export function hasPeerRecoveredWithoutRestart(
   record: ResourceRecord,
   { history, lastFailure }: ResourceReport,
 ): boolean {
@@ -86,7 +86,10 @@ const onFailOf = (record: ResourceRecord): OnFail =>
   activeMonitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
 /** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
-export const checkFailureFailsOperation = (record: ResourceRecord, action: TimedAction): boolean =>
+export const shouldFailOperationOnFailedCheck = (
+  record: ResourceRecord,
+  action: ActionWithTimeout,
+): boolean =>
   (record.config?.onFail[action] ?? "restart") !== "restart" ||
   !["restart", "ignore", "block"].includes(onFailOf(record));
 

@@ -8,31 +8,31 @@
  * detect a service that has exited.
  */
 import {
-  type CheckCount,
-  checkName,
   type CheckResult,
   type CheckStatus,
   countCheckResult,
   earliest,
   type Event,
   type HealthCheck,
+  healthCheckName,
   type Instant,
   later,
   type Millis,
   type MonitorConfig,
   NEVER,
+  type RiseFallCounter,
   since,
 } from "../../../model/mod.ts";
 import {
   applyCheckFailure,
   applyCheckRecovery,
-  checkFailureFailsOperation,
-  endsStartupWait,
   isRetryOfFailedCheck,
+  shouldAbortStartupWait,
+  shouldFailOperationOnFailedCheck,
 } from "./check_failures.ts";
 import { noteCheckStatus } from "./check_status.ts";
 import { interpretOutcome } from "../agent/exit_status.ts";
-import { isMonitored, shallowestMonitor } from "./monitors.ts";
+import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
 import type { Operation, OperationEnd, Outcome } from "../operation.ts";
 import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 
@@ -55,7 +55,7 @@ export interface HealthCheckHooks {
 interface Watch {
   readonly record: ResourceRecord;
   check: HealthCheck;
-  count: CheckCount;
+  count: RiseFallCounter;
   dueAt: Instant;
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
@@ -125,7 +125,7 @@ export class HealthChecks {
     if (check === null) return false;
     const watch = this.#watch(record, check, now);
     watch.count = { healthy: false, streak: 0 };
-    const monitor = waiting && shallowestMonitor(record);
+    const monitor = waiting && lowestDepthMonitor(record);
     const monitorDueAt = monitor ? later(now, monitor.interval + (monitor.startDelay ?? 0)) : NEVER;
     watch.startup = { from: now, until: later(now, Math.max(0, limit)), waiting, monitorDueAt };
     return true;
@@ -250,7 +250,7 @@ export class HealthChecks {
 
   #beginAttempt(watch: Watch, now: Instant): void {
     const { record, check, startup } = watch;
-    const monitor = startup !== null && startup.monitorDueAt <= now && shallowestMonitor(record);
+    const monitor = startup !== null && startup.monitorDueAt <= now && lowestDepthMonitor(record);
     if (monitor) {
       watch.attempt = { id: this.owner.monitor(record, monitor), kind: "monitor" };
     } else {
@@ -275,7 +275,7 @@ export class HealthChecks {
    */
   #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
     if (startup === null) return;
-    startup.monitorDueAt = later(now, shallowestMonitor(record)?.interval ?? Infinity);
+    startup.monitorDueAt = later(now, lowestDepthMonitor(record)?.interval ?? Infinity);
     const { agent } = definitionForAction(record, "monitor");
     const { verdict, reason } = interpretOutcome(agent, "monitor", end.outcome);
     if (verdict !== "stopped") return;
@@ -296,7 +296,7 @@ export class HealthChecks {
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
     const mayStillPass = result.verdict === "passed" ||
-      (now < until && !endsStartupWait(record, check, result, since(from, now)));
+      (now < until && !shouldAbortStartupWait(record, check, result, since(from, now)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);
@@ -306,7 +306,7 @@ export class HealthChecks {
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;
-    if (failed && waiting !== null && checkFailureFailsOperation(record, waiting.action)) {
+    if (failed && waiting !== null && shouldFailOperationOnFailedCheck(record, waiting.action)) {
       this.reset(record);
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
@@ -378,7 +378,7 @@ export class HealthChecks {
     if (key === watch.reported && failure.length === 0) return;
     watch.reported = key;
     const status = {
-      name: checkName(watch.check),
+      name: healthCheckName(watch.check),
       state,
       detail,
       ...certificate && { certificate },
@@ -399,4 +399,4 @@ const resultOf = (outcome: Outcome): CheckResult =>
     { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
 
 const failureText = (check: HealthCheck, { detail }: CheckResult): string =>
-  `health check ${checkName(check)} failed: ${detail}`;
+  `health check ${healthCheckName(check)} failed: ${detail}`;

@@ -59,7 +59,7 @@ export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: 
   }
 }
 
-export const shallowestMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
+export const lowestDepthMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
   activeMonitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
 
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
@@ -69,7 +69,7 @@ export function monitorImmediately(record: ResourceRecord, now: Instant): void {
   // launches a new process anyway.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
-  const first = shallowestMonitor(record);
+  const first = lowestDepthMonitor(record);
   if (first !== undefined) record.monitorDueAt.set(monitorKeyOf(first), now);
 }
 

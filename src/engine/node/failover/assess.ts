@@ -27,16 +27,16 @@ import {
   colocationClosureOf,
   configuredInstancesOf,
   type Placement,
-  projectInStages,
-  type Projection,
+  type ProjectedPlan,
+  projectPlanInStages,
 } from "../../scheduler/mod.ts";
 import { excludedResources } from "../readiness/exclusions.ts";
 import {
-  defectObstacle,
-  exclusionObstacle,
-  fallbackObstacle,
-  quorumLossObstacle,
-  refusalObstacle,
+  explainExcludedNode,
+  explainImpossibleFailover,
+  explainNodeDefect,
+  explainQuorumLoss,
+  explainUnusedNode,
 } from "./obstacles.ts";
 import {
   type FailoverInput,
@@ -138,19 +138,19 @@ const MAX_PLANS = 4;
 function* project(
   state: ClusterState,
   services: readonly Service[],
-): Generator<void, Projection> {
-  let projection = yield* projectInStages(state);
+): Generator<void, ProjectedPlan> {
+  let projection = yield* projectPlanInStages(state);
   for (let plans = 1; plans < MAX_PLANS; plans++) {
     const { transition, outcome } = projection;
     if (transition.actions.length === 0 || missingIn(outcome, services).length === 0) break;
     yield;
-    projection = yield* projectInStages(outcome);
+    projection = yield* projectPlanInStages(outcome);
   }
   return projection;
 }
 
 function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
-  if (defectObstacle(unit, node) !== null) return "unready";
+  if (explainNodeDefect(unit, node) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
     unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
@@ -165,7 +165,7 @@ class Loss {
   constructor(
     private readonly lost: NodeName,
     private readonly input: FailoverInput,
-    private readonly plan: Projection,
+    private readonly plan: ProjectedPlan,
   ) {
     this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
   }
@@ -201,23 +201,23 @@ class Loss {
   #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
-      return [quorumLossObstacle(lost, input), ...this.nodeObstacles(unit)];
+      return [explainQuorumLoss(lost, input), ...this.nodeObstacles(unit)];
     }
     const standbys = this.#standbys(unit);
     const obstacles = standbys.flatMap((node) =>
       this.#obstacleOn(node, unit) ??
-        refusalObstacle(unit, node, this.#objectionTo(node, unit), lost) ??
+        explainUnusedNode(unit, node, this.#objectionTo(node, unit), lost) ??
         []
     );
     if (obstacles.length > 0 && obstacles.length === standbys.length) return obstacles;
     const blocked = transition.blocked.find((one) => one.unit === unit.name);
-    return [fallbackObstacle(lost, blocked?.reason), ...obstacles];
+    return [explainImpossibleFailover(lost, blocked?.reason), ...obstacles];
   }
 
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverObstacle | null {
     const { bans = [] } = this.input.cluster;
-    return exclusionObstacle(unit, node, this.#objectionTo(node, unit), bans) ??
-      defectObstacle(unit, node);
+    return explainExcludedNode(unit, node, this.#objectionTo(node, unit), bans) ??
+      explainNodeDefect(unit, node);
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {

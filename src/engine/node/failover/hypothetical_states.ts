@@ -1,5 +1,5 @@
 /** Hypothetical cluster states for the planner: after the loss of a node, and without any fault. */
-import type { ObservedNode } from "../../coordinator/mod.ts";
+import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterNodeState,
@@ -20,7 +20,7 @@ export interface FailoverInput {
   readonly view: ClusterView;
   readonly cluster: ClusterState;
   /** The versions of the nodes' reports. */
-  readonly versions: readonly ObservedNode["version"][];
+  readonly versions: readonly ObservedNodeState["version"][];
   /** False if there is no arbiter, or if it could not grant its vote now. */
   readonly hasArbiter: boolean;
 }
@@ -55,7 +55,7 @@ function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   // none either.
   const isIsolated = detectsIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
-  const here = votesWithout(lost, input);
+  const here = votesAfterNodeLoss(lost, input);
   return hasQuorum({
     here,
     of: totalVotesOf(config),
@@ -63,7 +63,7 @@ function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   });
 }
 
-export function votesWithout(lost: NodeName, { cluster, hasArbiter }: FailoverInput): number {
+export function votesAfterNodeLoss(lost: NodeName, { cluster, hasArbiter }: FailoverInput): number {
   const members = new Set(cluster.nodes.filter(isMember).map(({ name }) => name));
   return cluster.config.nodes.filter(({ name }) => name !== lost && members.has(name))
     .reduce((sum, { votes }) => sum + votes, hasArbiter ? 1 : 0);

@@ -5,11 +5,11 @@
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
   bansNode,
-  clearCommand,
   type ClusterNodeState,
-  CONNECTIVITY_LOSSES,
+  CONNECTIVITY_LOSS_TEXTS,
   connectivityOf,
   describeBan,
+  formatClearBanCommand,
   isMember,
   isTwoNodeCluster,
   type NodeName,
@@ -18,7 +18,7 @@ import {
   type ResourceBan,
   type Unit,
 } from "../../../model/mod.ts";
-import { type FailoverInput, votesWithout } from "./hypothetical_states.ts";
+import { type FailoverInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
 import type { FailoverObstacle } from "./view.ts";
 
 /**
@@ -27,7 +27,7 @@ import type { FailoverObstacle } from "./view.ts";
  *
  * @param objection the planner's reason for not using the node.
  */
-export function exclusionObstacle(
+export function explainExcludedNode(
   unit: Unit,
   { name: node }: ClusterNodeState,
   objection: Reason | null,
@@ -41,9 +41,11 @@ export function exclusionObstacle(
     bansNode(one, node) &&
     (names.includes(one.resource) || unit.members.some(({ id }) => id === one.resource))
   );
-  return ban === undefined
-    ? null
-    : { node, reason: describeBan(ban.resource, ban), remedy: `run: ${clearCommand(ban)}` };
+  return ban === undefined ? null : {
+    node,
+    reason: describeBan(ban.resource, ban),
+    remedy: `run: ${formatClearBanCommand(ban)}`,
+  };
 }
 
 const configMismatch = (node: NodeName | null, reason: string): FailoverObstacle => ({
@@ -76,7 +78,7 @@ function remedyFor(objection: Reason): string | null {
  * Returns a known defect that would make the unit fail on the node, such as a failed health check,
  * or null. The planner still uses such a node as a last resort.
  */
-export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
+export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
     if (resources?.[id]?.retry?.cause === "check") {
@@ -91,7 +93,7 @@ export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObst
     const connectivity = connectivityOf(id, attributes);
     if (connectivity !== "full") {
       const reason = `the network interface of ${id} on ${name} ${
-        CONNECTIVITY_LOSSES[connectivity]
+        CONNECTIVITY_LOSS_TEXTS[connectivity]
       }`;
       return { node: name, reason, remedy: `check the network of ${name}` };
     }
@@ -103,7 +105,7 @@ export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObst
  * Explains why the planner would not fail the unit over to this node, although no fault or command
  * excludes it. Returns null if no reason is known.
  */
-export function refusalObstacle(
+export function explainUnusedNode(
   unit: Unit,
   { name: node, resources }: ClusterNodeState,
   objection: Reason | null,
@@ -127,7 +129,10 @@ export function refusalObstacle(
  *
  * @param blocked the planner's reason for not placing the unit, if it has one.
  */
-export function fallbackObstacle(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
+export function explainImpossibleFailover(
+  lost: NodeName,
+  blocked: Reason | undefined,
+): FailoverObstacle {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;
     return configMismatch(
@@ -143,7 +148,7 @@ export function fallbackObstacle(lost: NodeName, blocked: Reason | undefined): F
 
 const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
 
-export function quorumLossObstacle(lost: NodeName, input: FailoverInput): FailoverObstacle {
+export function explainQuorumLoss(lost: NodeName, input: FailoverInput): FailoverObstacle {
   const { config, nodes } = input.cluster;
   if (isTwoNodeCluster(config)) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";
@@ -155,7 +160,7 @@ export function quorumLossObstacle(lost: NodeName, input: FailoverInput): Failov
   ];
   return {
     node: null,
-    reason: `the remaining nodes would have no quorum (${votesWithout(lost, input)} of ` +
+    reason: `the remaining nodes would have no quorum (${votesAfterNodeLoss(lost, input)} of ` +
       `${totalVotesOf(config)} votes)`,
     remedy: missing.length === 0
       ? "add a witness or change the votes in cluster.toml"

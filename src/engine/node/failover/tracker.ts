@@ -2,8 +2,8 @@
  * Keeps the failover readiness current without delaying the cluster's own work.
  *
  * An assessment takes at least one plan for each active node. The tracker therefore repeats it only
- * if its input has changed, computes it one stage per call, and waits while resources start or stop.
- * The status shows the previous result in the meantime, so a move causes no warning.
+ * if its input has changed, computes it one stage per call, and waits while resources start or
+ * stop. The status shows the previous result in the meantime, so a move causes no warning.
  */
 import {
   type ClusterConfig,
@@ -95,7 +95,7 @@ export class FailoverTracker {
     const [first] = exposed;
     return first === undefined
       ? { kind: "failoverPossible", units: before }
-      : { kind: "failoverImpossible", units, why: describeObstacles(first) };
+      : { kind: "failoverImpossible", units, why: describeFailoverObstacles(first) };
   }
 }
 
@@ -106,7 +106,7 @@ export const cannotFailOver = ({ state }: UnitFailover): boolean =>
 const MAX_LISTED = 3;
 
 /** Formats the reasons why a unit cannot fail over, each with its remedy. */
-export const describeObstacles = ({ obstacles }: UnitFailover): string =>
+export const describeFailoverObstacles = ({ obstacles }: UnitFailover): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
     "; also, ",
   );

@@ -6,7 +6,11 @@
  * datagram keeps its signature, sequence number and timestamp, so a failed link needs no special
  * rules.
  */
-import { lastHeartbeat, type Membership, receivesDirectly } from "../../membership/mod.ts";
+import {
+  lastHeartbeat,
+  type Membership,
+  senderReceivesDirectlyFrom,
+} from "../../membership/mod.ts";
 import type { Event, Instant, LinkName, Millis, NodeName, Release } from "../../../model/mod.ts";
 import {
   type Heartbeat,
@@ -132,8 +136,8 @@ export class Inbox {
   ): readonly Effect[] {
     if (!first || hops >= MAX_HOPS || this.membership.hasJustAppeared(from, now)) return [];
     return this.membership.names.filter((to) =>
-      to !== from && receivesDirectly(this.#lastHeartbeatOf(to), this.self) &&
-      !receivesDirectly(this.#lastHeartbeatOf(to), from) &&
+      to !== from && senderReceivesDirectlyFrom(this.#lastHeartbeatOf(to), this.self) &&
+      !senderReceivesDirectlyFrom(this.#lastHeartbeatOf(to), from) &&
       !this.membership.hasJustAppeared(to, now) &&
       this.#isRelay(from, to, hops, order, now)
     ).map((to): Effect => ({ kind: "send", datagram: wrapForRelay(bytes), to }));
@@ -152,10 +156,10 @@ export class Inbox {
     now: Instant,
   ): boolean {
     const candidates = order.filter((name) =>
-      name !== from && name !== to && receivesDirectly(this.#lastHeartbeatOf(to), name) &&
+      name !== from && name !== to && senderReceivesDirectlyFrom(this.#lastHeartbeatOf(to), name) &&
       (name === this.self
         ? this.membership.receivesDirectlyFrom(from, now)
-        : receivesDirectly(this.#lastHeartbeatOf(name), from))
+        : senderReceivesDirectlyFrom(this.#lastHeartbeatOf(name), from))
     );
     const place = candidates.indexOf(this.self);
     return place >= 0 ? place < RELAYS : hops > 0 && candidates.length === 0;

@@ -12,7 +12,7 @@ import {
   type Release,
   since,
 } from "../../../model/mod.ts";
-import { type DecodeError, haveCommonLevel, type RejectReason } from "../../wire/mod.ts";
+import { type DecodeError, haveCommonProtocolLevel, type RejectReason } from "../../wire/mod.ts";
 
 const LOG_INTERVAL: Millis = 60_000;
 
@@ -91,7 +91,7 @@ export class IncompatibleNodes {
   constructor(private readonly own: Release) {}
 
   note(node: NodeName, { release }: DecodeError, now: Instant): readonly Event[] {
-    if (release === null || haveCommonLevel(release, this.own)) return [];
+    if (release === null || haveCommonProtocolLevel(release, this.own)) return [];
     this.#lastSeen.set(node, { release, at: now });
     return this.#rateLimiter.tryAcquire(node, now)
       ? [{ kind: "notUnderstood", node, release, own: this.own }]

@@ -3,7 +3,7 @@ import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { activeNodesOf, initialScheduleInput, schedule } from "../../scheduler/mod.ts";
 import type { Request } from "../input.ts";
-import { viewReadiness } from "./view.ts";
+import { buildReadinessView } from "./view.ts";
 
 /**
  * True for a move, standby or ban that hb may refuse if the target node is not ready. A ban with
@@ -26,14 +26,14 @@ export const needsFreshReadiness = (request: Request): boolean =>
  * ready, or null. It compares the plans without and with the command, so colocated resources count
  * too.
  */
-export function unreadyTargetRefusal(
+export function reasonToRefuseMove(
   { kind }: Request,
   view: ClusterView,
   before: ClusterState,
   after: () => ClusterState,
 ): string | null {
   const failures = before.nodes.flatMap((node) =>
-    viewReadiness(node, view, before.now).readiness?.failed
+    buildReadinessView(node, view, before.now).readiness?.failed
       .map((entry) => ({ ...entry, node: node.name })) ?? []
   );
   if (failures.length === 0) return null;

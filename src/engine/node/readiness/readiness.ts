@@ -1,9 +1,9 @@
 /**
  * Schedules this node's readiness verifications, one at a time, and keeps their result.
  *
- * A command that may move resources needs fresh results. Its node increments `request` in its report.
- * Every node then verifies again and echoes the number in `answered`. Reports are recovered after a
- * loss, so the exchange needs no retries. An unchanged result causes no traffic.
+ * A command that may move resources needs fresh results. Its node increments `request` in its
+ * report. Every node then verifies again and echoes the number in `answered`. Reports are recovered
+ * after a loss, so the exchange needs no retries. An unchanged result causes no traffic.
  */
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReports } from "../../coordinator/mod.ts";

@@ -2,9 +2,9 @@
  * A resource whose readiness verification on a node failed or was inconclusive, as shown in the
  * status.
  */
-import type { ObservedNode } from "../../coordinator/mod.ts";
+import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import {
-  CONNECTIVITY_LOSSES,
+  CONNECTIVITY_LOSS_TEXTS,
   connectivityOf,
   type ReadinessReport,
   type ResourceId,
@@ -39,8 +39,8 @@ export interface ReadinessView {
  *
  * @param now seconds since 1970.
  */
-export function viewReadiness(
-  node: Pick<ObservedNode, "name" | "attributes" | "readiness" | "standing">,
+export function buildReadinessView(
+  node: Pick<ObservedNodeState, "name" | "attributes" | "readiness" | "standing">,
   view: ClusterView,
   now: number,
 ): { readonly readiness?: ReadinessView } {
@@ -59,7 +59,7 @@ export function viewReadiness(
     const connectivity = connectivityOf(id, node.attributes);
     return connectivity === "full"
       ? []
-      : [[id, `its network interface ${CONNECTIVITY_LOSSES[connectivity]}`]];
+      : [[id, `its network interface ${CONNECTIVITY_LOSS_TEXTS[connectivity]}`]];
   }));
   return {
     readiness: {

@@ -5,7 +5,7 @@ import {
   configPartsByName,
   defaultBanId,
   hasDefaultId,
-  isLiftedFor,
+  isBanLiftedFor,
   MAX_NAME_LENGTH,
   MAX_TEXT_LENGTH,
   mergeSettings,
@@ -84,7 +84,7 @@ export function acceptBan(
     );
   }
   if (validateOnly) return ok(settings);
-  const current = existing === undefined || isLiftedFor(existing, self) ? null : existing;
+  const current = existing === undefined || isBanLiftedFor(existing, self) ? null : existing;
   // A client repeats a request whose result is unknown, so the ban may have the new scope already.
   if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
@@ -97,7 +97,7 @@ export function acceptBan(
  * configured nor banned. A ban with a custom ID may protect data, as DRBD's does, so only a request
  * with that ID lifts it.
  */
-export function acceptClear(
+export function acceptClearRequest(
   { name, id, node, promoted }: ClearRequest,
   view: OverrideRequestView,
   seconds: number,

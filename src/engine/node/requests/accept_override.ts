@@ -77,7 +77,7 @@ function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | nul
 const remainingListenTime = ({ membership }: NodeParts, now: Instant): number =>
   membership.deadtime - membership.listening(now);
 
-export function viewQuorumOverride(
+export function buildQuorumOverrideView(
   parts: NodeParts,
   now: Instant,
 ): Pick<Snapshot["quorum"], "override" | "overrideDelay"> {

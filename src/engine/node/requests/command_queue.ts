@@ -30,12 +30,12 @@ import {
   type Settings,
 } from "../../../model/mod.ts";
 import {
+  absentNodesWarning,
   type ConfirmationRequirements,
   hasReceivedSettings,
   ignoresQuorum,
   missingConfirmation,
-  saveProgress,
-  warnOfAbsentNodes,
+  saveProgressOf,
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { Input, Request } from "../input.ts";
@@ -218,7 +218,7 @@ export class CommandQueue {
     const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean => hasReceivedSettings(this.parts, peer, changes);
     const missing = missingConfirmation(this.parts, needs, hasChanges, now);
-    const save = needs.save && !isTentative ? saveProgress(this.parts, changes, now) : null;
+    const save = needs.save && !isTentative ? saveProgressOf(this.parts, changes, now) : null;
     const awaitsDisks = save?.isPending &&
       (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
     if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
@@ -233,7 +233,7 @@ export class CommandQueue {
     if (needs.save === "advised") return [reply(command, null, save.problem)];
     return [
       save.problem === null
-        ? reply(command, null, warnOfAbsentNodes(command.request, save.savedBy, this.parts))
+        ? reply(command, null, absentNodesWarning(command.request, save.savedBy, this.parts))
         : reply(command, save.problem),
     ];
   }

@@ -1,5 +1,5 @@
 /** Decides whether enough nodes have confirmed a command or a runtime setting. */
-import { isQuorum, meetsEveryQuorum } from "../../coordinator/mod.ts";
+import { intersectsEveryQuorum, isAcknowledgementQuorum } from "../../coordinator/mod.ts";
 import {
   type Instant,
   isFencingEnabled,
@@ -15,7 +15,9 @@ import type { NodeParts } from "../node_parts.ts";
 export interface ConfirmationRequirements {
   readonly quorum?: true;
   readonly dc?: true;
-  /** If no quorum saves the change, a `required` save fails the command and an `advised` one warns. */
+  /**
+   * If no quorum saves the change, a `required` save fails the command and an `advised` one warns.
+   */
   readonly save?: "required" | "advised";
   /** Requires a confirmation from every node that could accept a competing command. */
   readonly allMembers?: true;
@@ -66,7 +68,7 @@ export interface SaveProgress {
   readonly isPending: boolean;
 }
 
-export function saveProgress(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
+export function saveProgressOf(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
   const { self, entries, persistence, reports, runtimeSettings } = parts;
   const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
@@ -101,7 +103,7 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
  * Returns a warning if offline nodes could later gain quorum without knowing of a ban, stop,
  * unmanage or maintenance command. Otherwise returns null.
  */
-export function warnOfAbsentNodes(
+export function absentNodesWarning(
   request: Request,
   savedBy: readonly NodeName[],
   { change, membership, self }: NodeParts,
@@ -110,7 +112,9 @@ export function warnOfAbsentNodes(
   const leavesRunning = (request.kind === "maintenance" && request.on) ||
     (request.kind === "manage" && !request.on);
   const protects = leavesRunning || request.kind === "ban" || request.kind === "target";
-  if (!protects || config.waitForAll || meetsEveryQuorum(savedBy, membership, config)) return null;
+  if (!protects || config.waitForAll || intersectsEveryQuorum(savedBy, membership, config)) {
+    return null;
+  }
   const absent = order.filter((node) => !savedBy.includes(node)).join(", ");
   const risk = leavesRunning && isTwoNodeCluster(config) && !isFencingEnabled(config.fencing)
     ? "it may start the resources that still run here (split brain)"
@@ -120,10 +124,10 @@ export function warnOfAbsentNodes(
 }
 
 /** True if this node wrote the setting and no reachable quorum has saved it. */
-export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
+export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
   const setting = parts.runtimeSettings.settings[key];
   return setting?.stamp.by === parts.self &&
-    saveProgress(parts, { [key]: setting }, now).problem !== null;
+    saveProgressOf(parts, { [key]: setting }, now).problem !== null;
 }
 
 /**
@@ -131,7 +135,7 @@ export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): bool
  * online nodes.
  */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
-  isQuorum(nodes, parts, now) ||
+  isAcknowledgementQuorum(nodes, parts, now) ||
   (ignoresQuorum(parts) &&
     [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
 

@@ -20,7 +20,7 @@ import type { ClearRequest } from "../input.ts";
 import type { OverrideRequestView } from "./accept_setting.ts";
 import type { NodeParts } from "../node_parts.ts";
 
-export function acceptLiftStage(
+export function acceptBanRemovalStage(
   { name, id, stage }: ClearRequest,
   view: NodeParts & OverrideRequestView,
 ): Result<Settings, string> {

@@ -4,16 +4,16 @@
  */
 import { closestMatch, getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  attributeSettingsTo,
   bansAgainst,
-  clearCommand,
   configPartsByName,
   describeBan,
   type Event,
   type FenceAction,
+  formatClearBanCommand,
   INFINITY,
   type Instant,
   type NodeName,
+  recordSettingsAuthor,
   type ResourceId,
   type Settings,
   settingsSizeError,
@@ -39,13 +39,13 @@ import {
   standbyKey,
 } from "../../settings/mod.ts";
 import type { NodeGeneration } from "../../wire/mod.ts";
-import { acceptBan, acceptClear } from "./accept_ban.ts";
+import { acceptBan, acceptClearRequest } from "./accept_ban.ts";
 import { overrideQuorum } from "./accept_override.ts";
 import { acceptOverrideRequest } from "./accept_setting.ts";
 import type { Request } from "../input.ts";
-import { acceptLiftStage } from "./lift_ban.ts";
+import { acceptBanRemovalStage } from "./lift_ban.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { noteReconnection } from "../resources/reconnection.ts";
+import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { Snapshot } from "../snapshot/snapshot.ts";
 
 export interface RequestView extends NodeParts, ClusterView {
@@ -83,7 +83,7 @@ export function acceptRequest(
   if (by === undefined) return ok({ settings: settings.value, events: [] });
   const isSet = request.kind === "attribute" && after !== before;
   const events = isSet ? [attributeSet(request, after ?? null, view.self, by)] : [];
-  return ok({ settings: attributeSettingsTo(settings.value, view.settings, by), events });
+  return ok({ settings: recordSettingsAuthor(settings.value, view.settings, by), events });
 }
 
 const transientValue = (request: Request, { attributes }: RequestView): string | undefined =>
@@ -137,13 +137,13 @@ function acceptOne(
         acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "clear": {
-      if (request.stage !== undefined) return acceptLiftStage(request, view);
+      if (request.stage !== undefined) return acceptBanRemovalStage(request, view);
       // A ban may name a node that was removed from the configuration.
       const { node } = request;
       const isKnown = node === null ||
         bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
       return (isKnown ? null : unknownNode(node, view)) ??
-        acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
+        acceptClearRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "checkQuorum":
     case "verifyReadiness":
@@ -221,7 +221,7 @@ function acceptAttribute(
   const isUp = node === self || view.membership.peer(node).kind === "alive";
   const isDeleted = node === self && value === null && getOwn(attributes.own, name) !== undefined;
   const problem = attributes.write(node, name, value, isUp, request.delay);
-  if (isDeleted) noteReconnection(name, view.config, view.executor);
+  if (isDeleted) clearFailuresOnCarrierReturn(name, view.config, view.executor);
   return problem === null ? ok(settings) : refuse(problem);
 }
 
@@ -305,7 +305,7 @@ function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestView):
   const [ban] = bansAgainst(bansIn(settings, config), unit, to);
   return ban === undefined
     ? null
-    : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;
+    : `${describeBan(ban.resource, ban)}; first run: ${formatClearBanCommand(ban)}`;
 }
 
 /** Returns the reason if the unit's fail counts ban it from the node, otherwise null. */

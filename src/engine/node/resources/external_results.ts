@@ -6,7 +6,7 @@ import type {
   UnreachableService,
 } from "../../../model/mod.ts";
 
-export class ExternalResults {
+export class ExternalCheckResults {
   #report: ExternalCheckReport | undefined;
 
   constructor(private readonly node: NodeName) {}

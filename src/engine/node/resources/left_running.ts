@@ -1,4 +1,6 @@
-/** The resources that stay running when a node stops all others, at a shutdown or without quorum. */
+/**
+ * The resources that stay running when a node stops all others, at a shutdown or without quorum.
+ */
 import { baseResourceId, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";

@@ -8,9 +8,9 @@
 import {
   type AgentTraitsMap,
   baseResourceId,
+  deriveExecutorSettings,
   Executor,
   type ExecutorEffect,
-  executorRules,
   type OperationEnd,
   type SavedResources,
   stopOrder,
@@ -23,7 +23,7 @@ import {
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
-import { exemptionOf } from "../../settings/mod.ts";
+import { leaseExemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
 import { RuntimeSettings } from "../requests/runtime_settings.ts";
 
@@ -45,14 +45,18 @@ export class LocalStop {
     this.#before = saved?.boot === boot ? saved.resources : {};
     // The function that computes resource digests is a stub, because digests are used only in
     // reports to other nodes.
-    this.#executor = new Executor(executorRules(config, null, self), this.#before, () => "");
+    this.#executor = new Executor(
+      deriveExecutorSettings(config, null, self),
+      this.#before,
+      () => "",
+    );
     this.#order = stopOrder(config);
     this.#virtualIps = new Set(
       config.resources.filter(({ agent }) => isIpAddressAgent(agent)).map(({ id }) => id),
     );
     const { unmanaged, settings } = new RuntimeSettings(self, saved?.settings ?? {}, {}, now);
     unmanaged.update(config, settings, self);
-    const exempt = exemptionOf(settings, self);
+    const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
     // Leave a resource running only if the peers know that it may still run here
     // (`LeaseExemption`). Otherwise they take it over.
@@ -66,7 +70,7 @@ export class LocalStop {
    * it arrives.
    */
   takeAgents(agents: AgentTraitsMap, now: Instant): void {
-    this.#executor.configure(executorRules(this.config, agents, this.self), now);
+    this.#executor.configure(deriveExecutorSettings(this.config, agents, this.self), now);
     this.#hasMetadata = true;
   }
 

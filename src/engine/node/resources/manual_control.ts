@@ -1,9 +1,9 @@
 /**
  * Decides when a reported state is outdated because an administrator may have changed it.
  *
- * No monitor runs for a stopped resource, so hb does not notice a manual start. An administrator may
- * start a resource anywhere if it is unmanaged, if the cluster is in maintenance, or if it runs on a
- * node in maintenance (a manual move). On a node in maintenance, they may start any resource.
+ * No monitor runs for a stopped resource, so hb does not notice a manual start. An administrator
+ * may start a resource anywhere if it is unmanaged, if the cluster is in maintenance, or if it runs
+ * on a node in maintenance (a manual move). On a node in maintenance, they may start any resource.
  *
  * 1. Each node derives a tag from these conditions, and reports it with every "stopped".
  * 2. If the tag changes, the DC may be free to start the resource, so the node probes it again.
@@ -12,10 +12,11 @@
  *
  * Likewise, maintenance pauses the monitors that would notice a manual stop. Such a "started" holds
  * until another node runs the resource too. It is then unknown until a probe has told a manual move
- * from a split brain. An earlier probe would make hb start a service that an administrator has stopped.
+ * from a split brain. An earlier probe would make hb start a service that an administrator has
+ * stopped.
  */
 import { createHash } from "node:crypto";
-import { type Executor, UNMONITORED } from "../../executor/mod.ts";
+import { type Executor, UNMONITORED_TAG } from "../../executor/mod.ts";
 import type { PeerReports } from "../../coordinator/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
@@ -29,7 +30,7 @@ import {
   type Settings,
 } from "../../../model/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
-import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
+import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
@@ -85,7 +86,7 @@ export class ManualControl {
       report,
       ({ resources }) =>
         (Object.keys(resources) as ResourceId[]).filter((id) =>
-          resources[id]?.manualControl === UNMONITORED
+          resources[id]?.manualControl === UNMONITORED_TAG
         ),
     );
     return [
@@ -170,7 +171,7 @@ const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
  * does not report `manualControl`, this identifies the unmanaged resources.
  */
 function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
-  const exemption = currentExemptionOf(settings, report);
+  const exemption = currentLeaseExemptionOf(settings, report);
   const ids = new Set(exemption === "all" ? Object.keys(report.resources) : exemption);
   return (id) => ids.has(id);
 }

@@ -12,7 +12,7 @@ import { carrierAttribute, type ClusterConfig } from "../../../model/mod.ts";
  *
  * @param attribute a transient attribute of this node that has just been deleted.
  */
-export function noteReconnection(
+export function clearFailuresOnCarrierReturn(
   attribute: string,
   { groups }: Pick<ClusterConfig, "groups">,
   executor: Pick<Executor, "noteReady">,

@@ -4,9 +4,9 @@
  * fencing.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
-import { type EntriesParts, isTestimonySufficient } from "../node_entries.ts";
+import { isTestimonySufficient, type NodeEntriesDependencies } from "../node_entries.ts";
 
-export class Rejoining {
+export class RejoiningNodes {
   /**
    * For each node that may run resources again, the generation whose return enough nodes have saved
    * to disk.
@@ -14,7 +14,7 @@ export class Rejoining {
   readonly #rejoined = new Map<NodeName, number>();
   #waiting: readonly NodeName[] = [];
 
-  constructor(private readonly parts: EntriesParts) {}
+  constructor(private readonly parts: NodeEntriesDependencies) {}
 
   includes(node: NodeName): boolean {
     return this.#waiting.includes(node);

@@ -23,7 +23,7 @@ import type { RuntimeSettings } from "../requests/runtime_settings.ts";
  */
 const MAX_REPORTED = 16;
 
-export class Strays {
+export class StrayResourceTracker {
   /** The services and addresses that the last host scan found, but that hb does not run here. */
   #suspects: readonly Stray[] = [];
   readonly #reported = new Map<NodeName, readonly Stray[]>();

@@ -3,10 +3,11 @@
  *
  * One of two nodes without fencing assumes after initdead that such a peer runs nothing. That is
  * wrong if heartbeats are blocked, or if hb left resources running there in maintenance mode. A
- * reply from a virtual IP that this host does not have refutes the assumption (`node_states.ts`). The
- * lack of a reply proves nothing, so this is a heuristic.
+ * reply from a virtual IP that this host does not have refutes the assumption (`node_states.ts`).
+ * The lack of a reply proves nothing, so this is a heuristic.
  *
- * The hold counts unanswered requests rather than time, so that a stall of this daemon cannot end it.
+ * The hold counts unanswered requests rather than time, so that a stall of this daemon cannot end
+ * it.
  */
 import type { Membership } from "../../membership/mod.ts";
 import {
@@ -37,7 +38,7 @@ interface Hold {
   readonly address: string;
 }
 
-export class AddressHold {
+export class VirtualIpTakeoverGuard {
   #nextPing: Instant = NEVER;
   /** The virtual IP that last answered a ping, and the number of pings since then. */
   #reply: { readonly address: string; requests: number } | null = null;

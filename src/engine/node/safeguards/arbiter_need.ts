@@ -27,7 +27,7 @@ import {
  */
 const MARGIN_FRACTION = 1 / 3;
 
-export interface ArbiterNeedView {
+export interface ArbiterVotePolicyInput {
   readonly config: ClusterConfig;
   /** True if this node has shut down and no longer needs the arbiter's vote. */
   readonly leaves: boolean;
@@ -35,7 +35,7 @@ export interface ArbiterNeedView {
   readonly runs: () => boolean;
 }
 
-export class ArbiterNeed {
+export class ArbiterVotePolicy {
   #wanted = false;
   /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
@@ -75,7 +75,7 @@ export class ArbiterNeed {
    * Returns true if this node should request or keep the arbiter's vote. The vote is released after
    * it has not been needed for `deadtime`.
    */
-  settle(view: ArbiterNeedView, now: Instant): boolean {
+  settle(view: ArbiterVotePolicyInput, now: Instant): boolean {
     const { config } = view;
     this.#nextCheckAt = config.arbiter === null ? NEVER : later(now, this.#margin / 2);
     if (!this.#hasMajorityWithoutArbiter(config, now)) this.#enoughSince = null;
@@ -162,7 +162,7 @@ export class ArbiterNeed {
    * immediately, to keep them running. Any other node must wait until a peer is off or has lost its
    * lease, so that there is something to take over.
    */
-  #mayRequest({ runs }: ArbiterNeedView, now: Instant): boolean {
+  #mayRequest({ runs }: ArbiterVotePolicyInput, now: Instant): boolean {
     if (runs()) return true;
     const { membership, leadership: { coordinating, lacksVote } } = this;
     return (coordinating !== null || lacksVote) &&

@@ -2,9 +2,9 @@
  * The resources that this node may keep running without a lease.
  *
  * A node stops its resources when its lease expires, so the DC treats an expired lease as evidence
- * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions, with
- * the resources that they need (`resources/left_running.ts`). Both sides cannot simply read the maintenance
- * setting: it may change during a network partition, and then they disagree.
+ * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions,
+ * with the resources that they need (`resources/left_running.ts`). Both sides cannot simply read
+ * the maintenance setting: it may change during a network partition, and then they disagree.
  *
  * 1. The node publishes the resources that it may leave running: its exemption.
  * 2. It keeps a resource without a lease only after peers have saved the exemption, enough of them
@@ -15,7 +15,7 @@
  *    operator's confirmation.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { meetsEveryQuorum, type PeerReports } from "../../coordinator/mod.ts";
+import { intersectsEveryQuorum, type PeerReports } from "../../coordinator/mod.ts";
 import { isTwoNodeCluster, type Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -24,10 +24,10 @@ import {
   stopsWithoutQuorum,
 } from "../../../model/mod.ts";
 import {
-  exemptionOf,
-  exemptionRevision,
-  publishExemption,
-  writeExemption,
+  leaseExemptionOf,
+  leaseExemptionRevision,
+  publishLeaseExemption,
+  writeLeaseExemption,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "../resources/left_running.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
@@ -36,7 +36,7 @@ import type { RuntimeSettings } from "../requests/runtime_settings.ts";
  * The state from the previous daemon process that determines which resources may keep running
  * without a lease.
  */
-export interface PreviousRun {
+export interface PreviousExemptionState {
   /**
    * The resources that were published as exempt from the lease, but that peers had not
    * acknowledged. Null if no state was saved, or if an hb version without exemptions saved it.
@@ -55,7 +55,7 @@ export class LeaseExemption {
   #revision: string | null = null;
   #granted: ReadonlySet<ResourceId> = new Set();
   /** The state from the previous daemon process. Null once `update` has restored it. */
-  #previous: PreviousRun | null;
+  #previous: PreviousExemptionState | null;
   #isPublishedAsAll = false;
 
   constructor(
@@ -64,7 +64,7 @@ export class LeaseExemption {
     private readonly reports: PeerReports,
     private readonly executor: Executor,
     private readonly runtimeSettings: RuntimeSettings,
-    previous: PreviousRun,
+    previous: PreviousExemptionState,
   ) {
     this.#previous = previous;
   }
@@ -101,8 +101,8 @@ export class LeaseExemption {
   revoke(isOff: (peer: NodeName) => boolean): void {
     const { self, membership, runtimeSettings } = this;
     for (const peer of membership.names) {
-      if (exemptionRevision(runtimeSettings.settings, peer) === null || !isOff(peer)) continue;
-      runtimeSettings.adopt(writeExemption(runtimeSettings.settings, peer, [], self));
+      if (leaseExemptionRevision(runtimeSettings.settings, peer) === null || !isOff(peer)) continue;
+      runtimeSettings.adopt(writeLeaseExemption(runtimeSettings.settings, peer, [], self));
     }
   }
 
@@ -111,9 +111,9 @@ export class LeaseExemption {
    * lease yet and must not stop the resources that it finds. After a crash, only the resources that
    * peers had acknowledged stay exempt.
    */
-  #restore({ unacknowledged, shutDownCleanly }: PreviousRun): void {
+  #restore({ unacknowledged, shutDownCleanly }: PreviousExemptionState): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;
-    const saved = exemptionOf(settings, this.self);
+    const saved = leaseExemptionOf(settings, this.self);
     const active = executor.active();
     const trustsOwnFile = shutDownCleanly || unacknowledged === null;
     const isUpgrade = unacknowledged === null && shutDownCleanly && active.some(unmanaged.here);
@@ -122,14 +122,14 @@ export class LeaseExemption {
       ...trustsOwnFile ? executor.ids().filter(unmanaged.onAllNodes) : [],
       ...isUpgrade ? active : [],
     ]).difference(new Set(unacknowledged));
-    this.#revision = exemptionRevision(settings, this.self);
+    this.#revision = leaseExemptionRevision(settings, this.self);
     this.#previous = null;
   }
 
   #publish(ids: readonly ResourceId[], coversAll: boolean): void {
     const { self, runtimeSettings } = this;
     const asAll = coversAll && ids.length > 0;
-    const stored = exemptionRevision(runtimeSettings.settings, self);
+    const stored = leaseExemptionRevision(runtimeSettings.settings, self);
     const isRevoked = stored === null && this.#revision !== null;
     if (this.#granted.size > 0) this.#granted = new Set(isRevoked ? [] : ids.filter(this.covers));
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
@@ -137,12 +137,12 @@ export class LeaseExemption {
     if (!isCurrent) {
       const author = { node: self, generation: this.membership.inheritableLease.generation };
       runtimeSettings.adopt(
-        publishExemption(runtimeSettings.settings, author, asAll ? "all" : ids),
+        publishLeaseExemption(runtimeSettings.settings, author, asAll ? "all" : ids),
       );
     }
     this.#published = ids;
     this.#isPublishedAsAll = asAll;
-    this.#revision = isCurrent ? stored : exemptionRevision(runtimeSettings.settings, self);
+    this.#revision = isCurrent ? stored : leaseExemptionRevision(runtimeSettings.settings, self);
   }
 
   #countAcknowledgements(config: ClusterConfig): void {
@@ -156,13 +156,13 @@ export class LeaseExemption {
   #isAcknowledged(config: ClusterConfig): boolean {
     const { self, membership, reports } = this;
     const peers = membership.names.filter((peer) =>
-      exemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
+      leaseExemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
     // If the peer in a two-node cluster is off, it cannot acknowledge, so the exemption takes
     // effect anyway. The command that enables maintenance warns of that.
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
-    return meetsEveryQuorum([self, ...peers], membership, config) || isLast ||
+    return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||
       !stopsWithoutQuorum(config);
   }
 }

@@ -29,7 +29,7 @@ interface WakeContext extends PeerKnowledge {
  * Handles a late wake. The pause does not count against the peers' deadtime. If it was long enough
  * for the peers to take over, this node stops its resources and rejoins.
  */
-export function noticePause(node: WakeContext, now: Instant): readonly Event[] {
+export function handleDaemonPause(node: WakeContext, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
   const late = since(node.expected, now);
   if (!isLate(node, now)) return [];
@@ -41,7 +41,7 @@ export function noticePause(node: WakeContext, now: Instant): readonly Event[] {
   return [{ kind: "paused", length }, ...stopAndRejoin(why, node, now)];
 }
 
-/** Whether `noticePause` would stop all resources now. */
+/** Whether `handleDaemonPause` would stop all resources now. */
 export const hasStalled = (node: WakeContext, now: Instant): boolean =>
   isLate(node, now) && unsafeHeartbeatGap(node, now) !== null;
 

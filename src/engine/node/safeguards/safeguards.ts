@@ -11,7 +11,7 @@ import {
 } from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
-  provesOff,
+  provesTargetFenced,
   type Unfencer,
   type UnfencingObstacle,
 } from "../../fencing/mod.ts";
@@ -37,7 +37,7 @@ import {
   type WallTime,
   type WatchdogReport,
 } from "../../../model/mod.ts";
-import { ArbiterNeed, type ArbiterNeedView } from "./arbiter_need.ts";
+import { ArbiterVotePolicy, type ArbiterVotePolicyInput } from "./arbiter_need.ts";
 import type { DeadlineSources } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
 import type { Input } from "../input.ts";
@@ -50,7 +50,7 @@ export type SafeguardInput = Extract<
   { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
 >;
 
-export interface SafeguardsView extends ArbiterNeedView {
+export interface SafeguardsView extends ArbiterVotePolicyInput {
   /** True if a resource should have stopped on this node by now, but has not. */
   readonly overdue: boolean;
 }
@@ -68,7 +68,7 @@ export class Safeguards {
   readonly #pings: PingNodes;
   readonly #pingScores: PingScores;
   readonly #watchdog: WatchdogFeeding;
-  readonly #arbiterNeed: ArbiterNeed;
+  readonly #arbiterNeed: ArbiterVotePolicy;
   #arbiter: ArbiterLease | null = null;
   /** This node's fence attempts that `#recordOwnFencings` has already processed. */
   #seen: readonly FenceAttempt[];
@@ -103,7 +103,7 @@ export class Safeguards {
     this.#pings = new PingNodes(config.pings, now);
     this.#pingScores = new PingScores(config);
     this.#watchdog = new WatchdogFeeding(now);
-    this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership, now);
+    this.#arbiterNeed = new ArbiterVotePolicy(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
   }
 
@@ -233,7 +233,7 @@ export class Safeguards {
     if (attempts === this.#seen) return;
     for (const attempt of attempts) {
       const isNew = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
-      if (isNew && provesOff(fencing, attempt)) {
+      if (isNew && provesTargetFenced(fencing, attempt)) {
         const mayBeRunning = isStorageFencing(fencing, attempt);
         this.recordFenced(
           [{ node: attempt.target, generation: attempt.generation, mayBeRunning }],

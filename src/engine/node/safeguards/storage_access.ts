@@ -2,7 +2,8 @@
  * Detects that this node was fenced from shared storage, and decides when it may unfence itself.
  *
  * A node survives storage fencing. It stops its resources and continues as a new generation, so a
- * fencing confirmation stays true for the generation that it names. See docs/internals/safety.md, "Unfencing".
+ * fencing confirmation stays true for the generation that it names. See docs/internals/safety.md,
+ * "Unfencing".
  */
 import type { UnfencingObstacle } from "../../fencing/mod.ts";
 import { isTwoNodeCluster } from "../../membership/mod.ts";

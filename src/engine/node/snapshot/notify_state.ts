@@ -29,7 +29,7 @@ export interface NotifyObservation {
  *
  * @param now seconds since 1970.
  */
-export function notifyObserver(
+export function createNotifyStateObserver(
   snapshot: Snapshot,
   locations: readonly LocationConstraint[],
   now: number,
@@ -93,16 +93,16 @@ function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean
  * The last state for which notify scripts ran, or "INIT" if the resource was found stopped and no
  * script has run yet.
  */
-export type NotifyProgress = NotifyState | "INIT";
+export type LastNotifyState = NotifyState | "INIT";
 
 /**
  * Returns the states for which notify scripts must run next, in order. As in VRRP, a node passes
  * through BACKUP before MASTER.
  */
 export function notifyTransitions(
-  previous: NotifyProgress | undefined,
+  previous: LastNotifyState | undefined,
   { state, managed }: NotifyObservation,
-): readonly NotifyProgress[] {
+): readonly LastNotifyState[] {
   // Run no script for a resource that has been unmanaged since hb started. During a migration from
   // keepalived, keepalived still runs the scripts.
   if (previous === undefined && !managed) return [];

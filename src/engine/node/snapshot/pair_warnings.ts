@@ -2,7 +2,7 @@
 import { lastHeartbeat, type Membership } from "../../membership/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
 
-export const pairWarnings = (membership: Membership): readonly string[] =>
+export const twoNodeClusterWarnings = (membership: Membership): readonly string[] =>
   membership.names.flatMap((peer) => warningAbout(peer, membership) ?? []);
 
 function warningAbout(peer: NodeName, membership: Membership): string | null {

@@ -106,8 +106,8 @@ export interface Snapshot {
   /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
-   * Warnings that no other field shows, e.g. that the state cannot be saved. `views/status/warnings/warnings.ts` adds those
-   * that follow from the fields.
+   * Warnings that no other field shows, e.g. that the state cannot be saved.
+   * `views/status/warnings/warnings.ts` adds those that follow from the fields.
    */
   readonly warnings: readonly string[];
   /** Counters by name, e.g. `sent`, `received`, `junk.badSignature`. */

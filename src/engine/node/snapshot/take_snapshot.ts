@@ -1,12 +1,12 @@
 /** Builds the snapshot from this node's state and its peers' reports. */
 import { baseResourceId } from "../../executor/mod.ts";
-import type { ObservedNode } from "../../coordinator/mod.ts";
+import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
 import {
-  addressHoldText,
   type ClusterConfig,
   type FenceAgentRef,
   fenceConflicts,
+  formatHeldTakeoverWarning,
   type Instant,
   isFencingEnabled,
   type NodeEnding,
@@ -33,12 +33,12 @@ import {
   splitBrainsIn,
 } from "../../settings/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
-import { viewQuorumOverride } from "../requests/accept_override.ts";
-import { isUnconfirmed } from "../requests/confirmation.ts";
+import { buildQuorumOverrideView } from "../requests/accept_override.ts";
+import { isSettingUnconfirmed } from "../requests/confirmation.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { describeBlockedUnits } from "../messaging/own_state.ts";
-import { pairWarnings } from "./pair_warnings.ts";
-import { viewReadiness } from "../readiness/view.ts";
+import { twoNodeClusterWarnings } from "./pair_warnings.ts";
+import { buildReadinessView } from "../readiness/view.ts";
 import { resourcesLeftRunningOn } from "../node_states.ts";
 import type {
   FencingView,
@@ -48,12 +48,12 @@ import type {
   NodeView,
   Snapshot,
 } from "./snapshot.ts";
-import { viewUnits } from "./unit_view.ts";
+import { buildUnitViews } from "./unit_view.ts";
 
 export interface SnapshotSources extends NodeParts, ClusterView {
   readonly generation: number;
   /** The derived state of each node. */
-  readonly seen: readonly ObservedNode[];
+  readonly seen: readonly ObservedNodeState[];
 }
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
@@ -67,13 +67,13 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   );
   const nodes = sources.seen.map((seen) => ({
     ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
-    ...viewReadiness(seen, sources, sources.wall.at(now) / 1000),
+    ...buildReadinessView(seen, sources, sources.wall.at(now) / 1000),
   }));
   const bans = bansIn(sources.settings, config)
     .map((ban) => ({
       ...ban,
       left: sources.settingExpiry.timeLeft(banKey(ban), now),
-      ...isUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
+      ...isSettingUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
     }));
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
@@ -90,7 +90,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     quorum: {
       ...leadership.quorum,
       waitsFor: sources.membership.waitsFor,
-      ...viewQuorumOverride(sources, now),
+      ...buildQuorumOverrideView(sources, now),
     },
     fencing: viewFencing(sources),
     arbiter: sources.safeguards.arbiterView(now),
@@ -100,10 +100,10 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     given: sources.transactions.distributedFile(now),
     revisions: sources.transactions.view,
     nodes,
-    units: viewUnits({
+    units: buildUnitViews({
       config,
       units: sources.units,
-      wishes: overrides,
+      overrides: overrides,
       resources,
       left: new Map(config.nodes.map(({ name }) => [name, leftRunning(name, sources, now)])),
       blocked: blockedUnits(sources),
@@ -204,7 +204,7 @@ function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): No
     : resourcesLeftRunningOn(name, sources);
 }
 
-function viewSelf(seen: ObservedNode, sources: SnapshotSources): NodeView {
+function viewSelf(seen: ObservedNodeState, sources: SnapshotSources): NodeView {
   const { self, generation } = sources;
   return {
     ...stateOf(seen, sources),
@@ -234,7 +234,7 @@ function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"]
   return ending === "fenced" || ending === "off" ? "silent" : peer.kind;
 }
 
-function viewPeer(seen: ObservedNode, sources: SnapshotSources, now: Instant): NodeView {
+function viewPeer(seen: ObservedNodeState, sources: SnapshotSources, now: Instant): NodeView {
   const { name } = seen;
   const { membership } = sources;
   const peer = membership.peer(name);
@@ -296,7 +296,7 @@ function reportedFields(name: NodeName, sources: SnapshotSources) {
 }
 
 function stateOf(
-  { name, standing, unclean, departure }: ObservedNode,
+  { name, standing, unclean, departure }: ObservedNodeState,
   { settings }: SnapshotSources,
 ) {
   return {
@@ -412,8 +412,8 @@ function warningsOf(
     ...saveProblems,
     ...isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
-    ...pairWarnings(membership),
-    ...addressHold.current === null ? [] : [addressHoldText(addressHold.current)],
+    ...twoNodeClusterWarnings(membership),
+    ...addressHold.current === null ? [] : [formatHeldTakeoverWarning(addressHold.current)],
     ...remarks,
   ];
 }

@@ -23,19 +23,19 @@ import type { Placement } from "../../scheduler/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
 import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapshot.ts";
 
-export interface UnitSources {
+export interface UnitViewSources {
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
-  readonly wishes: Overrides;
+  readonly overrides: Overrides;
   /** The resources that each node reports. */
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** The resources that each node left running at its shutdown. */
-  readonly left: UnitSources["resources"];
+  readonly left: UnitViewSources["resources"];
   readonly blocked: readonly BlockedUnit[];
   readonly placements: readonly Placement[];
 }
 
-export function viewUnits(sources: UnitSources): readonly UnitView[] {
+export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
   const instances = new Map<ResourceId, Instances>();
   for (const [{ id }, traits] of resourceInstancesOf(sources.config)) {
     const base = traits?.unique ? baseResourceId(id) : id;
@@ -47,7 +47,7 @@ export function viewUnits(sources: UnitSources): readonly UnitView[] {
   const disabledDependencyOf = disabledDependencyFinder(
     sources.config,
     sources.units,
-    sources.wishes,
+    sources.overrides,
   );
   const placements = Map.groupBy(sources.placements, ({ unit }) => unit);
   const blocked = Map.groupBy(sources.blocked, ({ unit }) => unit);
@@ -74,7 +74,7 @@ function viewUnit(
   unit: Unit,
   instances: ReadonlyMap<ResourceId, Instances>,
   parts: ReadonlyMap<string, ConfigPart>,
-  sources: UnitSources,
+  sources: UnitViewSources,
   placement: Placement | undefined,
   obstacle: BlockedUnit | undefined,
 ): Omit<UnitView, "lacks"> {
@@ -116,7 +116,7 @@ function viewUnit(
 function activeNodesOf(
   { clone }: Unit,
   ids: readonly (readonly ResourceId[])[],
-  { config, resources }: UnitSources,
+  { config, resources }: UnitViewSources,
 ): readonly NodeName[] {
   const promotable = clone?.meta.promotable === true;
   const instances = ids[0]?.map((_, index) => ids.flatMap((names) => names[index] ?? [])) ?? [];
@@ -145,7 +145,7 @@ type DesiredState = Pick<UnitView, "targetRole" | "managed" | "maintenance">;
 
 function desiredStateOf(
   part: ConfigPart | undefined,
-  { config, wishes: overrides }: UnitSources,
+  { config, overrides: overrides }: UnitViewSources,
 ): DesiredState {
   const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, overrides);
   const everywhere = overrides.maintenance ?? config.options.maintenanceMode;
@@ -158,7 +158,7 @@ function viewResource(
   id: ResourceId,
   { agent, migrationThreshold, failureTimeout, monitors }: ResourceConfig,
   desired: DesiredState,
-  { resources, left }: UnitSources,
+  { resources, left }: UnitViewSources,
 ): ResourceView {
   const on = [...resources].flatMap(([node, reports]): readonly ResourceOnNode[] => {
     const report = reports[id] ?? left.get(node)?.[id];

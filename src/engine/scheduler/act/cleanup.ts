@@ -1,12 +1,12 @@
 /** Actions that clear a resource's operation history or fail count on a node. */
 import {
   effectiveFailcount,
-  failcount,
   type GraphAction,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type Resource,
   type SchedulerNode,
+  totalFailcount,
   type WorkingSet,
 } from "../state/mod.ts";
 import { newAction, newOrdering } from "../graph/mod.ts";
@@ -26,7 +26,7 @@ export function scheduleCleanup(
   newAction(working, { resource, node, task: "delete", optional });
   // If the history deletion is required, it only needs ordering between the stop and the start. If
   // it is optional, a required stop makes it required, and it then makes the start required.
-  const flags = optional ? ORDER.impliesThen : ORDER.optional;
+  const flags = optional ? ORDERING_FLAGS.impliesThen : ORDERING_FLAGS.optional;
   newOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
   newOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);
 }
@@ -65,7 +65,7 @@ const hasFailcountExpired = (
   resource: Primitive,
   node: SchedulerNode,
 ): boolean =>
-  resource.meta.failureTimeout > 0 && failcount(working, resource, node) > 0 &&
+  resource.meta.failureTimeout > 0 && totalFailcount(working, resource, node) > 0 &&
   effectiveFailcount(working, resource, node) === 0;
 
 /** Clears the fail counts of orphaned resources, ordered before their stops. */
@@ -76,7 +76,7 @@ export function clearOrphanFailcounts(working: WorkingSet): void {
     for (const node of working.nodes) {
       if (!node.online || effectiveFailcount(working, resource, node) === 0) continue;
       const action = clearFailcount(working, resource, node, "it is orphaned");
-      newOrdering(working, { action }, { resource, task: "stop" }, ORDER.optional);
+      newOrdering(working, { action }, { resource, task: "stop" }, ORDERING_FLAGS.optional);
     }
   }
 }

@@ -7,13 +7,13 @@ import {
   effectiveFailcount,
   findOperation,
   isNodeAvailable,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import type { AgentName, RecurringFact, ResourceFact } from "../input.ts";
+import type { AgentName, RecurringOperationState, ResourceStateOnNode } from "../input.ts";
 import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
 import { newAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
 import { rescheduleRecurring, scheduleCancel } from "./recurring.ts";
@@ -55,7 +55,7 @@ function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): str
 function applyFact(
   working: WorkingSet,
   resource: Primitive,
-  fact: ResourceFact,
+  fact: ResourceStateOnNode,
   node: SchedulerNode,
 ): void {
   if (resource.orphan && cloneOf(resource) === null) {
@@ -123,7 +123,7 @@ function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): 
   const action = newAction(working, { resource, node, task: "reload-agent", optional: false });
   action.reason ??= BECAUSE;
   for (const task of ["stop", "demote"]) {
-    const flags = ORDER.optional | ORDER.cancelsFirst;
+    const flags = ORDERING_FLAGS.optional | ORDERING_FLAGS.cancelsFirst;
     newOrdering(working, { action }, { resource, task }, flags);
   }
 }
@@ -135,7 +135,7 @@ function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): 
 function applyRecurring(
   working: WorkingSet,
   resource: Primitive,
-  { name: task, interval, same, again, sinceStop }: RecurringFact,
+  { name: task, interval, same, again, sinceStop }: RecurringOperationState,
   node: SchedulerNode,
 ): boolean {
   if (sinceStop) return false;

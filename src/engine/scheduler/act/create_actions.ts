@@ -7,12 +7,12 @@ import {
   type GraphAction,
   type Group,
   type NotificationPseudoActions,
-  ORDER,
+  ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
 import { createPrimitiveActions } from "./primitive.ts";
-import { actionsOf, orderActions, resourcePseudoAction } from "../graph/mod.ts";
+import { actionsOf, newResourcePseudoAction, orderActions } from "../graph/mod.ts";
 import { createNotificationPseudoActions } from "./notifications.ts";
 
 /** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
@@ -33,7 +33,7 @@ const ROLE_PSEUDO_TASKS = ["demote", "demoted", "promote", "promoted"];
 function createGroupActions(working: WorkingSet, group: Group): void {
   for (const member of group.children) createPrimitiveActions(working, member);
   const points = group.meta.promotable ? [...PSEUDO_TASKS, ...ROLE_PSEUDO_TASKS] : PSEUDO_TASKS;
-  for (const task of points) resourcePseudoAction(working, group, task, true, true);
+  for (const task of points) newResourcePseudoAction(working, group, task, true, true);
 }
 
 /**
@@ -51,12 +51,12 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
   const starting = states.some((state) => state.starting);
   const stopping = states.some((state) => state.stopping);
   const active = states.some((state) => state.active);
-  const start = resourcePseudoAction(working, clone, "start", !starting, true);
-  const running = resourcePseudoAction(working, clone, "running", !starting, active || starting);
+  const start = newResourcePseudoAction(working, clone, "start", !starting, true);
+  const running = newResourcePseudoAction(working, clone, "running", !starting, active || starting);
   const { notifications } = clone;
   notifications.start ??= createNotificationPseudoActions(working, clone, "start", start, running);
-  const stop = resourcePseudoAction(working, clone, "stop", !stopping, true);
-  const stopped = resourcePseudoAction(working, clone, "stopped", !stopping, true);
+  const stop = newResourcePseudoAction(working, clone, "stop", !stopping, true);
+  const stopped = newResourcePseudoAction(working, clone, "stopped", !stopping, true);
   if (!states.some((one) => one.starting && one.stopping)) stop.migrateRunnable = true;
   notifications.stop ??= createNotificationPseudoActions(working, clone, "stop", stop, stopped);
   orderNotifications(notifications.stop, notifications.start);
@@ -116,7 +116,7 @@ function orderNotifications(
 ): void {
   const pre = then?.pre ?? null;
   if (first === null || pre === null) return;
-  orderActions(first.postDone, pre, ORDER.optional);
+  orderActions(first.postDone, pre, ORDERING_FLAGS.optional);
 }
 
 /** Instances start in the order of their numbers, and stop in the opposite order. */
@@ -127,12 +127,12 @@ function orderInstances(clone: Clone): void {
   for (const instance of clone.children) {
     const stop = onlyRequired(instance, "stop");
     if (stop !== null) {
-      if (lastStop !== null) orderActions(stop, lastStop, ORDER.optional);
+      if (lastStop !== null) orderActions(stop, lastStop, ORDERING_FLAGS.optional);
       lastStop = stop;
     }
     const start = onlyRequired(instance, "start");
     if (start !== null) {
-      if (lastStart !== null) orderActions(lastStart, start, ORDER.optional);
+      if (lastStart !== null) orderActions(lastStart, start, ORDERING_FLAGS.optional);
       lastStart = start;
     }
   }
@@ -146,8 +146,8 @@ function onlyRequired(instance: Resource, task: string): GraphAction | null {
 function createRoleActions(working: WorkingSet, clone: Clone): void {
   const promoting = anyRequired(clone, "promote");
   const demoting = anyRequired(clone, "demote");
-  const promote = resourcePseudoAction(working, clone, "promote", !promoting, true);
-  const promoted = resourcePseudoAction(working, clone, "promoted", !promoting, true);
+  const promote = newResourcePseudoAction(working, clone, "promote", !promoting, true);
+  const promoted = newResourcePseudoAction(working, clone, "promoted", !promoting, true);
   const { notifications } = clone;
   notifications.promote ??= createNotificationPseudoActions(
     working,
@@ -156,8 +156,8 @@ function createRoleActions(working: WorkingSet, clone: Clone): void {
     promote,
     promoted,
   );
-  const demote = resourcePseudoAction(working, clone, "demote", !demoting, true);
-  const demoted = resourcePseudoAction(working, clone, "demoted", !demoting, true);
+  const demote = newResourcePseudoAction(working, clone, "demote", !demoting, true);
+  const demoted = newResourcePseudoAction(working, clone, "demoted", !demoting, true);
   notifications.demote ??= createNotificationPseudoActions(
     working,
     clone,

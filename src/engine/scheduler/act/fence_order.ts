@@ -3,15 +3,15 @@
  * starts wait for it. Source: pcmk__order_vs_fence.
  */
 import {
-  ABSENT,
   childrenOf,
   type GraphAction,
   needsFencing,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type Resource,
   type SchedulerNode,
-  topLevelOf,
+  SCORE_NOT_ALLOWED,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { actionsOf, latestAction, orderActions } from "../graph/mod.ts";
@@ -41,14 +41,14 @@ function orderResource(
 function orderStarts(primitive: Primitive, fencing: GraphAction, node: SchedulerNode): void {
   for (const action of primitive.actions) {
     if (action.needs === "fencing") {
-      orderActions(fencing, action, ORDER.optional);
+      orderActions(fencing, action, ORDERING_FLAGS.optional);
     } else if (
       action.needs === "quorum" && action.task === "start" &&
-      primitive.allowed.scores[node.index] !== ABSENT && !isKnown(primitive, node)
+      primitive.allowed.scores[node.index] !== SCORE_NOT_ALLOWED && !isKnown(primitive, node)
     ) {
       // The resource's state on the node to be fenced is unknown, so it may be running there. Its
       // start must wait for the fencing.
-      orderActions(fencing, action, ORDER.optional | ORDER.needsFirst);
+      orderActions(fencing, action, ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst);
     }
   }
 }
@@ -73,12 +73,12 @@ function implyStops(
   const stops = actionsOn(primitive, "stop", node);
   if (stops.length === 0) return;
   const awaits = needsFencing(primitive);
-  const wholeStop = latestAction(topLevelOf(primitive), "stop", null);
+  const wholeStop = latestAction(topLevelResourceOf(primitive), "stop", null);
   for (const stop of stops) {
     stop.pseudo = stop.runnable = true;
     if (awaits) {
-      orderActions(fencing, stop, ORDER.always);
-      if (wholeStop !== null) orderActions(fencing, wholeStop, ORDER.always);
+      orderActions(fencing, stop, ORDERING_FLAGS.always);
+      if (wholeStop !== null) orderActions(fencing, wholeStop, ORDERING_FLAGS.always);
     }
     if (primitive.notify) notifyAfterFencing(working, stop, primitive, fencing);
   }
@@ -88,7 +88,9 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
   for (const demote of actionsOn(primitive, "demote", node)) {
     if (node.online && !node.unclean && !primitive.failed) continue;
     demote.pseudo = demote.runnable = true;
-    if (needsFencing(primitive)) orderActions(fencing, demote, ORDER.always | ORDER.optional);
+    if (needsFencing(primitive)) {
+      orderActions(fencing, demote, ORDERING_FLAGS.always | ORDERING_FLAGS.optional);
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 /** Live migration: a resource moves to another node without a stop. */
 import {
   type GraphAction,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type SchedulerNode,
   type WorkingSet,
@@ -44,15 +44,15 @@ export function scheduleMigration(
   (migrateTo ?? migrateFrom).needs = start.needs;
   const then = (first: string, second: string, flags: number): void =>
     orderTasks(working, primitive, first, primitive, second, flags);
-  const implied = ORDER.optional | ORDER.migration;
+  const implied = ORDERING_FLAGS.optional | ORDERING_FLAGS.migration;
   if (migrateTo === null) {
-    then("monitor", "migrate_from", ORDER.optional);
+    then("monitor", "migrate_from", ORDERING_FLAGS.optional);
   } else {
-    then("monitor", "migrate_to", ORDER.optional);
+    then("monitor", "migrate_to", ORDERING_FLAGS.optional);
     then("migrate_to", "migrate_from", implied);
   }
   then("migrate_from", "stop", implied);
-  then("migrate_from", "start", implied | ORDER.insteadOfThen);
+  then("migrate_from", "start", implied | ORDERING_FLAGS.insteadOfThen);
   for (const one of [migrateTo, migrateFrom]) {
     one?.meta.set("migrate_source", current.name);
     one?.meta.set("migrate_target", target.name);

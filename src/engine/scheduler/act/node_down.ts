@@ -2,12 +2,18 @@
 import {
   childrenOf,
   type GraphAction,
-  ORDER,
+  ORDERING_FLAGS,
   type Resource,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import { canFence, fenceAction, newOrdering, nodeAction, orderActions } from "../graph/mod.ts";
+import {
+  canFence,
+  findOrCreateFenceAction,
+  findOrCreateNodeAction,
+  newOrdering,
+  orderActions,
+} from "../graph/mod.ts";
 import { orderAgainstFencing } from "./fence_order.ts";
 
 /**
@@ -22,7 +28,7 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   let last: GraphAction | null = null;
   for (const node of working.nodes) {
     if (managing && node.unclean && canFence(working, node)) {
-      const fencing = fenceAction(working, node, null, false, "node is unclean");
+      const fencing = findOrCreateFenceAction(working, node, null, false, "node is unclean");
       orderAgainstFencing(working, fencing);
       if (node.dc) last = fencing;
       else addFencing(working, fencings, fencing);
@@ -36,10 +42,10 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   // Fencing of the DC must not wait for shutdowns, because a shutdown may depend on stops that wait
   // for that fencing.
   if (last.task === "do_shutdown") {
-    for (const shutdown of shutdowns) orderActions(shutdown, last, ORDER.optional);
+    for (const shutdown of shutdowns) orderActions(shutdown, last, ORDERING_FLAGS.optional);
   }
   const awaited = working.input.options.concurrentFencing ? fencings : fencings.slice(-1);
-  for (const fencing of awaited) orderActions(fencing, last, ORDER.optional);
+  for (const fencing of awaited) orderActions(fencing, last, ORDERING_FLAGS.optional);
 }
 
 const isManaged = (resource: Resource): boolean =>
@@ -49,13 +55,13 @@ const isManaged = (resource: Resource): boolean =>
 function addFencing(working: WorkingSet, fencings: GraphAction[], fencing: GraphAction): void {
   const before = fencings.at(-1);
   if (!working.input.options.concurrentFencing && before !== undefined) {
-    orderActions(before, fencing, ORDER.optional);
+    orderActions(before, fencing, ORDERING_FLAGS.optional);
   }
   fencings.push(fencing);
 }
 
 function newShutdown(working: WorkingSet, node: SchedulerNode): GraphAction {
-  const shutdown = nodeAction(working, node, "do_shutdown", `do_shutdown-${node.name}`);
+  const shutdown = findOrCreateNodeAction(working, node, "do_shutdown", `do_shutdown-${node.name}`);
   shutdown.optional = false;
   for (const action of working.actions) {
     if (action.node !== node || action.task !== "stop" || node.maintenance) continue;
@@ -64,7 +70,12 @@ function newShutdown(working: WorkingSet, node: SchedulerNode): GraphAction {
     if (resource === null || resource.maintenance) continue;
     if (!resource.managed && !resource.blocked) continue;
     action.optional = false;
-    newOrdering(working, { action }, { action: shutdown }, ORDER.optional | ORDER.needsFirst);
+    newOrdering(
+      working,
+      { action },
+      { action: shutdown },
+      ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst,
+    );
   }
   return shutdown;
 }

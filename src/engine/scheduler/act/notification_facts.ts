@@ -4,13 +4,13 @@
  * `notify_start_uname`, …
  */
 import {
-  ABSENT,
   type GraphAction,
   type NotificationPseudoActions,
   type Primitive,
   primitivesOf,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 
@@ -111,7 +111,9 @@ export function notificationMetaAttributes(
   }
   const inactive = distinct(facts.inactive).map(({ instance }) => instance.id);
   meta.set("notify_inactive_resource", spaceSeparated(inactive));
-  const allowed = working.nodes.filter(({ index }) => resource.allowed.scores[index] !== ABSENT);
+  const allowed = working.nodes.filter(({ index }) =>
+    resource.allowed.scores[index] !== SCORE_NOT_ALLOWED
+  );
   meta.set("notify_available_uname", spaceSeparated(allowed.map(({ name }) => name).sort()));
   meta.set("notify_all_uname", spaceSeparated(working.nodes.map(({ name }) => name)));
   return meta;

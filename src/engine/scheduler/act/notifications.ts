@@ -7,12 +7,12 @@ import {
   type Clone,
   type GraphAction,
   type NotificationPseudoActions,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   primitivesOf,
   type Resource,
   type SchedulerNode,
-  topLevelOf,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { latestAction, newAction, orderActions } from "../graph/mod.ts";
@@ -44,16 +44,16 @@ export function createNotificationPseudoActions(
     preDone = newNotificationPseudoAction(working, resource, operation, action, "confirmed-pre");
     pre.runnable = true;
     preDone.runnable = true;
-    orderActions(pre, preDone, ORDER.optional);
-    orderActions(preDone, action, ORDER.optional);
+    orderActions(pre, preDone, ORDERING_FLAGS.optional);
+    orderActions(preDone, action, ORDERING_FLAGS.optional);
   }
   const post = newNotificationPseudoAction(working, resource, operation, end, "post");
   const postDone = newNotificationPseudoAction(working, resource, operation, end, "confirmed-post");
   post.runnable = end.runnable;
   postDone.runnable = end.runnable;
-  orderActions(end, post, ORDER.impliesThen);
-  orderActions(post, postDone, ORDER.impliesThen);
-  if (preDone !== null) orderActions(preDone, post, ORDER.optional);
+  orderActions(end, post, ORDERING_FLAGS.impliesThen);
+  orderActions(post, postDone, ORDERING_FLAGS.impliesThen);
+  if (preDone !== null) orderActions(preDone, post, ORDERING_FLAGS.optional);
   return { operation, pre, preDone, post, postDone };
 }
 
@@ -111,7 +111,7 @@ export function notifyAfterFencing(
   ]);
   notifyAll(
     { working, points, meta },
-    topLevelOf(instance),
+    topLevelResourceOf(instance),
     collectNotificationFacts(instance, false),
   );
 }
@@ -182,7 +182,7 @@ function notifyAfter(notice: Notice, instance: Primitive, node: SchedulerNode): 
   newNotify(notice, instance, node, post, postDone);
   for (const action of instance.actions) {
     if (action.interval === 0 || action.task === "cancel") continue;
-    orderActions(postDone, action, ORDER.optional);
+    orderActions(postDone, action, ORDERING_FLAGS.optional);
   }
 }
 
@@ -203,6 +203,6 @@ function newNotify(
     if (!notify.meta.has(name)) notify.meta.set(name, value);
   }
   for (const [name, value] of meta) notify.meta.set(name, value);
-  orderActions(point, notify, ORDER.optional);
-  orderActions(notify, done, ORDER.optional);
+  orderActions(point, notify, ORDERING_FLAGS.optional);
+  orderActions(notify, done, ORDERING_FLAGS.optional);
 }

@@ -2,7 +2,7 @@
  * Creates the actions that take a primitive from its current node and role to the assigned ones.
  */
 import {
-  activeNode,
+  currentNodeOf,
   needsFencing,
   type Primitive,
   roleRank,
@@ -54,7 +54,7 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
 interface Activity {
   /**
    * The node that counts as the resource's current node, even if it runs on several (see
-   * `activeNode`). Null if it is inactive.
+   * `currentNodeOf`). Null if it is inactive.
    */
   readonly current: SchedulerNode | null;
   readonly nodes: number;
@@ -66,7 +66,7 @@ function activityOf(primitive: Primitive): Activity {
   const { runningOn } = primitive;
   let clean = 0;
   for (const { online, unclean } of runningOn) if (online && !unclean) clean += 1;
-  return { current: activeNode(primitive), nodes: runningOn.length, clean };
+  return { current: currentNodeOf(primitive), nodes: runningOn.length, clean };
 }
 
 /**

@@ -1,17 +1,17 @@
 /** Probes: before a resource starts, each node checks whether it is already running there. */
 import {
-  ABSENT,
   byInstanceNumber,
   type ChildResource,
   type Clone,
-  OCF,
-  ORDER,
+  OCF_EXIT_STATUS,
+  ORDERING_FLAGS,
   type Primitive,
   type Resource,
   resourceDiscoveryOf,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   singleNodeOf,
-  topLevelOf,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { newAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
@@ -51,10 +51,10 @@ function probeResource(working: WorkingSet, resource: Resource, node: SchedulerN
  */
 function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): void {
   const discovery = resourceDiscoveryOf(clone);
-  if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== ABSENT) {
+  if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== SCORE_NOT_ALLOWED) {
     if (discovery.modes.get(node.index) !== "exclusive") {
       // Exclude the node, so that notifications list only nodes on which the clone could ever run.
-      clone.allowed.scores[node.index] = ABSENT;
+      clone.allowed.scores[node.index] = SCORE_NOT_ALLOWED;
       return;
     }
   }
@@ -80,21 +80,23 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   const probe = newAction(working, { resource: primitive, node, task: "monitor", optional: false });
   // Unmanaged resources are probed too, although `newAction` makes their actions optional.
   probe.optional = false;
-  orderAfterUnfencing(working, primitive, node, probe, ORDER.optional);
-  if (!primitive.runningOn.includes(node)) probe.expects = OCF.notRunning;
-  else if (primitive.role === "promoted") probe.expects = OCF.promoted;
-  const top = topLevelOf(primitive);
+  orderAfterUnfencing(working, primitive, node, probe, ORDERING_FLAGS.optional);
+  if (!primitive.runningOn.includes(node)) probe.expects = OCF_EXIT_STATUS.notRunning;
+  else if (primitive.role === "promoted") probe.expects = OCF_EXIT_STATUS.promoted;
+  const top = topLevelResourceOf(primitive);
   const whole = top.kind === "clone" ? top : primitive;
   // An unrunnable probe blocks the start of an inactive resource, but does not stop an active one.
   const blocks = !probe.runnable && primitive.runningOn.length === 0;
-  const flags = blocks ? ORDER.optional | ORDER.needsFirst : ORDER.optional;
+  const flags = blocks
+    ? ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst
+    : ORDERING_FLAGS.optional;
   newOrdering(working, { action: probe }, { resource: whole, task: "start" }, flags);
   if (whole !== primitive || !primitive.reload) return;
   newOrdering(
     working,
     { action: probe },
     { resource: whole, task: "reload-agent" },
-    ORDER.optional,
+    ORDERING_FLAGS.optional,
   );
 }
 
@@ -104,9 +106,9 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
  */
 function isToBeDiscovered(primitive: Primitive, node: SchedulerNode): boolean {
   const own = resourceDiscoveryOf(primitive);
-  const top = topLevelOf(primitive);
+  const top = topLevelResourceOf(primitive);
   const exclusive = own?.exclusive === true || resourceDiscoveryOf(top)?.exclusive === true;
-  const allowed = primitive.allowed.scores[node.index] !== ABSENT;
+  const allowed = primitive.allowed.scores[node.index] !== SCORE_NOT_ALLOWED;
   const mode = own?.modes.get(node.index) ?? "always";
   if (exclusive && (!allowed || mode !== "exclusive")) return false;
   return !(allowed && mode === "never");

@@ -4,8 +4,8 @@
  */
 import {
   type GraphAction,
-  OCF,
-  ORDER,
+  OCF_EXIT_STATUS,
+  ORDERING_FLAGS,
   type Primitive,
   type SchedulerNode,
   type WorkingSet,
@@ -86,14 +86,17 @@ function monitorActive(
   }
   const monitor = newAction(working, { ...recurring, optional });
   if (!start.runnable || !node.online || node.unclean) monitor.runnable = false;
-  if (nextRole === "promoted") monitor.expects = OCF.promoted;
+  if (nextRole === "promoted") monitor.expects = OCF_EXIT_STATUS.promoted;
   if (!resource.managed) return;
   const after = (task: string, flags: number): void =>
     newOrdering(working, { resource, task }, { action: monitor }, flags);
-  after("start", ORDER.impliesThen | ORDER.needsFirst);
-  after("reload-agent", ORDER.impliesThen | ORDER.needsFirst);
-  if (nextRole === "promoted") after("promote", ORDER.optional | ORDER.needsFirst);
-  else if (resource.role === "promoted") after("demote", ORDER.optional | ORDER.needsFirst);
+  after("start", ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst);
+  after("reload-agent", ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst);
+  if (nextRole === "promoted") {
+    after("promote", ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst);
+  } else if (resource.role === "promoted") {
+    after("demote", ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst);
+  }
 }
 
 /**
@@ -104,7 +107,9 @@ function cancelForRole(working: WorkingSet, recurring: RecurringOperation): void
   const { resource } = recurring;
   const action = newCancel(working, recurring);
   const task = changeOfRole(resource);
-  if (task !== null) newOrdering(working, { action }, { resource, task }, ORDER.needsFirst);
+  if (task !== null) {
+    newOrdering(working, { action }, { resource, task }, ORDERING_FLAGS.needsFirst);
+  }
 }
 
 function changeOfRole({ role, nextRole }: Primitive): string | null {
@@ -142,10 +147,10 @@ function monitorStopped(
       continue;
     }
     const monitor = newAction(working, { ...recurring, optional: known !== undefined });
-    monitor.expects = OCF.notRunning;
+    monitor.expects = OCF_EXIT_STATUS.notRunning;
     if (resource.managed) {
       for (const probe of actionsOnNode(resource, "monitor", node)) {
-        orderActions(probe, monitor, ORDER.needsFirst);
+        orderActions(probe, monitor, ORDERING_FLAGS.needsFirst);
       }
     }
     orderAfterStops(working, recurring, monitor);
@@ -157,7 +162,7 @@ function cancelBeforeStart(working: WorkingSet, recurring: RecurringOperation): 
   const { resource } = recurring;
   const action = newCancel(working, recurring);
   if (resource.nextRole !== "started" && resource.nextRole !== "unpromoted") return;
-  newOrdering(working, { action }, { resource, task: "start" }, ORDER.needsFirst);
+  newOrdering(working, { action }, { resource, task: "start" }, ORDERING_FLAGS.needsFirst);
 }
 
 function orderAfterStops(
@@ -169,7 +174,7 @@ function orderAfterStops(
     if (!stop.optional && !monitor.optional && !resource.managed) monitor.optional = true;
     if (!stop.runnable) monitor.runnable = false;
     if (resource.managed) {
-      const flags = ORDER.impliesThen | ORDER.needsFirst;
+      const flags = ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst;
       newOrdering(working, { action: stop }, { action: monitor }, flags);
     }
   }
@@ -192,7 +197,7 @@ function newCancel(working: WorkingSet, recurring: RecurringOperation): GraphAct
 export function scheduleCancel(working: WorkingSet, recurring: RecurringOperation): void {
   const action = newCancel(working, recurring);
   const { resource } = recurring;
-  newOrdering(working, { resource, task: "stop" }, { action }, ORDER.optional);
+  newOrdering(working, { resource, task: "stop" }, { action }, ORDERING_FLAGS.optional);
 }
 
 /** Reschedules a recurring operation whose definition has changed (pcmk__reschedule_recurring). */

@@ -2,14 +2,14 @@
 import type { Role } from "../../../model/mod.ts";
 import {
   needsUnfencing,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
 import {
   actionsOnNode,
-  fenceAction,
+  findOrCreateFenceAction,
   newAction,
   orderActions,
   orderAfterUnfencing,
@@ -116,7 +116,11 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
     if (!primitive.managed) stop.runnable = false;
     if (working.input.options.removeAfterStop) scheduleCleanup(working, primitive, node, needless);
     if (needsUnfencing(primitive)) {
-      orderActions(stop, fenceAction(working, node, "on", true, null), ORDER.impliesFirst);
+      orderActions(
+        stop,
+        findOrCreateFenceAction(working, node, "on", true, null),
+        ORDERING_FLAGS.impliesFirst,
+      );
     }
   }
 }
@@ -124,7 +128,7 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
 function start(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
   const action = newAction(working, { resource: primitive, node, task: "start", optional: true });
-  orderAfterUnfencing(working, primitive, node, action, ORDER.impliesThen);
+  orderAfterUnfencing(working, primitive, node, action, ORDERING_FLAGS.impliesThen);
   if (action.runnable && !optional) action.optional = false;
   if (isExpected(steps, node)) action.pseudo = true;
 }

@@ -11,7 +11,6 @@ import {
   replaceScores,
 } from "./assignment.ts";
 import {
-  ABSENT,
   type ChildResource,
   type Clone,
   type Colocation,
@@ -22,18 +21,19 @@ import {
   primitivesOf,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   singleNodeOf,
 } from "../state/mod.ts";
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { colocationEffectOf } from "./new_colocation.ts";
-import { compatibleInstance } from "./compatible_instance.ts";
+import { findCompatibleCloneInstance } from "./compatible_instance.ts";
 import { finishAssignment } from "./finish_assignment.ts";
 
 /**
  * Applies a colocation to the scores of `dependent`. `dependent` and `primary` may be group members
  * or clone instances of the resources that the constraint names.
  */
-export function applyColocation(
+export function applyColocationScores(
   a: AssignmentState,
   dependent: ChildResource,
   primary: Resource,
@@ -58,9 +58,9 @@ function applyToGroup(
 ): void {
   const [first] = group.children;
   if (first === undefined) return;
-  if (group.colocated) return applyColocation(a, first, primary, colocation);
+  if (group.colocated) return applyColocationScores(a, first, primary, colocation);
   if (colocation.score >= INFINITY) return;
-  for (const member of group.children) applyColocation(a, member, primary, colocation);
+  for (const member of group.children) applyColocationScores(a, member, primary, colocation);
 }
 
 function applyToPrimitive(
@@ -125,7 +125,7 @@ function applyToScores(
   const scores = copyScores(a, dependent.allowed.scores);
   for (const node of a.working.nodes) {
     const old = scores[node.index] as number;
-    if (old === ABSENT) continue;
+    if (old === SCORE_NOT_ALLOWED) continue;
     if (place === null) {
       scores[node.index] = addScores(-score, old);
     } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
@@ -203,7 +203,7 @@ function applyInterleaved(
   clone: Clone,
   colocation: Colocation,
 ): void {
-  const instance = compatibleInstance(a.working, dependent, clone, null, "next");
+  const instance = findCompatibleCloneInstance(a.working, dependent, clone, null, "next");
   if (instance !== null) return applyToPrimitive(a, dependent, instance, colocation);
   if (colocation.score >= INFINITY) finishAssignment(a, dependent, null, true);
 }
@@ -229,8 +229,8 @@ function restrictToNodesOf(
     const theirs = found.get(node);
     const old = scores[node] as number;
     if (theirs === undefined) {
-      if (old !== ABSENT) scores[node] = -INFINITY;
-    } else if (old === ABSENT) {
+      if (old !== SCORE_NOT_ALLOWED) scores[node] = -INFINITY;
+    } else if (old === SCORE_NOT_ALLOWED) {
       scores[node] = -INFINITY;
     } else if (merged) {
       scores[node] = addScores(old, theirs);
@@ -266,7 +266,9 @@ function applyWithPromotable(
     if (score >= INFINITY) continue;
     for (const node of a.working.nodes) {
       const old = scores[node.index] as number;
-      if (old === ABSENT || !haveSameAttributeValue(a, nodeAttribute, place, node)) continue;
+      if (old === SCORE_NOT_ALLOWED || !haveSameAttributeValue(a, nodeAttribute, place, node)) {
+        continue;
+      }
       scores[node.index] = addScores(old, score);
     }
   }
@@ -282,7 +284,7 @@ function applyPromotablePriority(
   clone: Clone,
   { score, primaryRole }: Colocation,
 ): void {
-  const instance = compatibleInstance(a.working, dependent, clone, primaryRole, "next");
+  const instance = findCompatibleCloneInstance(a.working, dependent, clone, primaryRole, "next");
   if (instance !== null) {
     dependent.priority = addScores(dependent.priority, score);
   } else if (score >= INFINITY) {

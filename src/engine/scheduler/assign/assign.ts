@@ -1,7 +1,7 @@
 /** Assigns resources to nodes. */
 import type { Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { type AssignmentState, newAssignmentState } from "./assignment.ts";
-import { sortForAssignment } from "./resource_order.ts";
+import { sortResourcesForAssignment } from "./resource_order.ts";
 import { assignPrimitive } from "./primitive.ts";
 import { assignGroup } from "./group.ts";
 import { assignClone } from "./clone.ts";
@@ -9,17 +9,17 @@ import { assignClone } from "./clone.ts";
 /**
  * Assigns a node to every resource and a role to every promotable instance (allocate_resources).
  */
-export function assignAll(working: WorkingSet): void {
+export function assignAllResources(working: WorkingSet): void {
   const a = newAssignmentState(working);
-  if (working.input.options.placementStrategy !== "default") sortForAssignment(a);
-  for (const resource of working.resources) assign(a, resource, null);
+  if (working.input.options.placementStrategy !== "default") sortResourcesForAssignment(a);
+  for (const resource of working.resources) assignResource(a, resource, null);
 }
 
 /**
  * Assigns a resource to a node and returns that node. Returns null if it gets no node, or several
  * as a clone does. Source: Pacemaker's method `assign`.
  */
-export function assign(
+export function assignResource(
   a: AssignmentState,
   resource: Resource,
   preferred: SchedulerNode | null,

@@ -1,15 +1,15 @@
 /** Temporary state used while resources are assigned to nodes. It lasts for one scheduler run. */
 import {
-  ABSENT,
   type Clone,
   type Colocation,
   isNodeAvailable,
   type NodeScores,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { recordTableCopy } from "./glib_order.ts";
+import { recordScoreTableCopy } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 export interface AssignmentState {
@@ -71,12 +71,12 @@ export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean
 
 /**
  * Returns a mutable copy of a resource's node scores. Unless placement-strategy is `default`, it
- * also counts the copy with `recordTableCopy`, because Pacemaker's tie-breaking node order changes
- * each time it copies its hash table of scores.
+ * also counts the copy with `recordScoreTableCopy`, because Pacemaker's tie-breaking node order
+ * changes each time it copies its hash table of scores.
  */
 export function copyScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
   const copy = scores.slice();
-  if (working.input.options.placementStrategy !== "default") recordTableCopy(scores, copy);
+  if (working.input.options.placementStrategy !== "default") recordScoreTableCopy(scores, copy);
   return copy;
 }
 
@@ -130,7 +130,7 @@ export function recordColocationScores(
     const old = before[node.index] as number;
     const now = scores[node.index] as number;
     if (now === old) continue;
-    const score = old === ABSENT || Math.abs(now) >= INFINITY ? now : now - old;
+    const score = old === SCORE_NOT_ALLOWED || Math.abs(now) >= INFINITY ? now : now - old;
     resource.parts.push({ node: node.name, ...cause, score });
   }
 }

@@ -1,29 +1,29 @@
 /** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
 import { type AssignmentState, copyScores, replaceScores } from "./assignment.ts";
 import {
-  ABSENT,
-  activeNode,
-  addScoreEverywhere,
+  addScoreOnAllNodes,
   childrenOf,
   type ChildResource,
   type Clone,
+  currentNodeOf,
   type Group,
   type Primitive,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   singleNodeOf,
 } from "../state/mod.ts";
 import { addPromotionScores } from "./promotion_score.ts";
-import { assign } from "./assign.ts";
-import { addDependentScores } from "./colocated_scores.ts";
-import { recordScoreLines } from "./score_lines.ts";
-import { sortInstances } from "./instance_order.ts";
+import { assignResource } from "./assign.ts";
+import { addColocationDependentScores } from "./colocated_scores.ts";
+import { recordAllocationScoreLines } from "./score_lines.ts";
+import { sortCloneInstances } from "./instance_order.ts";
 import { chooseInstanceRoles } from "./promotion.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { undoAssignment } from "./finish_assignment.ts";
 import {
-  hasInfluence,
-  insertThisWithColocation,
-  insertWithThisColocation,
+  dependentInfluencesPrimary,
+  insertColocationSortedByDependent,
+  insertColocationSortedByPrimary,
 } from "./new_colocation.ts";
 
 export function assignClone(
@@ -34,10 +34,12 @@ export function assignClone(
   if (!clone.unassigned || clone.assigning) return;
   if (clone.promotable) addPromotionScores(a, clone);
   clone.assigning = true;
-  for (const { primary } of [...clone.thisWith]) assign(a, primary, preferred);
-  for (const colocation of [...clone.withThis]) addDependentScores(a, clone, colocation, true);
-  recordScoreLines(a, clone, "pcmk__clone_allocate");
-  sortInstances(a, clone.children);
+  for (const { primary } of [...clone.thisWith]) assignResource(a, primary, preferred);
+  for (const colocation of [...clone.withThis]) {
+    addColocationDependentScores(a, clone, colocation, true);
+  }
+  recordAllocationScoreLines(a, clone, "pcmk__clone_allocate");
+  sortCloneInstances(a, clone.children);
   distributeInstances(a, clone);
   if (clone.promotable) chooseInstanceRoles(a, clone);
   clone.unassigned = clone.assigning = false;
@@ -48,7 +50,7 @@ function distributeInstances(a: AssignmentState, clone: Clone): void {
   clone.allowed.counts = new Int32Array(scores.length);
   let usable = 0;
   for (let node = 0; node < scores.length; node += 1) {
-    if (scores[node] !== ABSENT && a.usable[node] === 1) usable += 1;
+    if (scores[node] !== SCORE_NOT_ALLOWED && a.usable[node] === 1) usable += 1;
   }
   const distribution: Distribution = {
     a,
@@ -67,7 +69,7 @@ function distributeInstances(a: AssignmentState, clone: Clone): void {
   for (const instance of clone.children) {
     if (!instance.unassigned) continue;
     if (assigned >= clone.cloneMax) {
-      addScoreEverywhere(instance, a.working.nodes, -INFINITY, "clone-max is reached");
+      addScoreOnAllNodes(instance, a.working.nodes, -INFINITY, "clone-max is reached");
     } else if (assignInstance(distribution, instance, null) !== null) {
       assigned += 1;
     }
@@ -92,9 +94,9 @@ interface Distribution {
  */
 function keepOnCurrentNode(d: Distribution, instance: ChildResource, optimal: number): boolean {
   if (instance.runningOn.length === 0 || !instance.unassigned || instance.failed) return false;
-  const current = activeNode(instance);
+  const current = currentNodeOf(instance);
   if (current === null || d.a.usable[current.index] === 0) return false;
-  const isAllowed = d.clone.allowed.scores[current.index] !== ABSENT;
+  const isAllowed = d.clone.allowed.scores[current.index] !== SCORE_NOT_ALLOWED;
   if (isAllowed && (d.counts[current.index] as number) >= optimal) return false;
   return assignInstance(d, instance, current) !== null;
 }
@@ -119,7 +121,7 @@ function assignInstance(
     member: member as Primitive,
     scores: copyScores(a, member.allowed.scores),
   }));
-  const chosen = assign(a, instance, preferred);
+  const chosen = assignResource(a, instance, preferred);
   if (chosen === null) return null;
   if (before !== null && chosen !== preferred) {
     replaceScores(instance, before);
@@ -127,7 +129,7 @@ function assignInstance(
     else if (a.working.input.ensureConvergence) unassignGroupInstance(instance, members);
     return null;
   }
-  if (clone.allowed.scores[chosen.index] !== ABSENT) {
+  if (clone.allowed.scores[chosen.index] !== SCORE_NOT_ALLOWED) {
     counts[chosen.index] = (counts[chosen.index] as number) + 1;
   }
   return chosen;
@@ -156,12 +158,14 @@ function inheritColocations({ clone, all }: Distribution, instance: ChildResourc
   for (const colocation of clone.thisWith) {
     const { score } = colocation;
     if (all || score < 0 || score >= INFINITY) {
-      insertThisWithColocation(instance.thisWith, colocation);
+      insertColocationSortedByPrimary(instance.thisWith, colocation);
     }
   }
   for (const colocation of clone.withThis) {
-    if (!hasInfluence(colocation, instance)) continue;
-    if (all || colocation.score < 0) insertWithThisColocation(instance.withThis, colocation);
+    if (!dependentInfluencesPrimary(colocation, instance)) continue;
+    if (all || colocation.score < 0) {
+      insertColocationSortedByDependent(instance.withThis, colocation);
+    }
   }
 }
 
@@ -169,9 +173,9 @@ function inheritColocations({ clone, all }: Distribution, instance: ChildResourc
 function banFull({ a, clone, counts }: Distribution, instance: ChildResource): void {
   const { scores } = clone.allowed;
   for (const node of a.working.nodes) {
-    if (instance.allowed.scores[node.index] === ABSENT) continue;
+    if (instance.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;
     const theirs = scores[node.index] as number;
-    if (a.usable[node.index] === 0 || instance.orphan || theirs === ABSENT) {
+    if (a.usable[node.index] === 0 || instance.orphan || theirs === SCORE_NOT_ALLOWED) {
       ban(instance, node, "cannot run there");
     } else if (theirs < 0) {
       ban(instance, node, `${clone.id} is not allowed on this node`);
@@ -184,7 +188,7 @@ function banFull({ a, clone, counts }: Distribution, instance: ChildResource): v
 /** Bans a node for the instance and its members. */
 function ban(resource: ChildResource, node: SchedulerNode, because: string): void {
   const { scores } = resource.allowed;
-  if (scores[node.index] !== ABSENT) {
+  if (scores[node.index] !== SCORE_NOT_ALLOWED) {
     scores[node.index] = -INFINITY;
     resource.parts?.push({ node: node.name, name: because, score: -INFINITY });
   }

@@ -4,7 +4,7 @@
  * score. Source: pcmk__add_colocated_node_scores.
  */
 import { addScores, INFINITY } from "../../../model/mod.ts";
-import { ABSENT, type Colocation, type Group, type Resource } from "../state/mod.ts";
+import { type Colocation, type Group, type Resource, SCORE_NOT_ALLOWED } from "../state/mod.ts";
 import {
   type AssignmentState,
   copyScores,
@@ -13,7 +13,7 @@ import {
   recordColocationScores,
   replaceScores,
 } from "./assignment.ts";
-import { hasInfluence } from "./new_colocation.ts";
+import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 interface MergeOptions {
   /** The node attribute of the colocation being followed. */
@@ -71,7 +71,7 @@ function addColocatedScores(
  * Returns a resource's node scores merged with those of the resources that it is colocated with
  * (its primaries). The result determines the order in which resources are assigned.
  */
-export function scoresWithPrimaries(a: AssignmentState, resource: Resource): Int32Array {
+export function scoresWithColocationPrimaries(a: AssignmentState, resource: Resource): Int32Array {
   const merging: MergeOptions = {
     attribute: "#uname",
     factor: 1,
@@ -81,7 +81,7 @@ export function scoresWithPrimaries(a: AssignmentState, resource: Resource): Int
   };
   a.merging[resource.index] = 1;
   const own = isNonemptyGroup(resource)
-    ? scoresWithPrimaries(a, lastOf(resource))
+    ? scoresWithColocationPrimaries(a, lastOf(resource))
     : copyScores(a, resource.allowed.scores);
   return followOthers(a, resource, null, own, merging);
 }
@@ -105,7 +105,7 @@ function followOthers(
     const sign = merging.factor < 0 ? -1 : 1;
     const others = a.merges > MAX_MERGES ? [] : followed(resource, merging.onward);
     for (const colocation of others) {
-      if (!merging.onward && !hasInfluence(colocation)) continue;
+      if (!merging.onward && !dependentInfluencesPrimary(colocation)) continue;
       const other = merging.onward ? colocation.primary : colocation.dependent;
       scores = addColocatedScores(a, other, scores, {
         ...merging,
@@ -143,7 +143,7 @@ function addOwnScores(
   const best = places === null ? null : bestScoreByNodeClass(a, allowed.scores, places);
   for (let node = 0; node < merged.length; node += 1) {
     const old = merged[node] as number;
-    if (old === ABSENT || old === UNUSABLE) continue;
+    if (old === SCORE_NOT_ALLOWED || old === UNUSABLE) continue;
     const theirs = best === null || places === null
       ? a.usable[node] === 1 ? Math.max(allowed.scores[node] as number, -INFINITY) : -INFINITY
       : best[places[node] as number] as number;
@@ -211,13 +211,13 @@ export const mergeColocationScores = (
  * Adds the node scores of the colocation's dependent to those of `resource`, its primary, so that
  * the primary prefers nodes that suit the dependent.
  */
-export function addDependentScores(
+export function addColocationDependentScores(
   a: AssignmentState,
   resource: Resource,
   colocation: Colocation,
   positive: boolean,
 ): void {
-  if (!hasInfluence(colocation)) return;
+  if (!dependentInfluencesPrimary(colocation)) return;
   const before = resource.allowed.scores;
   const scores = mergeColocationScores(a, "dependent", colocation, before, {
     positive,

@@ -1,5 +1,5 @@
 /** Unpacks colocation constraints, including those with resource sets (pcmk__unpack_colocation). */
-import { constraintResource, type Resource, type WorkingSet } from "../state/mod.ts";
+import { findConstraintResource, type Resource, type WorkingSet } from "../state/mod.ts";
 import {
   type ColocationConstraint,
   type ColocationSets,
@@ -16,8 +16,8 @@ export function unpackColocations(working: WorkingSet): void {
 }
 
 function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): void {
-  const dependent = constraintResource(working, constraint.resource);
-  const primary = constraintResource(working, constraint.with);
+  const dependent = findConstraintResource(working, constraint.resource);
+  const primary = findConstraintResource(working, constraint.with);
   if (dependent === null || primary === null) return;
   newColocation(working, {
     id: constraint.id,
@@ -50,7 +50,7 @@ function unpackSet(working: WorkingSet, constraint: ColocationSets, set: Resourc
   const score = set.score ?? constraint.score;
   const earlier: Resource[] = [];
   for (const member of set.resources) {
-    const dependent = constraintResource(working, member);
+    const dependent = findConstraintResource(working, member);
     if (dependent === null) return;
     // Anti-colocation is not transitive, so it needs one colocation for every pair of members.
     for (const primary of score > 0 ? earlier.slice(-1) : earlier) {
@@ -75,10 +75,10 @@ function relateSets(
   const from = dependents.sequential ? dependents.resources.slice(0, 1) : dependents.resources;
   const to = primaries.sequential ? primaries.resources.slice(-1) : primaries.resources;
   for (const one of from) {
-    const dependent = constraintResource(working, one);
+    const dependent = findConstraintResource(working, one);
     if (dependent === null) return;
     for (const other of to) {
-      const primary = constraintResource(working, other);
+      const primary = findConstraintResource(working, other);
       if (primary === null) return;
       newColocation(working, { id, dependent, primary, ...roles, score, influence });
     }

@@ -10,14 +10,14 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import type { Role } from "../../../model/mod.ts";
-import { sortedNodes } from "./node_order.ts";
+import { sortNodesByPreference } from "./node_order.ts";
 
 /**
  * Returns the clone's instance on the current (`now`) or assigned (`next`) node of `resource`. If
  * `resource` has no node, its allowed nodes are searched, best first. If `role` is not null, the
  * instance must have that role.
  */
-export function compatibleInstance(
+export function findCompatibleCloneInstance(
   working: WorkingSet,
   resource: Resource,
   clone: Clone,
@@ -26,7 +26,7 @@ export function compatibleInstance(
 ): ChildResource | null {
   const place = singleNodeOf(resource, when);
   if (place !== null) return instanceOn(clone, place, role, when);
-  for (const node of sortedNodes(working, resource.allowed.scores, null)) {
+  for (const node of sortNodesByPreference(working, resource.allowed.scores, null)) {
     const instance = instanceOn(clone, node, role, when);
     if (instance !== null) return instance;
   }

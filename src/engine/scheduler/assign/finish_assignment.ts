@@ -1,7 +1,12 @@
 /** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
 import { clearFlag, type FlagChangeListener } from "../graph/mod.ts";
 import { type AssignmentState, isEligibleNode } from "./assignment.ts";
-import { OCF, type Primitive, type Resource, type SchedulerNode } from "../state/mod.ts";
+import {
+  OCF_EXIT_STATUS,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+} from "../state/mod.ts";
 import type { Score } from "../../../model/mod.ts";
 import { addCapacity, consumeCapacity } from "./utilization.ts";
 
@@ -67,7 +72,7 @@ function stop(resource: Primitive, because: string | null): void {
  */
 function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
   for (const action of actions) {
-    const watches = action.interval !== 0 && action.expects !== OCF.notRunning;
+    const watches = action.interval !== 0 && action.expects !== OCF_EXIT_STATUS.notRunning;
     if (action.task === "stop") clearFlag(action, "optional", touch);
     else if (action.task === "start" || watches) clearFlag(action, "runnable", touch);
   }

@@ -54,7 +54,7 @@ const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[
  * Records that `copy` is a copy of `scores`. Pacemaker keeps scores in a GLib hash table, whose
  * iteration order can change with each copy; `nodesInHashTableOrder` reproduces that.
  */
-export function recordTableCopy(scores: Int32Array, copy: Int32Array): void {
+export function recordScoreTableCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);
 }
 

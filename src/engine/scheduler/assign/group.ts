@@ -4,9 +4,12 @@
  */
 import type { AssignmentState } from "./assignment.ts";
 import type { Group, SchedulerNode } from "../state/mod.ts";
-import { recordScoreLines } from "./score_lines.ts";
+import { recordAllocationScoreLines } from "./score_lines.ts";
 import { assignPrimitive } from "./primitive.ts";
-import { insertThisWithColocation, insertWithThisColocation } from "./new_colocation.ts";
+import {
+  insertColocationSortedByDependent,
+  insertColocationSortedByPrimary,
+} from "./new_colocation.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
@@ -27,7 +30,7 @@ export function assignGroup(
   group.assigning = true;
   group.role = first.role;
   moveColocationsToMembers(group);
-  recordScoreLines(a, group, "pcmk__group_assign");
+  recordAllocationScoreLines(a, group, "pcmk__group_assign");
   let node: SchedulerNode | null = null;
   for (const member of group.children) {
     const its = assignPrimitive(a, member, preferred);
@@ -49,20 +52,26 @@ function moveColocationsToMembers(group: Group): void {
   const [first, ...others] = group.children;
   const last = group.children.at(-1);
   if (first === undefined || last === undefined) return;
-  for (const colocation of group.thisWith) insertThisWithColocation(first.thisWith, colocation);
+  for (const colocation of group.thisWith) {
+    insertColocationSortedByPrimary(first.thisWith, colocation);
+  }
   // An unmanaged member cannot move, so the members after it would follow it to the wrong node.
   // Give those members the group's mandatory colocations directly.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {
       for (const colocation of group.thisWith) {
-        if (colocation.score >= INFINITY) insertThisWithColocation(member.thisWith, colocation);
+        if (colocation.score >= INFINITY) {
+          insertColocationSortedByPrimary(member.thisWith, colocation);
+        }
       }
     } else if (!member.managed) {
       broken = true;
     }
   }
   group.thisWith.length = 0;
-  for (const colocation of group.withThis) insertWithThisColocation(last.withThis, colocation);
+  for (const colocation of group.withThis) {
+    insertColocationSortedByDependent(last.withThis, colocation);
+  }
   group.withThis.length = 0;
 }

@@ -1,24 +1,24 @@
 /** The order in which clone instances are assigned (pcmk__cmp_instance). */
 import type { AssignmentState } from "./assignment.ts";
 import {
-  ABSENT,
-  activeNode,
   byInstanceNumber,
   childrenOf,
   type ChildResource,
+  currentNodeOf,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
 } from "../state/mod.ts";
 import { mergeSorted } from "./glib_order.ts";
 import { initialNodeScore } from "./node_order.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
-import { hasInfluence } from "./new_colocation.ts";
+import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
  * Sorts clone instances in place into the order in which they are assigned. The optional comparator
  * `before` takes precedence over the usual criteria.
  */
-export function sortInstances(
+export function sortCloneInstances(
   a: AssignmentState,
   instances: ChildResource[],
   before: (one: ChildResource, other: ChildResource) => number = () => 0,
@@ -55,7 +55,7 @@ interface InstanceSortKey {
 }
 
 function sortKeyOf(a: AssignmentState, instance: ChildResource): InstanceSortKey {
-  const active = activeNode(instance);
+  const active = currentNodeOf(instance);
   const misplaced = active !== null && (instance.allowed.scores[active.index] as number) < 0;
   const node = misplaced ? null : active;
   const whole = (instance.parent ?? instance).allowed;
@@ -66,7 +66,7 @@ function sortKeyOf(a: AssignmentState, instance: ChildResource): InstanceSortKey
     node,
     misplaced,
     usable: node !== null && a.usable[node.index] === 1,
-    allowed: node !== null && whole.scores[node.index] !== ABSENT,
+    allowed: node !== null && whole.scores[node.index] !== SCORE_NOT_ALLOWED,
     others: node === null ? 0 : whole.counts?.[node.index] ?? 0,
     failed: isFailed(instance),
     attraction: null,
@@ -114,13 +114,13 @@ function attractionOf(sortKey: InstanceSortKey): number {
 function attraction({ a, instance, node }: InstanceSortKey): number {
   const { parent } = instance;
   if (node === null || parent === null) return 0;
-  let scores: Int32Array = new Int32Array(a.working.nodes.length).fill(ABSENT);
+  let scores: Int32Array = new Int32Array(a.working.nodes.length).fill(SCORE_NOT_ALLOWED);
   scores[node.index] = initialNodeScore(node);
   for (const colocation of parent.thisWith) {
     scores = mergeColocationScores(a, "primary", colocation, scores, { revertible: false });
   }
   for (const colocation of parent.withThis) {
-    if (!hasInfluence(colocation, instance)) continue;
+    if (!dependentInfluencesPrimary(colocation, instance)) continue;
     scores = mergeColocationScores(a, "dependent", colocation, scores, { revertible: false });
   }
   return scores[node.index] as number;

@@ -9,7 +9,7 @@ import {
   primitivesOf,
   type SchedulerNode,
   singleNodeOf,
-  topLevelOf,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { IntendedNodes } from "../input.ts";
@@ -54,5 +54,6 @@ export function isIntendedPromotion(working: WorkingSet, instance: ChildResource
 
 function intendedOf({ input }: WorkingSet, resource: ChildResource): IntendedNodes | undefined {
   const [first] = primitivesOf(resource);
-  return input.intended?.get(first?.id ?? "") ?? input.intended?.get(topLevelOf(resource).id);
+  return input.intended?.get(first?.id ?? "") ??
+    input.intended?.get(topLevelResourceOf(resource).id);
 }

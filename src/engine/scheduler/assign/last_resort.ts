@@ -19,13 +19,13 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { type AssignmentState, copyScores, isEligibleNode } from "./assignment.ts";
-import { hasInfluence } from "./new_colocation.ts";
+import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
  * Returns the resource's node scores, with -INFINITY for each last-resort node if a better-ranked
  * node can run the resource.
  */
-export function scoresOfBestRank(a: AssignmentState, resource: Primitive): Int32Array {
+export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primitive): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
   // Last-resort ranks do not apply to clone instances: an instance that fails its health check may
@@ -42,7 +42,7 @@ export function scoresOfBestRank(a: AssignmentState, resource: Primitive): Int32
 /**
  * Whether `node` has a worse last-resort rank for the resource than the resource's assigned node.
  */
-export function isOutranked(
+export function hasWorseRankThanAssignedNode(
   working: WorkingSet,
   resource: Primitive,
   node: SchedulerNode,
@@ -56,7 +56,7 @@ export function isOutranked(
  * Returns the last-resort rank of the instance's assigned node for the promoted role. Instances
  * with a lower rank are promoted first.
  */
-export function promotionRank(working: WorkingSet, instance: ChildResource): number {
+export function lastResortRankForPromotion(working: WorkingSet, instance: ChildResource): number {
   const node = singleNodeOf(instance, "next");
   if (!working.input.lastResorts?.size || node === null) return 0;
   const followers = instance.parent?.withThis.filter(({ primaryRole }) =>
@@ -95,4 +95,6 @@ const isMandatory = ({ score, nodeAttribute }: Colocation): boolean =>
   score >= INFINITY && nodeAttribute === "#uname";
 
 const dependentsIn = (colocations: readonly Colocation[]): readonly Resource[] =>
-  colocations.filter((one) => isMandatory(one) && hasInfluence(one)).map((one) => one.dependent);
+  colocations.filter((one) => isMandatory(one) && dependentInfluencesPrimary(one)).map((one) =>
+    one.dependent
+  );

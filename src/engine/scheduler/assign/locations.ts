@@ -3,13 +3,13 @@
  * pcmk__apply_node_health).
  */
 import {
-  ABSENT,
   childrenOf,
-  constraintResource,
+  findConstraintResource,
   type LocationScores,
   type Primitive,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
@@ -19,7 +19,7 @@ import { healthScores, readScore } from "../score_text.ts";
 
 export function unpackLocations(working: WorkingSet): void {
   for (const constraint of working.input.constraints.locations) {
-    const resource = constraintResource(working, constraint.resource);
+    const resource = findConstraintResource(working, constraint.resource);
     const scores = resource === null ? null : scoresOf(working, constraint, resource);
     if (resource === null || scores === null) continue;
     resource.locations.push({
@@ -153,7 +153,7 @@ function addLocation(
   for (const [node, score] of location.scores) {
     const added = scored ? score : 0;
     const old = scores[node] as number;
-    scores[node] = old === ABSENT ? added : addScores(old, added);
+    scores[node] = old === SCORE_NOT_ALLOWED ? added : addScores(old, added);
     if (added === 0 || resource.parts === null) continue;
     const { name, aim } = location;
     const part = { node: (working.nodes[node] as SchedulerNode).name, name, score: added };

@@ -1,12 +1,12 @@
 /**
  * Assigns a node to each primitive, and a role to each instance of a promotable clone.
  *
- *     unpackPlacement     attach locations, node health, colocations and tickets to resources
- *     applyNodeCriteria   score nodes for each resource: locations, stickiness, failures
- *     assignAll           for each resource, by priority:
- *                           assign its colocation primaries, apply colocations, pick the best node
- *                           group: assign the first member; the other members follow it
- *                           clone: assign instances that can stay, then the rest, then roles
+ *     unpackPlacementConstraints  attach locations, node health, colocations and tickets
+ *     applyIndependentNodeScores  score nodes for each resource: locations, stickiness, failures
+ *     assignAllResources          for each resource, by priority:
+ *         assign its colocation primaries, apply colocations, pick the best node
+ *         group: assign the first member; the other members follow it
+ *         clone: assign instances that can stay, then the rest, then roles
  *
  * Input: unpacked resources and constraints. Output: `assignedTo` and `nextRole` of each resource.
  *
@@ -21,11 +21,11 @@
  * assigned first and can be any kind of resource. The `assigning` flag breaks colocation cycles.
  */
 export { avoidInstanceSwaps } from "./instance_swaps.ts";
-export { assignAll } from "./assign.ts";
-export { compatibleInstance } from "./compatible_instance.ts";
+export { assignAllResources } from "./assign.ts";
+export { findCompatibleCloneInstance } from "./compatible_instance.ts";
 export { unassignAndStop } from "./finish_assignment.ts";
 export { mergeSorted } from "./glib_order.ts";
-export { isOutranked } from "./last_resort.ts";
+export { hasWorseRankThanAssignedNode } from "./last_resort.ts";
 export { newColocation } from "./new_colocation.ts";
-export { applyNodeCriteria, unpackPlacement } from "./node_criteria.ts";
+export { applyIndependentNodeScores, unpackPlacementConstraints } from "./node_criteria.ts";
 export { allocationScores } from "./score_lines.ts";

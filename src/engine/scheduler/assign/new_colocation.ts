@@ -1,5 +1,11 @@
 /** Creates colocations, keeps them sorted, and determines what they can still affect. */
-import { type Colocation, ORDER, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
+import {
+  type Colocation,
+  ORDERING_FLAGS,
+  type Resource,
+  roleRank,
+  type WorkingSet,
+} from "../state/mod.ts";
 import { INFINITY, type Role } from "../../../model/mod.ts";
 import { orderTasks } from "../graph/mod.ts";
 
@@ -25,8 +31,8 @@ export function newColocation(working: WorkingSet, wanted: ColocationSpec): void
     nodeAttribute: wanted.nodeAttribute ?? "#uname",
     influence: wanted.influence ?? wanted.dependent.meta.critical,
   };
-  insertThisWithColocation(colocation.dependent.thisWith, colocation);
-  insertWithThisColocation(colocation.primary.withThis, colocation);
+  insertColocationSortedByPrimary(colocation.dependent.thisWith, colocation);
+  insertColocationSortedByDependent(colocation.primary.withThis, colocation);
   if (colocation.score <= -INFINITY) keepApart(working, colocation);
 }
 
@@ -38,15 +44,17 @@ const roleOf = (role: Role | null): Role | null =>
  * Inserts a colocation into its dependent's `thisWith` list, which is sorted in the order in which
  * the primaries are assigned to nodes.
  */
-export const insertThisWithColocation = (list: Colocation[], colocation: Colocation): void =>
+export const insertColocationSortedByPrimary = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
 /**
  * Inserts a colocation into its primary's `withThis` list, which is sorted in the order in which
  * the dependents' scores are added to the primary's.
  */
-export const insertWithThisColocation = (list: Colocation[], colocation: Colocation): void =>
-  insert(list, colocation, ({ dependent }) => dependent);
+export const insertColocationSortedByDependent = (
+  list: Colocation[],
+  colocation: Colocation,
+): void => insert(list, colocation, ({ dependent }) => dependent);
 
 /** Inserts into a sorted list. Among equal colocations, the newest comes first. */
 function insert(
@@ -98,7 +106,7 @@ function orderApart(
 ): void {
   for (const firstTask of losing(firstRole)) {
     for (const thenTask of gaining(thenRole)) {
-      orderTasks(working, first, firstTask, then, thenTask, ORDER.apart);
+      orderTasks(working, first, firstTask, then, thenTask, ORDERING_FLAGS.apart);
     }
   }
 }
@@ -118,7 +126,7 @@ function gaining(role: Role | null): readonly string[] {
  * so only while the primary is inactive. If the primary is a clone, `primary` selects the instance.
  * Source: pcmk__colocation_has_influence.
  */
-export const hasInfluence = (
+export const dependentInfluencesPrimary = (
   colocation: Colocation,
   primary: Resource = colocation.primary,
 ): boolean => colocation.influence || primary.runningOn.length === 0;

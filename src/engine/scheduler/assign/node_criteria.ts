@@ -1,7 +1,6 @@
 /** The node scores of each resource that do not depend on other resources (apply_node_criteria). */
 import {
-  ABSENT,
-  addScore,
+  addNodeScore,
   childrenOf,
   cloneOf,
   effectiveFailcount,
@@ -9,7 +8,8 @@ import {
   type Resource,
   resourceDiscoveryOf,
   type SchedulerNode,
-  topLevelOf,
+  SCORE_NOT_ALLOWED,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { addNodeHealthLocations, applyLocations, unpackLocations } from "./locations.ts";
@@ -19,7 +19,7 @@ import { addScores, formatScore, INFINITY } from "../../../model/mod.ts";
 import { newAction } from "../graph/mod.ts";
 
 /** Attaches node health, location, colocation and ticket constraints to the resources. */
-export function unpackPlacement(working: WorkingSet): void {
+export function unpackPlacementConstraints(working: WorkingSet): void {
   addNodeHealthLocations(working);
   unpackLocations(working);
   unpackColocations(working);
@@ -28,7 +28,7 @@ export function unpackPlacement(working: WorkingSet): void {
 }
 
 /** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
-export function applyNodeCriteria(working: WorkingSet): void {
+export function applyIndependentNodeScores(working: WorkingSet): void {
   applyShutdownLocks(working);
   applyLocations(working);
   for (const resource of working.byId.values()) {
@@ -50,8 +50,8 @@ function applyStickiness(resource: Primitive): void {
   const { managed, stickiness, runningOn, allowed } = resource;
   const [node] = runningOn;
   if (!managed || stickiness < 1 || node === undefined || runningOn.length > 1) return;
-  if (allowed.scores[node.index] === ABSENT) return;
-  addScore(resource, node, stickiness, "stickiness");
+  if (allowed.scores[node.index] === SCORE_NOT_ALLOWED) return;
+  addNodeScore(resource, node, stickiness, "stickiness");
 }
 
 /**
@@ -70,11 +70,11 @@ function banAfterFailures(working: WorkingSet): void {
       const failures = [resource, ...inside.get(resource.id) ?? []]
         .reduce((sum, one) => addScores(sum, effectiveFailcount(working, one, node)), 0);
       if (failures <= 0 || failures < threshold) continue;
-      const banned = resource.unique ? resource : topLevelOf(resource);
+      const banned = resource.unique ? resource : topLevelResourceOf(resource);
       const name = `fail count ${formatScore(failures)}, migration threshold ${
         formatScore(threshold)
       }`;
-      addScore(banned, node, -INFINITY, name);
+      addNodeScore(banned, node, -INFINITY, name);
     }
   }
 }
@@ -88,7 +88,7 @@ function banUndiscovered(working: WorkingSet, resource: Resource): void {
   const modes = resourceDiscoveryOf(resource)?.modes;
   const { scores } = resource.allowed;
   for (const { index, name } of working.nodes) {
-    if (scores[index] === ABSENT || modes?.get(index) === "exclusive") continue;
+    if (scores[index] === SCORE_NOT_ALLOWED || modes?.get(index) === "exclusive") continue;
     scores[index] = -INFINITY;
     resource.parts?.push({ node: name, name: "resource-discovery", score: -INFINITY });
   }
@@ -106,7 +106,7 @@ function applyShutdownLocks(working: WorkingSet): void {
     updateShutdownLock(working, resource);
     if (resource.lockedTo === null) continue;
     for (const node of working.nodes) {
-      if (node !== resource.lockedTo) addScore(resource, node, -INFINITY, "shutdown-lock");
+      if (node !== resource.lockedTo) addNodeScore(resource, node, -INFINITY, "shutdown-lock");
     }
   }
 }

@@ -1,5 +1,10 @@
 /** Sorts nodes by preference for a resource, best first. */
-import { ABSENT, isNodeAvailable, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
+import {
+  isNodeAvailable,
+  type SchedulerNode,
+  SCORE_NOT_ALLOWED,
+  type WorkingSet,
+} from "../state/mod.ts";
 import { byNodeName, mergeSorted, nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY, type Score } from "../../../model/mod.ts";
 
@@ -8,7 +13,7 @@ import { INFINITY, type Score } from "../../../model/mod.ts";
  * resources, then the `active` node, then name. With placement-strategy = "minimal", only score and
  * name count. Source: pcmk__sort_nodes.
  */
-export function sortedNodes(
+export function sortNodesByPreference(
   working: WorkingSet,
   scores: Int32Array,
   active: SchedulerNode | null,
@@ -41,7 +46,7 @@ function sorted(
 ): SchedulerNode[] {
   const effective = (node: SchedulerNode): Score =>
     isNodeAvailable(node) ? scores[node.index] as number : -INFINITY;
-  const allowed = nodes.filter(({ index }) => scores[index] !== ABSENT);
+  const allowed = nodes.filter(({ index }) => scores[index] !== SCORE_NOT_ALLOWED);
   return mergeSorted(
     allowed,
     (one, other) =>
@@ -52,7 +57,7 @@ function sorted(
 
 /**
  * Returns the best node for these scores, or null if no node is allowed. It equals the first
- * element of `sortedNodes`, but usually avoids the sort.
+ * element of `sortNodesByPreference`, but usually avoids the sort.
  */
 export function bestNode(
   working: WorkingSet,
@@ -61,12 +66,14 @@ export function bestNode(
   active: SchedulerNode | null,
 ): SchedulerNode | null {
   const { placementStrategy } = working.input.options;
-  if (placementStrategy === "balanced") return sortedNodes(working, scores, active)[0] ?? null;
+  if (placementStrategy === "balanced") {
+    return sortNodesByPreference(working, scores, active)[0] ?? null;
+  }
   let best: SchedulerNode | null = null;
   let highest = -Infinity;
   for (const node of working.nodes) {
     const score = scores[node.index] as number;
-    if (score === ABSENT) continue;
+    if (score === SCORE_NOT_ALLOWED) continue;
     const effective = usable[node.index] === 1 ? score : -INFINITY;
     if (effective < highest) continue;
     const wins = best === null || effective > highest ||

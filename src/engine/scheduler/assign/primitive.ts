@@ -10,25 +10,25 @@ import {
   replaceScores,
 } from "./assignment.ts";
 import {
-  ABSENT,
-  activeNode,
-  addScoreEverywhere,
+  addScoreOnAllNodes,
   cloneOf,
   type Colocation,
+  currentNodeOf,
   type Primitive,
   roleRank,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
 } from "../state/mod.ts";
-import { assign } from "./assign.ts";
-import { addDependentScores } from "./colocated_scores.ts";
-import { recordScoreLines } from "./score_lines.ts";
+import { assignResource } from "./assign.ts";
+import { addColocationDependentScores } from "./colocated_scores.ts";
+import { recordAllocationScoreLines } from "./score_lines.ts";
 import { INFINITY } from "../../../model/mod.ts";
-import { applyColocation } from "./apply_colocation.ts";
+import { applyColocationScores } from "./apply_colocation.ts";
 import { finishAssignment } from "./finish_assignment.ts";
 import { bestNode, initialNodeScore } from "./node_order.ts";
 import { banInsufficientCapacity } from "./utilization.ts";
 import { intendedNode } from "./intended.ts";
-import { scoresOfBestRank } from "./last_resort.ts";
+import { scoresWithLastResortsBanned } from "./last_resort.ts";
 
 /**
  * Assigns a primitive to a node and returns that node, or null if it cannot run. `preferred` is
@@ -40,16 +40,16 @@ export function assignPrimitive(
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
   const { parent } = resource;
-  if (parent !== null && !parent.assigning) assign(a, parent, preferred);
+  if (parent !== null && !parent.assigning) assignResource(a, parent, preferred);
   if (!resource.unassigned) return resource.assignedTo;
   if (resource.assigning) return null;
   resource.assigning = true;
   for (const colocation of [...resource.thisWith]) applyThisWith(a, resource, colocation);
   for (const colocation of [...resource.withThis]) {
-    addDependentScores(a, resource, colocation, false);
+    addColocationDependentScores(a, resource, colocation, false);
   }
   limitRole(a, resource);
-  recordScoreLines(a, resource, "pcmk__primitive_assign");
+  recordAllocationScoreLines(a, resource, "pcmk__primitive_assign");
   place(a, resource, preferred);
   resource.assigning = false;
   return resource.assignedTo;
@@ -64,8 +64,8 @@ function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colo
   const { score, dependentRole, primary } = colocation;
   const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
   const before = revertible ? copyScores(a, resource.allowed.scores) : null;
-  assign(a, primary, null);
-  applyColocation(a, resource, primary, colocation);
+  assignResource(a, primary, null);
+  applyColocationScores(a, resource, primary, colocation);
   if (before !== null && !hasEligibleNode(a, resource.allowed.scores)) {
     replaceScores(resource, before);
   }
@@ -73,7 +73,7 @@ function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colo
 
 function limitRole({ working }: AssignmentState, resource: Primitive): void {
   if (resource.nextRole === "stopped") {
-    addScoreEverywhere(
+    addScoreOnAllNodes(
       resource,
       working.nodes,
       -INFINITY,
@@ -95,7 +95,7 @@ function place(a: AssignmentState, resource: Primitive, preferred: SchedulerNode
   if (!resource.managed) {
     resource.nextRole = resource.role;
     resource.nextRoleBecause = "is not managed";
-    const node = activeNode(resource);
+    const node = currentNodeOf(resource);
     return finishAssignment(a, resource, node, true, node === null ? 0 : initialNodeScore(node));
   }
   if (stopAllResources) return finishAssignment(a, resource, null, true);
@@ -111,14 +111,14 @@ function chooseNode(
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
-  const scores = scoresOfBestRank(a, resource);
-  const current = activeNode(resource);
+  const scores = scoresWithLastResortsBanned(a, resource);
+  const current = currentNodeOf(resource);
   const best = bestNode(a.working, a.usable, scores, current);
   if (best === null) return null;
   const intended = intendedNode(a, resource, [preferred, current]);
   if (intended !== undefined) return intended;
   const highest = scores[best.index] as number;
-  if (preferred !== null && scores[preferred.index] !== ABSENT) {
+  if (preferred !== null && scores[preferred.index] !== SCORE_NOT_ALLOWED) {
     const score = scores[preferred.index] as number;
     if (score >= highest && isEligibleNode(a, resource.allowed, preferred)) return preferred;
   }

@@ -4,8 +4,7 @@
  */
 import { type AssignmentState, replaceScores } from "./assignment.ts";
 import {
-  ABSENT,
-  addScoreEverywhere,
+  addScoreOnAllNodes,
   childrenOf,
   type ChildResource,
   type Clone,
@@ -14,18 +13,19 @@ import {
   type Resource,
   roleRank,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   singleNodeOf,
 } from "../state/mod.ts";
 import { recordPromotionScoreLine } from "./score_lines.ts";
 import { promotionScore } from "./promotion_score.ts";
 import { addScores, INFINITY, type Role } from "../../../model/mod.ts";
-import { applyColocation } from "./apply_colocation.ts";
+import { applyColocationScores } from "./apply_colocation.ts";
 import { isTicketGranted } from "./tickets.ts";
-import { sortInstances } from "./instance_order.ts";
+import { sortCloneInstances } from "./instance_order.ts";
 import { isIntendedPromotion } from "./intended.ts";
-import { promotionRank } from "./last_resort.ts";
+import { lastResortRankForPromotion } from "./last_resort.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
-import { hasInfluence } from "./new_colocation.ts";
+import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
   const promoted = new Int32Array(a.working.nodes.length);
@@ -70,7 +70,7 @@ function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildR
   addPromotedLocations(instance, instance.locations, place);
   addPromotedLocations(instance, clone.locations.filter((one) => !one.onlyIfEligible), place);
   for (const colocation of [...instance.thisWith]) {
-    applyColocation(a, instance, colocation.primary, colocation);
+    applyColocationScores(a, instance, colocation.primary, colocation);
   }
   if (instance.priority >= 0) {
     addPromotedLocations(instance, clone.locations.filter((one) => one.onlyIfEligible), place);
@@ -111,16 +111,16 @@ function sortByPromotionPriority(a: AssignmentState, clone: Clone): void {
   applyPromotedColocations(a, clone);
   for (const { constraint, state } of clone.tickets) {
     if (constraint.role === "promoted" && !isTicketGranted(state)) {
-      addScoreEverywhere(clone, a.working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
+      addScoreOnAllNodes(clone, a.working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
     }
   }
   for (const instance of clone.children) setSortIndexFromNodeScore(clone, instance);
-  sortInstances(
+  sortCloneInstances(
     a,
     clone.children,
     (one, other) =>
       Number(isIntendedPromotion(a.working, other)) - Number(isIntendedPromotion(a.working, one)) ||
-      promotionRank(a.working, one) - promotionRank(a.working, other) ||
+      lastResortRankForPromotion(a.working, one) - lastResortRankForPromotion(a.working, other) ||
       other.sortIndex - one.sortIndex ||
       roleRank(highestRoleOf(other, "now")) - roleRank(highestRoleOf(one, "now")),
   );
@@ -132,7 +132,7 @@ function addPrioritiesToNodeScores({ children, allowed: { scores } }: Clone): vo
     const place = singleNodeOf(instance, "next");
     if (instance.sortIndex < 0 || place === null) continue;
     const old = scores[place.index] as number;
-    if (old !== ABSENT) scores[place.index] = addScores(instance.sortIndex, old);
+    if (old !== SCORE_NOT_ALLOWED) scores[place.index] = addScores(instance.sortIndex, old);
   }
 }
 
@@ -144,7 +144,7 @@ function applyPromotedColocations(a: AssignmentState, clone: Clone): void {
     replaceScores(clone, mergeColocationScores(a, "primary", colocation, scores, { revertible }));
   }
   for (const colocation of [...clone.withThis]) {
-    if (colocation.primaryRole !== "promoted" || !hasInfluence(colocation)) continue;
+    if (colocation.primaryRole !== "promoted" || !dependentInfluencesPrimary(colocation)) continue;
     const { scores } = clone.allowed;
     replaceScores(
       clone,
@@ -159,7 +159,7 @@ function setSortIndexFromNodeScore(clone: Clone, instance: ChildResource): void 
     instance.sortIndex = INFINITY;
   } else if (place !== null && instance.sortIndex >= 0) {
     const score = clone.allowed.scores[place.index] as number;
-    if (score !== ABSENT) instance.sortIndex = score;
+    if (score !== SCORE_NOT_ALLOWED) instance.sortIndex = score;
   }
 }
 
@@ -201,7 +201,7 @@ function eligiblePromotionNode(
   } else if (resource.priority < 0 || usable[place.index] === 0) {
     return null;
   }
-  if (clone.allowed.scores[place.index] === ABSENT) return null;
+  if (clone.allowed.scores[place.index] === SCORE_NOT_ALLOWED) return null;
   const full = (promoted[place.index] as number) >= clone.meta.promotedNodeMax;
   return full && resource.managed ? null : place;
 }

@@ -4,14 +4,14 @@
  */
 import type { AssignmentState } from "./assignment.ts";
 import {
-  ABSENT,
   type ChildResource,
   type Clone,
   cloneOf,
+  nameInOperationHistory,
   type Primitive,
   primitivesOf,
-  recordedName,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 import { addScores } from "../../../model/mod.ts";
@@ -28,7 +28,7 @@ export function addPromotionScores(a: AssignmentState, clone: Clone): void {
     const { scores } = instance.allowed;
     for (const node of a.working.nodes) {
       const old = scores[node.index] as number;
-      if (old === ABSENT || a.usable[node.index] === 0) continue;
+      if (old === SCORE_NOT_ALLOWED || a.usable[node.index] === 0) continue;
       const score = promotionScore(a.working, instance, node) ?? 0;
       if (score > 0) {
         scores[node.index] = addScores(old, score);
@@ -64,7 +64,7 @@ function scoreOfPrimitive(
 ): number | null {
   if (!promotionScoreApplies(instance, node)) return null;
   const { attributes } = node;
-  let text = attributes.get(`master-${recordedName(instance) ?? instance.id}`);
+  let text = attributes.get(`master-${nameInOperationHistory(instance) ?? instance.id}`);
   if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
   return text === undefined
     ? null

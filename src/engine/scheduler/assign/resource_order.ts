@@ -3,15 +3,15 @@
  * (pcmk__sort_resources).
  */
 import {
-  ABSENT,
-  activeNode,
+  currentNodeOf,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { AssignmentState } from "./assignment.ts";
 import { initialNodeOrder } from "./node_order.ts";
-import { scoresWithPrimaries } from "./colocated_scores.ts";
+import { scoresWithColocationPrimaries } from "./colocated_scores.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 interface ResourceSortKey {
@@ -24,14 +24,14 @@ interface ResourceSortKey {
  * Sorts resources by priority, then by their score on their current node, then by their scores on
  * each node, best node first.
  */
-export function sortForAssignment(a: AssignmentState): void {
+export function sortResourcesForAssignment(a: AssignmentState): void {
   const { working } = a;
   const nodes = initialNodeOrder(working);
   const sortKeys = working.resources.map((resource): ResourceSortKey => {
-    const scores = scoresWithPrimaries(a, resource);
+    const scores = scoresWithColocationPrimaries(a, resource);
     const active = resource.runningOn.length === 0
       ? lastNode(working, resource)
-      : activeNode(resource);
+      : currentNodeOf(resource);
     return { resource, scores, current: active === null ? -INFINITY : scoreOf(scores, active) };
   });
   sortKeys.sort((one, other) =>
@@ -48,7 +48,7 @@ function lastNode({ nodes, input: { ranOn } }: WorkingSet, { id }: Resource): Sc
 
 const scoreOf = (scores: Int32Array, node: SchedulerNode): number => {
   const score = scores[node.index] as number;
-  return score === ABSENT ? -INFINITY : score;
+  return score === SCORE_NOT_ALLOWED ? -INFINITY : score;
 };
 
 function compareScores(

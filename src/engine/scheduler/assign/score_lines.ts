@@ -3,10 +3,10 @@
  * Pacemaker's.
  */
 import {
-  ABSENT,
   childrenOf,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { AssignmentState } from "./assignment.ts";
@@ -20,17 +20,21 @@ import { formatScore, type Score } from "../../../model/mod.ts";
 export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
 
 /** Records the current node scores of a resource and of its children. */
-export function recordScoreLines(a: AssignmentState, resource: Resource, when: string): void {
+export function recordAllocationScoreLines(
+  a: AssignmentState,
+  resource: Resource,
+  when: string,
+): void {
   if (!a.working.collectScores || resource.orphan) return;
   const { scores } = resource.allowed;
   for (const node of [...a.working.nodes].sort(byNodeName)) {
     const score = scores[node.index] as number;
-    if (score === ABSENT) continue;
+    if (score === SCORE_NOT_ALLOWED) continue;
     a.working.scoreLines.push(
       `${when}: ${resource.id} allocation score on ${node.name}: ${formatScore(score)}`,
     );
   }
-  for (const child of childrenOf(resource)) recordScoreLines(a, child, when);
+  for (const child of childrenOf(resource)) recordAllocationScoreLines(a, child, when);
 }
 
 /** Records the promotion score of an instance. */

@@ -3,10 +3,10 @@
  * ticket. Source: pcmk__unpack_rsc_ticket.
  */
 import {
-  addScoreEverywhere,
+  addScoreOnAllNodes,
   blockResource,
   childrenOf,
-  constraintResource,
+  findConstraintResource,
   type Resource,
   type TicketDependency,
   type WorkingSet,
@@ -18,7 +18,7 @@ import { INFINITY } from "../../../model/mod.ts";
 export function unpackTickets(working: WorkingSet): void {
   const states = new Map(working.input.tickets.map((ticket) => [ticket.id, ticket]));
   for (const constraint of working.input.constraints.tickets) {
-    const resource = constraintResource(working, constraint.resource);
+    const resource = findConstraintResource(working, constraint.resource);
     if (resource === null) continue;
     const { fencingEnabled } = working.input.options;
     const lossPolicy = constraint.lossPolicy === "fence" && !fencingEnabled
@@ -71,5 +71,5 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: TicketDepend
 }
 
 function ban(working: WorkingSet, resource: Resource, { constraint }: TicketDependency): void {
-  addScoreEverywhere(resource, working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
+  addScoreOnAllNodes(resource, working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
 }

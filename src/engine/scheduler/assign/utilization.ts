@@ -1,7 +1,7 @@
 /** Utilization: tracks the free capacity of nodes, and bans nodes that have too little. */
 import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import {
-  addScore,
+  addNodeScore,
   type Clone,
   type Group,
   type Primitive,
@@ -51,7 +51,7 @@ export function banInsufficientCapacity(
   );
   const least = any ? needed : resource.input.utilization;
   for (const node of fit) {
-    if (!hasCapacity(node, least)) addScore(resource, node, -INFINITY, "insufficient capacity");
+    if (!hasCapacity(node, least)) addNodeScore(resource, node, -INFINITY, "insufficient capacity");
   }
   return mostFree;
 }

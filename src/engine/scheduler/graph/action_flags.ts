@@ -3,7 +3,7 @@
  * `runnable` blocks it.
  */
 import type { Clone, GraphAction, Group, SchedulerNode } from "../state/mod.ts";
-import { instanceTask, latestAction, memberTaskOf } from "./find_action.ts";
+import { instanceTaskOfCloneAction, latestAction, memberTaskOf } from "./find_action.ts";
 
 /**
  * Called after a flag of the action has changed, so that `FlagPropagation` can track the change.
@@ -43,16 +43,17 @@ export function clearFlagWithReason(
 }
 
 /** An action's boolean flags as bits, so that several can be tested at once. */
-export const FLAG = { optional: 1, runnable: 2, migrateRunnable: 4 } as const;
+export const ACTION_FLAG_BITS = { optional: 1, runnable: 2, migrateRunnable: 4 } as const;
 
 export const ownActionFlags = (action: GraphAction): number =>
-  (action.optional ? FLAG.optional : 0) | (action.runnable ? FLAG.runnable : 0) |
-  (action.migrateRunnable ? FLAG.migrateRunnable : 0);
+  (action.optional ? ACTION_FLAG_BITS.optional : 0) |
+  (action.runnable ? ACTION_FLAG_BITS.runnable : 0) |
+  (action.migrateRunnable ? ACTION_FLAG_BITS.migrateRunnable : 0);
 
 /**
- * Returns an action's flags as `FLAG` bits, considering only `node` if one is given. A group's or
- * clone's action derives its flags from its children's actions. Source: Pacemaker's method
- * `action_flags`.
+ * Returns an action's flags as `ACTION_FLAG_BITS` bits, considering only `node` if one is given. A
+ * group's or clone's action derives its flags from its children's actions. Source: Pacemaker's
+ * method `action_flags`.
  */
 export function actionFlags(
   action: GraphAction,
@@ -98,7 +99,7 @@ function groupFlags(
       clearFlag(action, "runnable", touch);
     }
   }
-  return (optional ? FLAG.optional : 0) | (runnable ? FLAG.runnable : 0);
+  return (optional ? ACTION_FLAG_BITS.optional : 0) | (runnable ? ACTION_FLAG_BITS.runnable : 0);
 }
 
 /**
@@ -113,18 +114,18 @@ function cloneFlags(
 ): number {
   let optional = true;
   let runnable = false;
-  const task = instanceTask(action);
+  const task = instanceTaskOfCloneAction(action);
   for (const instance of clone.children) {
     const place = instance.kind === "primitive" ? node : null;
     const part = latestAction(instance, task, place);
     if (part === null) continue;
     const flags = actionFlags(part, node, touch);
-    if ((flags & FLAG.optional) === 0) {
+    if ((flags & ACTION_FLAG_BITS.optional) === 0) {
       if (optional) clearFlag(action, "optional", touch);
       optional = false;
     }
-    if ((flags & FLAG.runnable) !== 0) runnable = true;
+    if ((flags & ACTION_FLAG_BITS.runnable) !== 0) runnable = true;
   }
   if (!runnable && node === null) clearFlag(action, "runnable", touch);
-  return (optional ? FLAG.optional : 0) | (runnable ? FLAG.runnable : 0);
+  return (optional ? ACTION_FLAG_BITS.optional : 0) | (runnable ? ACTION_FLAG_BITS.runnable : 0);
 }

@@ -42,7 +42,7 @@ export function findOrCreateAction(working: WorkingSet, name: ActionIdentity): G
 }
 
 /** Finds or creates a node action: a fencing or a shutdown. A new action is optional. */
-export const nodeAction = (
+export const findOrCreateNodeAction = (
   working: WorkingSet,
   node: SchedulerNode,
   task: string,
@@ -53,7 +53,7 @@ export const nodeAction = (
  * Finds or creates a pseudo action that belongs to no resource. A new action is optional. Source:
  * get_pseudo_op.
  */
-export function pseudoAction(working: WorkingSet, name: string): GraphAction {
+export function findOrCreatePseudoAction(working: WorkingSet, name: string): GraphAction {
   const action = findOrCreateAction(working, { resource: null, node: null, task: name });
   action.pseudo = true;
   return action;

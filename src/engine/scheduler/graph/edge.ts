@@ -1,5 +1,5 @@
 /** Adds edges to the action graph. An edge means that one action must run before another. */
-import { type GraphAction, ORDER, type OutgoingEdge } from "../state/mod.ts";
+import { type GraphAction, ORDERING_FLAGS, type OutgoingEdge } from "../state/mod.ts";
 
 /**
  * If both actions have more edges than this, duplicate edges are found through an index instead of
@@ -8,11 +8,12 @@ import { type GraphAction, ORDER, type OutgoingEdge } from "../state/mod.ts";
 const MAX_UNINDEXED_EDGES = 16;
 
 /**
- * Orders `first` before `then` by adding an edge with these `ORDER` flags. Returns false and adds
- * nothing if an existing edge between them already has one of the flags. Source: order_actions.
+ * Orders `first` before `then` by adding an edge with these `ORDERING_FLAGS` flags. Returns false
+ * and adds nothing if an existing edge between them already has one of the flags. Source:
+ * order_actions.
  */
 export function orderActions(first: GraphAction, then: GraphAction, flags: number): boolean {
-  if (flags === ORDER.none || first === then) return false;
+  if (flags === ORDERING_FLAGS.none || first === then) return false;
   if ((kindsBetween(first, then) & flags) !== 0) return false;
   first.after.push({ action: then, given: flags });
   then.before.push({
@@ -29,7 +30,8 @@ export function orderActions(first: GraphAction, then: GraphAction, flags: numbe
 }
 
 /**
- * Returns the union of the `ORDER` flags with which the edges from `first` to `then` were created.
+ * Returns the union of the `ORDERING_FLAGS` flags with which the edges from `first` to `then` were
+ * created.
  */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
   if (first.after.length <= MAX_UNINDEXED_EDGES) return kindsAmong(first.after, then);

@@ -1,6 +1,5 @@
 /** Actions that fence (STONITH) or unfence a node. */
 import {
-  ABSENT,
   type GraphAction,
   isFenceDevice,
   isUnfenced,
@@ -8,9 +7,10 @@ import {
   needsUnfencing,
   type Resource,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { nodeAction } from "./create_action.ts";
+import { findOrCreateNodeAction } from "./create_action.ts";
 import { orderActions } from "./edge.ts";
 import type { Millis } from "../../../model/mod.ts";
 
@@ -21,7 +21,7 @@ type FenceTask = "reboot" | "off" | "on";
  * Finds or creates the action that fences a node. If `task` is null, stonith-action applies. The
  * action becomes required only if the node can be fenced. Source: pe_fence_op.
  */
-export function fenceAction(
+export function findOrCreateFenceAction(
   working: WorkingSet,
   node: SchedulerNode,
   task: FenceTask | null,
@@ -32,7 +32,7 @@ export function fenceAction(
   let action = node.fencing.get(kind);
   if (action === undefined) {
     const key = `stonith-${node.name}-${kind}`;
-    action = nodeAction(working, node, "stonith", key);
+    action = findOrCreateNodeAction(working, node, "stonith", key);
     action.meta.set("stonith_action", kind);
     node.fencing.set(kind, action);
     // The reason why the node became unclean takes precedence over later reasons.
@@ -54,7 +54,7 @@ export function fenceNode(working: WorkingSet, node: SchedulerNode, because: str
   if (node.unclean) return;
   node.unclean = true;
   node.uncleanBecause = because;
-  fenceAction(working, node, null, true, because);
+  findOrCreateFenceAction(working, node, null, true, because);
 }
 
 /**
@@ -78,13 +78,13 @@ export function triggerUnfencing(
   if (!isUnfencingUsed(working)) return;
   if (resource !== null && !isFenceDevice(resource)) return;
   if (node !== null && isUsable(node)) {
-    fenceAction(working, node, "on", false, because);
+    findOrCreateFenceAction(working, node, "on", false, because);
     return;
   }
   if (resource === null) return;
   for (const one of working.nodes) {
-    if (resource.allowed.scores[one.index] === ABSENT || !isUsable(one)) continue;
-    fenceAction(working, one, "on", false, because);
+    if (resource.allowed.scores[one.index] === SCORE_NOT_ALLOWED || !isUsable(one)) continue;
+    findOrCreateFenceAction(working, one, "on", false, because);
   }
 }
 
@@ -105,7 +105,7 @@ export function orderAfterUnfencing(
 ): void {
   const concerned = isFenceDevice(resource) ? isUnfencingUsed(working) : needsUnfencing(resource);
   if (!concerned) return;
-  orderActions(fenceAction(working, node, "on", true, null), action, flags);
+  orderActions(findOrCreateFenceAction(working, node, "on", true, null), action, flags);
   if (!isUnfenced(node)) {
     triggerUnfencing(working, null, node, `required by ${resource.id} ${action.task}`);
   }

@@ -75,7 +75,7 @@ export const memberTaskOf = (task: string): string => getOwn(MEMBER_TASKS, task)
 /**
  * For a notification pseudo action, the task that it announces. For any other action, its own task.
  */
-export const underlyingTaskOf = (action: GraphAction): string =>
+export const notifiedOrOwnTaskOf = (action: GraphAction): string =>
   action.task === "notify" || action.task === "notified"
     ? action.meta.get("notify_key_operation") ?? action.task
     : action.task;
@@ -84,8 +84,8 @@ export const underlyingTaskOf = (action: GraphAction): string =>
  * Returns the task of a clone's instances that corresponds to an action of the clone itself, such
  * as `start` for `running`.
  */
-export function instanceTask(action: GraphAction): string {
-  const point = underlyingTaskOf(action);
+export function instanceTaskOfCloneAction(action: GraphAction): string {
+  const point = notifiedOrOwnTaskOf(action);
   const resource = action.resource;
   const child = resource !== null && resource.kind === "clone" ? resource.children[0] : undefined;
   return child?.kind === "group" ? point : memberTaskOf(point);

@@ -1,7 +1,7 @@
 /**
  * Builds the action graph. Every scheduler stage uses these functions.
  *
- *     newAction · nodeAction · pseudoAction       create a resource, node or pseudo action
+ *     newAction · findOrCreate…Action             create a resource, node or pseudo action
  *     fenceAction · fenceNode · triggerUnfencing  schedule fencing and unfencing
  *     newOrdering · orderTasks                    order actions that may not exist yet
  *     orderActions                                add an edge between two actions
@@ -16,19 +16,19 @@
  * - Creation order breaks ties, and matches Pacemaker's.
  */
 export {
+  ACTION_FLAG_BITS,
   type ActionFlag,
   actionFlags,
   clearFlag,
   clearFlagWithReason,
-  FLAG,
   type FlagChangeListener,
   ownActionFlags,
 } from "./action_flags.ts";
 export { orderActions } from "./edge.ts";
 export {
   canFence,
-  fenceAction,
   fenceNode,
+  findOrCreateFenceAction,
   orderAfterUnfencing,
   triggerUnfencing,
 } from "./fence_action.ts";
@@ -37,11 +37,11 @@ export {
   actionsOnNode,
   completionTaskOf,
   forEachNewestFirst,
-  instanceTask,
+  instanceTaskOfCloneAction,
   latestAction,
+  notifiedOrOwnTaskOf,
   probesOf,
-  underlyingTaskOf,
 } from "./find_action.ts";
-export { nodeAction, pseudoAction } from "./create_action.ts";
-export { newAction, resourcePseudoAction } from "./new_action.ts";
+export { findOrCreateNodeAction, findOrCreatePseudoAction } from "./create_action.ts";
+export { newAction, newResourcePseudoAction } from "./new_action.ts";
 export { newOrdering, orderTasks } from "./new_ordering.ts";

@@ -28,7 +28,7 @@ export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
  * Finds or creates a pseudo action of a group or clone, which marks the beginning or the completion
  * of its children's actions.
  */
-export function resourcePseudoAction(
+export function newResourcePseudoAction(
   working: WorkingSet,
   resource: Resource,
   task: string,

@@ -3,10 +3,10 @@
  * the equivalent orderings for live migrations.
  */
 import {
+  containsResource,
   type GraphAction,
-  isInside,
-  ORDER,
   type Ordering,
+  ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
@@ -22,12 +22,12 @@ type End =
   };
 
 /**
- * Records that `first` must run before `then`, with `flags` from `ORDER`. An argument that names a
- * resource and task is resolved after all actions exist, and matches that task on every node.
- * Source: pcmk__new_ordering.
+ * Records that `first` must run before `then`, with `flags` from `ORDERING_FLAGS`. An argument that
+ * names a resource and task is resolved after all actions exist, and matches that task on every
+ * node. Source: pcmk__new_ordering.
  */
 export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
-  if (flags === ORDER.none) return;
+  if (flags === ORDERING_FLAGS.none) return;
   const ordering: Ordering = {
     firstResource: resourceOf(first),
     firstTask: taskOf(first),
@@ -77,21 +77,25 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   if (first === null || then === null || first === then) return;
   const firstMoves = first.meta.allowMigrate;
   const thenMoves = then.meta.allowMigrate;
-  if (!thenMoves || isInside(first, then) || isInside(then, first)) return;
+  if (!thenMoves || containsResource(first, then) || containsResource(then, first)) return;
   const firstTask = ordering.firstAction?.task ?? ordering.firstTask;
   const thenTask = ordering.thenAction?.task ?? ordering.thenTask;
   // If the first resource may live-migrate too, the ordering after its start or stop applies only
   // if it does not actually migrate.
-  const unlessMigrated = firstMoves ? ORDER.optional | ORDER.unlessFirstMigrates : ORDER.optional;
+  const unlessMigrated = firstMoves
+    ? ORDERING_FLAGS.optional | ORDERING_FLAGS.unlessFirstMigrates
+    : ORDERING_FLAGS.optional;
   if (firstTask === "start" && thenTask === "start") {
-    if (firstMoves) orderTasks(working, first, "migrate_from", then, "migrate_to", ORDER.optional);
+    if (firstMoves) {
+      orderTasks(working, first, "migrate_from", then, "migrate_to", ORDERING_FLAGS.optional);
+    }
     orderTasks(working, first, "start", then, "migrate_to", unlessMigrated);
   } else if (firstTask === "stop" && thenTask === "stop") {
     orderBefore(working, first, "stop", then, unlessMigrated);
   } else if (firstTask === "promote" && thenTask === "start") {
-    orderTasks(working, first, "promote", then, "migrate_to", ORDER.optional);
+    orderTasks(working, first, "promote", then, "migrate_to", ORDERING_FLAGS.optional);
   } else if (firstTask === "demote" && thenTask === "stop") {
-    orderBefore(working, first, "demote", then, ORDER.optional);
+    orderBefore(working, first, "demote", then, ORDERING_FLAGS.optional);
   }
 }
 

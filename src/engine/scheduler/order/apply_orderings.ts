@@ -2,17 +2,17 @@
 import {
   type GraphAction,
   highestRoleOf,
-  ORDER,
   type Ordering,
+  ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
 import { FlagPropagation } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
 import { actionsOf, forEachNewestFirst, newAction, orderActions } from "../graph/mod.ts";
-import { blockDependents } from "./block_dependents.ts";
+import { blockColocationDependents } from "./block_dependents.ts";
 import { orderProbes } from "./probe_order.ts";
-import { breakLoadLoops } from "./plan.ts";
+import { breakUtilizationOrderingCycles } from "./plan.ts";
 
 /**
  * Resolves all orderings and propagates flags to a fixed point. All actions must already exist
@@ -23,10 +23,10 @@ export function applyOrderings(working: WorkingSet): void {
   // later orderings refer to.
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new FlagPropagation(working, updateActionForOrderings);
-  forEachNewestFirst(working.actions, (action) => blockDependents(settling, action));
+  forEachNewestFirst(working.actions, (action) => blockColocationDependents(settling, action));
   orderProbes(working);
   forEachNewestFirst(working.actions, (action) => settling.update(action));
-  breakLoadLoops(working);
+  breakUtilizationOrderingCycles(working);
 }
 
 function resolve(working: WorkingSet, ordering: Ordering): void {
@@ -63,7 +63,7 @@ function isDone(resource: Resource, task: string): boolean {
 function orderThen(first: GraphAction, ordering: Ordering): void {
   const { thenResource, thenAction, thenTask, thenInterval } = ordering;
   const dangling = first.dangling && first.resource !== null && first.resource === thenResource;
-  const type = dangling ? ordering.type & ~ORDER.impliesThen : ordering.type;
+  const type = dangling ? ordering.type & ~ORDERING_FLAGS.impliesThen : ordering.type;
   if (thenAction !== null) {
     orderActions(first, thenAction, type);
   } else if (thenResource !== null) {

@@ -1,6 +1,6 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
 import type { FlagPropagation } from "./flag_propagation.ts";
-import { type GraphAction, type Resource, topLevelOf } from "../state/mod.ts";
+import { type GraphAction, type Resource, topLevelResourceOf } from "../state/mod.ts";
 import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
@@ -9,10 +9,10 @@ import { INFINITY } from "../../../model/mod.ts";
  * colocation with its resource unrunnable too. Does nothing if another instance can still run that
  * task.
  */
-export function blockDependents(s: FlagPropagation, action: GraphAction): void {
+export function blockColocationDependents(s: FlagPropagation, action: GraphAction): void {
   const { resource, task, runnable } = action;
   if (runnable || resource === null || (task !== "start" && task !== "promote")) return;
-  const top = topLevelOf(resource);
+  const top = topLevelResourceOf(resource);
   if (top.kind !== "primitive") {
     for (const child of top.children) {
       const other = latestAction(child, task, null);
@@ -31,7 +31,7 @@ function block(s: FlagPropagation, resource: Resource, task: string, because: st
   forEachNewestFirst(resource.actions, (action) => {
     if (action.task !== task || !clearFlag(action, "runnable", s.touch)) return;
     action.reason ??= because;
-    blockDependents(s, action);
+    blockColocationDependents(s, action);
     s.update(action);
   });
   if (resource.kind === "primitive") return;

@@ -9,10 +9,10 @@ import type {
   SchedulerNode,
   WorkingSet,
 } from "../state/mod.ts";
-import { actionFlags, FLAG, ownActionFlags } from "../graph/mod.ts";
+import { ACTION_FLAG_BITS, actionFlags, ownActionFlags } from "../graph/mod.ts";
 
 /** Bit flags for which of an ordering's two actions changed. */
-export const CHANGED = { nothing: 0, first: 1, then: 2 } as const;
+export const CHANGED_ACTION_BITS = { nothing: 0, first: 1, then: 2 } as const;
 
 /**
  * The maximum recursion depth of `update`. Deeper updates are queued until the outermost call ends.
@@ -102,7 +102,7 @@ export class FlagPropagation {
   flagsForOrdering(action: GraphAction, node: SchedulerNode | null): number {
     const flags = this.flagsOf(action, null);
     if (node === null || action.resource?.kind !== "clone") return flags;
-    return this.flagsOf(action, node) | (flags & FLAG.runnable);
+    return this.flagsOf(action, node) | (flags & ACTION_FLAG_BITS.runnable);
   }
 
   /** Evaluates all orderings that end at this action, and propagates the resulting changes. */

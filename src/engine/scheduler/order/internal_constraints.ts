@@ -3,7 +3,6 @@
  * and with a container. Source: pcmk__create_internal_constraints.
  */
 import {
-  ABSENT,
   byInstanceNumber,
   type ChildResource,
   type Clone,
@@ -11,19 +10,20 @@ import {
   type Group,
   isFenceDevice,
   isUnfencingUsed,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type Resource,
   roleRank,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { fenceAction, newOrdering, orderTasks } from "../graph/mod.ts";
+import { findOrCreateFenceAction, newOrdering, orderTasks } from "../graph/mod.ts";
 import { addUtilizationOrderings } from "./load_ordering.ts";
 import { newColocation } from "../assign/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = ORDER;
-const { showsFirst, showsThen, cancelsFirst } = ORDER;
+const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = ORDERING_FLAGS;
+const { showsFirst, showsThen, cancelsFirst } = ORDERING_FLAGS;
 
 /** Adds the implicit constraints of all resources. */
 export function addInternalConstraints(working: WorkingSet): void {
@@ -49,7 +49,14 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
   if (!resource.managed) return;
   orderTasks(working, resource, "stop", resource, "start", optional | impliesThen | restart);
   if (isInPromotable(resource) || roleRank(resource.role) > roleRank("unpromoted")) {
-    orderTasks(working, resource, "demote", resource, "stop", ORDER.impliesFirstIfPromoted);
+    orderTasks(
+      working,
+      resource,
+      "demote",
+      resource,
+      "stop",
+      ORDERING_FLAGS.impliesFirstIfPromoted,
+    );
     orderTasks(working, resource, "start", resource, "promote", needsFirst);
   }
   // Delete the resource's history on a node before probing it there. A required probe cancels the
@@ -73,10 +80,10 @@ const isInPromotable = (resource: Resource): boolean => cloneOf(resource)?.promo
  */
 function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   for (const node of working.nodes) {
-    if (resource.allowed.scores[node.index] === ABSENT) continue;
-    const action = fenceAction(working, node, "on", true, null);
+    if (resource.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;
+    const action = findOrCreateFenceAction(working, node, "on", true, null);
     newOrdering(working, { resource, task: "stop" }, { action }, optional | sameNode);
-    const onNode = ORDER.impliesThenThere | sameNode;
+    const onNode = ORDERING_FLAGS.impliesThenThere | sameNode;
     newOrdering(working, { action }, { resource, task: "start" }, onNode);
   }
 }

@@ -3,14 +3,14 @@
  * before others start.
  */
 import {
-  ABSENT,
   type GraphAction,
-  ORDER,
+  ORDERING_FLAGS,
   type Primitive,
   type SchedulerNode,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { newOrdering, pseudoAction } from "../graph/mod.ts";
+import { findOrCreatePseudoAction, newOrdering } from "../graph/mod.ts";
 
 /**
  * If the placement strategy uses utilization, orders a resource's stops before, and its starts
@@ -21,19 +21,19 @@ export function addUtilizationOrderings(working: WorkingSet, resource: Primitive
   if (resource.input.utilization.size === 0) return;
   for (const node of resource.runningOn) {
     const end = { action: loadStopped(working, node) };
-    newOrdering(working, { resource, task: "stop" }, end, ORDER.load);
+    newOrdering(working, { resource, task: "stop" }, end, ORDERING_FLAGS.load);
   }
   for (const node of working.nodes) {
-    if (resource.allowed.scores[node.index] === ABSENT) continue;
+    if (resource.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;
     const end = { action: loadStopped(working, node) };
-    newOrdering(working, end, { resource, task: "start" }, ORDER.load);
-    newOrdering(working, end, { resource, task: "migrate_to" }, ORDER.load);
+    newOrdering(working, end, { resource, task: "start" }, ORDERING_FLAGS.load);
+    newOrdering(working, end, { resource, task: "migrate_to" }, ORDERING_FLAGS.load);
   }
 }
 
 /** The pseudo action that completes when all stops on the node have freed their capacity. */
 function loadStopped(working: WorkingSet, node: SchedulerNode): GraphAction {
-  const action = pseudoAction(working, `load_stopped_${node.name}`);
+  const action = findOrCreatePseudoAction(working, `load_stopped_${node.name}`);
   if (action.node === null) {
     action.node = node;
     action.optional = false;

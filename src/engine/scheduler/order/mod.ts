@@ -1,10 +1,10 @@
 /**
  * Orders the actions and decides which of them enter the plan.
  *
- *     unpackOrders            order constraints ─► orderings
+ *     unpackOrderConstraints  order constraints ─► orderings
  *     addInternalConstraints  implicit orders of resources, groups and clones ─► orderings
  *     applyOrderings          orderings ─► edges; propagates flags (`FlagPropagation`)
- *     markPlan                selects the required, runnable actions and their prerequisites
+ *     markActionsInPlan       selects the required, runnable actions and their prerequisites
  *
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *
@@ -16,5 +16,5 @@
  */
 export { applyOrderings } from "./apply_orderings.ts";
 export { addInternalConstraints } from "./internal_constraints.ts";
-export { markPlan } from "./plan.ts";
-export { unpackOrders } from "./unpack_orders.ts";
+export { markActionsInPlan } from "./plan.ts";
+export { unpackOrderConstraints } from "./unpack_orders.ts";

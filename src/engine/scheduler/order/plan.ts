@@ -3,7 +3,7 @@ import {
   type Clone,
   type GraphAction,
   type IncomingEdge,
-  ORDER,
+  ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
@@ -11,7 +11,7 @@ import { actionFlags, forEachNewestFirst } from "../graph/mod.ts";
 import { createNotifications } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
-export function markPlan(working: WorkingSet): void {
+export function markActionsInPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
   forEachNewestFirst(working.actions, add);
 }
@@ -83,7 +83,7 @@ function belongsToPlan(action: GraphAction): boolean {
   return task === "delete" || task === "lrm_delete" || (node.online && !node.unclean);
 }
 
-const PASSIVE = ORDER.optional | ORDER.showsFirst | ORDER.showsThen;
+const PASSIVE = ORDERING_FLAGS.optional | ORDERING_FLAGS.showsFirst | ORDERING_FLAGS.showsThen;
 
 /**
  * Whether `action` waits for the action at the start of `edge`. Permanently disables a utilization
@@ -92,19 +92,19 @@ const PASSIVE = ORDER.optional | ORDER.showsFirst | ORDER.showsThen;
 function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
   const { action: input, type } = edge;
   if (edge.state === "inPlan") return true;
-  if (type === ORDER.none || edge.state === "duplicate") return false;
+  if (type === ORDERING_FLAGS.none || edge.state === "duplicate") return false;
   if (!input.runnable) {
     if ((type & ~PASSIVE) === 0) return false;
-    if ((type & (ORDER.oneOrMore | ORDER.migration)) !== 0) return false;
+    if ((type & (ORDERING_FLAGS.oneOrMore | ORDERING_FLAGS.migration)) !== 0) return false;
   }
-  if ((type & ORDER.unlessFirstMigrates) !== 0 && input.migrateRunnable) return false;
+  if ((type & ORDERING_FLAGS.unlessFirstMigrates) !== 0 && input.migrateRunnable) return false;
   const isStop = input.task === "stop" && input.interval === 0;
-  if (type === ORDER.optional && input.migrateRunnable && isStop) return false;
-  if (type === ORDER.load || type === ORDER.apart) {
-    const applies = type === ORDER.load
+  if (type === ORDERING_FLAGS.optional && input.migrateRunnable && isStop) return false;
+  if (type === ORDERING_FLAGS.load || type === ORDERING_FLAGS.apart) {
+    const applies = type === ORDERING_FLAGS.load
       ? loadOrderingApplies(action, input)
       : antiColocationOrderingApplies(action, input);
-    if (!applies) edge.type = ORDER.none;
+    if (!applies) edge.type = ORDERING_FLAGS.none;
     return applies;
   }
   if (isStop && isStuckForClone(action, input)) return false;
@@ -143,14 +143,17 @@ function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolea
  * Breaks the deadlock between two resources that swap nodes by migration, where each would wait for
  * the other to free capacity (pcmk__disable_invalid_orderings).
  */
-export function breakLoadLoops(working: WorkingSet): void {
+export function breakUtilizationOrderingCycles(working: WorkingSet): void {
   if (working.input.options.placementStrategy === "default") return;
   for (let index = working.actions.length - 1; index >= 0; index -= 1) {
     const action = working.actions[index] as GraphAction;
     if (action.resource === null || action.task !== "migrate_to") continue;
     for (const edge of action.before) {
-      if (edge.type === ORDER.load && isAwaited(action, edge) && comesAfter(edge.action, action)) {
-        edge.type = ORDER.none;
+      if (
+        edge.type === ORDERING_FLAGS.load && isAwaited(action, edge) &&
+        comesAfter(edge.action, action)
+      ) {
+        edge.type = ORDERING_FLAGS.none;
       }
     }
   }

@@ -4,15 +4,15 @@
  */
 import {
   type GraphAction,
-  ORDER,
   type Ordering,
+  ORDERING_FLAGS,
   type Primitive,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { actionsOf, orderActions, probesOf } from "../graph/mod.ts";
-import { compatibleInstance } from "../assign/mod.ts";
+import { findCompatibleCloneInstance } from "../assign/mod.ts";
 
 /** Adds the orderings for all scheduled probes. */
 export function orderProbes(working: WorkingSet): void {
@@ -52,7 +52,7 @@ function orderBeforeRestarts(
         then,
         () => restartsAfter(working, resource, then),
       );
-      for (const stop of stops) orderActions(probe, stop, ORDER.optional);
+      for (const stop of stops) orderActions(probe, stop, ORDERING_FLAGS.optional);
     }
   }
 }
@@ -98,14 +98,16 @@ function followers(
   const { resource } = action;
   let only: Resource | null | undefined = undefined;
   return action.after.filter(({ given, action: next }) => {
-    if ((given & ORDER.impliesThen) !== 0) return true;
+    if ((given & ORDERING_FLAGS.impliesThen) !== 0) return true;
     if (resource === null || resource.kind === "primitive" || probed.parent === resource) {
       return false;
     }
     if (next.resource === null || next.resource.kind === "clone") return false;
     if (next.resource.parent !== resource) return false;
     if (resource.kind !== "clone" || !resource.meta.interleave) return true;
-    if (only === undefined) only = compatibleInstance(working, probed, resource, null, "next");
+    if (only === undefined) {
+      only = findCompatibleCloneInstance(working, probed, resource, null, "next");
+    }
     return only === next.resource;
   });
 }
@@ -119,13 +121,16 @@ function orderBeforeFollowers(
   probes: ReadonlyMap<Resource, readonly GraphAction[]>,
 ): void {
   const { firstResource, thenResource, type } = ordering;
-  if (type === ORDER.none || firstResource === null || firstResource === thenResource) return;
+  if (type === ORDERING_FLAGS.none || firstResource === null || firstResource === thenResource) {
+    return;
+  }
   if ((ordering.firstAction?.task ?? ordering.firstTask) !== "stop") return;
   const own = probes.get(firstResource);
   if (own === undefined) return;
-  const flags = type === ORDER.apart || type === ORDER.load
+  const flags = type === ORDERING_FLAGS.apart || type === ORDERING_FLAGS.load
     ? type
-    : ORDER.optional | (type & (ORDER.unlessFirstMigrates | ORDER.sameNode));
+    : ORDERING_FLAGS.optional |
+      (type & (ORDERING_FLAGS.unlessFirstMigrates | ORDERING_FLAGS.sameNode));
   for (const then of followersOf(ordering)) {
     for (const probe of own) if (isNeededBefore(probe, then)) orderActions(probe, then, flags);
   }

@@ -3,8 +3,13 @@
  * (pcmk__unpack_ordering).
  */
 import type { OrderConstraint, OrderedAction, OrderSets, ResourceSet } from "../../../model/mod.ts";
-import { constraintResource, ORDER, type Resource, type WorkingSet } from "../state/mod.ts";
-import { newOrdering, orderTasks, pseudoAction } from "../graph/mod.ts";
+import {
+  findConstraintResource,
+  ORDERING_FLAGS,
+  type Resource,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { findOrCreatePseudoAction, newOrdering, orderTasks } from "../graph/mod.ts";
 
 type Kind = OrderConstraint["kind"];
 
@@ -15,7 +20,7 @@ type Kind = OrderConstraint["kind"];
 type Symmetry = "one-way" | "symmetric" | "inverse";
 
 /** Adds the orderings of all order constraints. */
-export function unpackOrders(working: WorkingSet): void {
+export function unpackOrderConstraints(working: WorkingSet): void {
   const { orders, orderSets: several } = working.input.constraints;
   let done = 0;
   for (const sets of several) {
@@ -47,39 +52,42 @@ function inverse(action: OrderedAction): OrderedAction {
 const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSets): Symmetry =>
   symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
 
-/** Returns the `ORDER` flags for an order constraint of this kind (ordering_flags_for_kind). */
+/**
+ * Returns the `ORDERING_FLAGS` flags for an order constraint of this kind
+ * (ordering_flags_for_kind).
+ */
 function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
   switch (kind) {
     case "optional":
-      return ORDER.optional;
+      return ORDERING_FLAGS.optional;
     case "serialize":
-      return ORDER.optional | ORDER.neverTogether;
+      return ORDERING_FLAGS.optional | ORDERING_FLAGS.neverTogether;
     case "mandatory":
-      return ORDER.optional | mandatoryFlags(first, symmetry);
+      return ORDERING_FLAGS.optional | mandatoryFlags(first, symmetry);
   }
 }
 
 function mandatoryFlags(first: OrderedAction, symmetry: Symmetry): number {
   switch (symmetry) {
     case "one-way":
-      return ORDER.oneWay;
+      return ORDERING_FLAGS.oneWay;
     case "inverse":
-      return ORDER.impliesFirst;
+      return ORDERING_FLAGS.impliesFirst;
     case "symmetric":
       return first === "start" || first === "promote"
-        ? ORDER.impliesThen | ORDER.needsFirst
-        : ORDER.impliesThen;
+        ? ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst
+        : ORDERING_FLAGS.impliesThen;
   }
 }
 
 function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
-  const first = constraintResource(working, order.first);
-  const then = constraintResource(working, order.then);
+  const first = findConstraintResource(working, order.first);
+  const then = findConstraintResource(working, order.then);
   if (first === null || then === null) return;
   const { firstAction, thenAction, kind } = order;
   const symmetry = symmetryOf(order);
   const follows = kind === "optional" && then.meta.restartType === "restart";
-  const flags = flagsOf(kind, firstAction, symmetry) | (follows ? ORDER.impliesThen : 0);
+  const flags = flagsOf(kind, firstAction, symmetry) | (follows ? ORDERING_FLAGS.impliesThen : 0);
   const enough = enoughInstances(first, order);
   if (enough > 0) {
     orderAfterEnough(working, order, first, then, enough, flags);
@@ -89,7 +97,7 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
   if (symmetry !== "symmetric") return;
   const up = inverse(thenAction);
   const down = inverse(firstAction);
-  const back = flagsOf(kind, down, "inverse") | (follows ? ORDER.impliesFirst : 0);
+  const back = flagsOf(kind, down, "inverse") | (follows ? ORDERING_FLAGS.impliesFirst : 0);
   orderTasks(working, then, up, first, down, back);
 }
 
@@ -115,17 +123,22 @@ function orderAfterEnough(
   enough: number,
   flags: number,
 ): void {
-  const point = pseudoAction(working, `clone-one-or-more:${order.id}`);
+  const point = findOrCreatePseudoAction(working, `clone-one-or-more:${order.id}`);
   point.requiresAny = true;
   point.requiredBefore.count = enough;
   point.runnable = true;
   const instances = first.kind === "clone" ? first.children : [];
   for (const instance of instances) {
     const end = { resource: instance, task: order.firstAction };
-    newOrdering(working, end, { action: point }, ORDER.oneOrMore | ORDER.showsThen);
+    newOrdering(
+      working,
+      end,
+      { action: point },
+      ORDERING_FLAGS.oneOrMore | ORDERING_FLAGS.showsThen,
+    );
   }
   const end = { resource: then, task: order.thenAction };
-  newOrdering(working, { action: point }, end, flags | ORDER.needsFirst);
+  newOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
 }
 
 interface OrderedSet {
@@ -156,7 +169,7 @@ function orderSets(working: WorkingSet, sets: OrderSets): void {
 function unpackSet(working: WorkingSet, input: ResourceSet): OrderedSet | null {
   const members: Resource[] = [];
   for (const id of input.resources) {
-    const member = constraintResource(working, id);
+    const member = findConstraintResource(working, id);
     if (member === null) return null;
     members.push(member);
   }
@@ -237,15 +250,20 @@ function orderAfterAny(
   thenAction: OrderedAction,
   flags: number,
 ): void {
-  const point = pseudoAction(working, `one-or-more:${first.input.id}`);
+  const point = findOrCreatePseudoAction(working, `one-or-more:${first.input.id}`);
   point.requiresAny = true;
   point.runnable = true;
   for (const member of first.members) {
     const end = { resource: member, task: firstAction };
-    newOrdering(working, end, { action: point }, ORDER.oneOrMore | ORDER.showsThen);
+    newOrdering(
+      working,
+      end,
+      { action: point },
+      ORDERING_FLAGS.oneOrMore | ORDERING_FLAGS.showsThen,
+    );
   }
   for (const member of then.members) {
     const end = { resource: member, task: thenAction };
-    newOrdering(working, { action: point }, end, flags | ORDER.needsFirst);
+    newOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
   }
 }

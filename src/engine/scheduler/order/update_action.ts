@@ -2,19 +2,19 @@
  * Updates an action and its predecessors according to their orderings, which can make either one
  * required or unrunnable. Source: pcmk__update_action_for_orderings.
  */
-import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
+import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
+  containsResource,
   type GraphAction,
   type IncomingEdge,
-  isInside,
-  ORDER,
+  ORDERING_FLAGS,
   type Resource,
   type SchedulerNode,
   singleNodeOf,
 } from "../state/mod.ts";
-import { blockDependents } from "./block_dependents.ts";
+import { blockColocationDependents } from "./block_dependents.ts";
 import { completionTaskOf, latestAction, orderActions, ownActionFlags } from "../graph/mod.ts";
-import { updateEdge } from "./update_edge.ts";
+import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
 /**
  * Evaluates once each ordering that ends at the action `then`, and immediately propagates any flag
@@ -24,14 +24,14 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
   const wasRunnable = then.runnable;
   const before = allFlags(then);
   if (then.requiresAny) beginCount(then);
-  let changed: number = CHANGED.nothing;
+  let changed: number = CHANGED_ACTION_BITS.nothing;
   // Visit the newest edge first, as Pacemaker does. Edges that are added during the loop are not
   // visited.
   for (let index = then.before.length - 1; index >= 0; index -= 1) {
     const edge = then.before[index] as IncomingEdge;
-    if (edge.type === ORDER.none) continue;
+    if (edge.type === ORDERING_FLAGS.none) continue;
     const first = edge.action;
-    const counts = then.requiresAny && (edge.type & ORDER.oneOrMore) !== 0;
+    const counts = then.requiresAny && (edge.type & ORDERING_FLAGS.oneOrMore) !== 0;
     const seenFirst = s.stateOf(first);
     const seenThen = s.stateOf(then);
     if (edge.seenFirst === seenFirst && edge.seenThen === seenThen && !counts) continue;
@@ -40,18 +40,20 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
     // once more if the update changed either action.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
-    changed = (changed & ~CHANGED.first) | now;
-    if ((now & CHANGED.first) !== 0) {
+    changed = (changed & ~CHANGED_ACTION_BITS.first) | now;
+    if ((now & CHANGED_ACTION_BITS.first) !== 0) {
       s.updateAfter(first);
       s.update(first);
     }
   }
   if (then.requiresAny) {
-    changed = allFlags(then) === before ? changed & ~CHANGED.then : changed | CHANGED.then;
+    changed = allFlags(then) === before
+      ? changed & ~CHANGED_ACTION_BITS.then
+      : changed | CHANGED_ACTION_BITS.then;
     if (then.runnable !== wasRunnable) s.touch(then);
   }
-  if ((changed & CHANGED.then) === 0) return;
-  if (wasRunnable && !then.runnable) blockDependents(s, then);
+  if ((changed & CHANGED_ACTION_BITS.then) === 0) return;
+  if (wasRunnable && !then.runnable) blockColocationDependents(s, then);
   s.update(then);
   s.updateAfter(then);
 }
@@ -70,24 +72,26 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   const firstNode = nodeOf(first);
   const thenNode = nodeOf(then);
   const apart = firstNode !== null && thenNode !== null && firstNode !== thenNode;
-  if (apart && (edge.type & ORDER.sameNode) !== 0) {
-    edge.type = ORDER.none;
-    return CHANGED.nothing;
+  if (apart && (edge.type & ORDERING_FLAGS.sameNode) !== 0) {
+    edge.type = ORDERING_FLAGS.none;
+    return CHANGED_ACTION_BITS.nothing;
   }
-  if ((edge.type & ORDER.cancelsFirst) !== 0 && first.resource !== null && !then.optional) {
+  if (
+    (edge.type & ORDERING_FLAGS.cancelsFirst) !== 0 && first.resource !== null && !then.optional
+  ) {
     cancel(s, first);
   }
   const end = completionActionFor(first, then);
   if (end !== first) {
-    if (!orderActions(end, then, edge.type)) return CHANGED.nothing;
-    edge.type = ORDER.none;
+    if (!orderActions(end, then, edge.type)) return CHANGED_ACTION_BITS.nothing;
+    edge.type = ORDERING_FLAGS.none;
     // Report `then` as changed, so that its new edge from the completion action is evaluated.
     s.touch(then);
-    return CHANGED.then;
+    return CHANGED_ACTION_BITS.then;
   }
   const firstFlags = s.flagsForOrdering(first, thenNode);
   const thenFlags = s.flagsForOrdering(then, firstNode);
-  return updateEdge(s, edge, then, firstFlags, thenFlags);
+  return applyEdgeFlagsToActions(s, edge, then, firstFlags, thenFlags);
 }
 
 /** The node of an action. A group's start uses the node to which its members are assigned. */
@@ -114,7 +118,7 @@ function cancel(s: FlagPropagation, action: GraphAction): void {
 function completionActionFor(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;
   if (resource === null || resource.kind === "primitive" || then.resource === null) return first;
-  if (resource === then.resource || isInside(resource, then.resource)) return first;
+  if (resource === then.resource || containsResource(resource, then.resource)) return first;
   if (first.interval > 0 || first.task === "notify" || first.task === "notified") return first;
   const end = completionTaskOf(first.task);
   if (end === null) return first;

@@ -1,17 +1,22 @@
-/** Applies each `ORDER` flag of one edge to its two actions. */
-import { type ActionFlag, clearFlag, FLAG } from "../graph/mod.ts";
-import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
-import { type GraphAction, type IncomingEdge, ORDER, type Resource } from "../state/mod.ts";
+/** Applies each `ORDERING_FLAGS` flag of one edge to its two actions. */
+import { ACTION_FLAG_BITS, type ActionFlag, clearFlag } from "../graph/mod.ts";
+import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
+import {
+  type GraphAction,
+  type IncomingEdge,
+  ORDERING_FLAGS,
+  type Resource,
+} from "../state/mod.ts";
 import { isInterleaved, type OrderingUpdate, updateOrderedActions } from "./update_related.ts";
 
-const BOTH = FLAG.optional | FLAG.runnable;
+const BOTH = ACTION_FLAG_BITS.optional | ACTION_FLAG_BITS.runnable;
 
 /**
- * Applies an edge's `ORDER` flags to its two actions, and returns `CHANGED` bits for those that
- * changed. `firstFlags` and `thenFlags` are the actions' flags, including the effect of group
- * members and clone instances.
+ * Applies an edge's `ORDERING_FLAGS` flags to its two actions, and returns `CHANGED_ACTION_BITS`
+ * bits for those that changed. `firstFlags` and `thenFlags` are the actions' flags, including the
+ * effect of group members and clone instances.
  */
-export function updateEdge(
+export function applyEdgeFlagsToActions(
   s: FlagPropagation,
   edge: IncomingEdge,
   then: GraphAction,
@@ -19,11 +24,11 @@ export function updateEdge(
   thenFlags: number,
 ): number {
   const first = edge.action;
-  let changed: number = CHANGED.nothing;
+  let changed: number = CHANGED_ACTION_BITS.nothing;
   // If the action belongs to a clone, only the instances on this node are updated.
   let node = then.node;
-  if (has(edge, ORDER.impliesThenThere)) {
-    edge.type = (edge.type & ~ORDER.impliesThenThere) | ORDER.impliesThen;
+  if (has(edge, ORDERING_FLAGS.impliesThenThere)) {
+    edge.type = (edge.type & ~ORDERING_FLAGS.impliesThenThere) | ORDERING_FLAGS.impliesThen;
     node = first.node;
   }
   const apply = (whose: Resource | null, type: number, filter: number, flags = firstFlags) => {
@@ -32,61 +37,72 @@ export function updateEdge(
     changed |= updateOrderedActions(s, whose, relation);
   };
   const { resource } = then;
-  if (has(edge, ORDER.impliesThen)) {
-    apply(resource, ORDER.impliesThen, FLAG.optional, firstFlags & FLAG.optional);
-    if (resource === null && (firstFlags & FLAG.optional) === 0) {
-      changed |= clear(s, then, "optional", CHANGED.then);
+  if (has(edge, ORDERING_FLAGS.impliesThen)) {
+    apply(
+      resource,
+      ORDERING_FLAGS.impliesThen,
+      ACTION_FLAG_BITS.optional,
+      firstFlags & ACTION_FLAG_BITS.optional,
+    );
+    if (resource === null && (firstFlags & ACTION_FLAG_BITS.optional) === 0) {
+      changed |= clear(s, then, "optional", CHANGED_ACTION_BITS.then);
     }
   }
-  if (has(edge, ORDER.restart)) apply(resource, ORDER.restart, BOTH);
-  if (has(edge, ORDER.impliesFirst)) {
-    apply(first.resource, ORDER.impliesFirst, FLAG.optional);
-    if (first.resource === null && (firstFlags & FLAG.optional) === 0) {
-      changed |= clear(s, first, "runnable", CHANGED.first);
+  if (has(edge, ORDERING_FLAGS.restart)) apply(resource, ORDERING_FLAGS.restart, BOTH);
+  if (has(edge, ORDERING_FLAGS.impliesFirst)) {
+    apply(first.resource, ORDERING_FLAGS.impliesFirst, ACTION_FLAG_BITS.optional);
+    if (first.resource === null && (firstFlags & ACTION_FLAG_BITS.optional) === 0) {
+      changed |= clear(s, first, "runnable", CHANGED_ACTION_BITS.first);
     }
   }
-  if (has(edge, ORDER.impliesFirstIfPromoted)) {
-    const flags = firstFlags & FLAG.optional;
-    apply(resource, ORDER.impliesFirstIfPromoted, FLAG.optional, flags);
+  if (has(edge, ORDERING_FLAGS.impliesFirstIfPromoted)) {
+    const flags = firstFlags & ACTION_FLAG_BITS.optional;
+    apply(resource, ORDERING_FLAGS.impliesFirstIfPromoted, ACTION_FLAG_BITS.optional, flags);
   }
-  if (has(edge, ORDER.oneOrMore)) {
-    apply(resource, ORDER.oneOrMore, FLAG.runnable);
-    if (resource === null && (firstFlags & FLAG.runnable) !== 0) changed |= countRunnable(then);
-  }
-  if (has(edge, ORDER.needsFirst)) {
-    apply(resource, ORDER.needsFirst, FLAG.runnable);
-    if (resource === null && (firstFlags & FLAG.runnable) === 0) {
-      changed |= clear(s, then, "runnable", CHANGED.then);
+  if (has(edge, ORDERING_FLAGS.oneOrMore)) {
+    apply(resource, ORDERING_FLAGS.oneOrMore, ACTION_FLAG_BITS.runnable);
+    if (resource === null && (firstFlags & ACTION_FLAG_BITS.runnable) !== 0) {
+      changed |= countRunnable(then);
     }
   }
-  if (has(edge, ORDER.migration)) {
-    apply(resource, ORDER.migration, FLAG.optional);
+  if (has(edge, ORDERING_FLAGS.needsFirst)) {
+    apply(resource, ORDERING_FLAGS.needsFirst, ACTION_FLAG_BITS.runnable);
+    if (resource === null && (firstFlags & ACTION_FLAG_BITS.runnable) === 0) {
+      changed |= clear(s, then, "runnable", CHANGED_ACTION_BITS.then);
+    }
   }
-  if (has(edge, ORDER.insteadOfThen)) apply(resource, ORDER.insteadOfThen, FLAG.optional);
-  if (has(edge, ORDER.optional) && tiesInstances(first, then)) {
-    apply(resource, ORDER.optional, FLAG.runnable);
+  if (has(edge, ORDERING_FLAGS.migration)) {
+    apply(resource, ORDERING_FLAGS.migration, ACTION_FLAG_BITS.optional);
   }
-  if (has(edge, ORDER.oneWay)) apply(resource, ORDER.oneWay, FLAG.runnable);
+  if (has(edge, ORDERING_FLAGS.insteadOfThen)) {
+    apply(resource, ORDERING_FLAGS.insteadOfThen, ACTION_FLAG_BITS.optional);
+  }
+  if (has(edge, ORDERING_FLAGS.optional) && tiesInstances(first, then)) {
+    apply(resource, ORDERING_FLAGS.optional, ACTION_FLAG_BITS.runnable);
+  }
+  if (has(edge, ORDERING_FLAGS.oneWay)) {
+    apply(resource, ORDERING_FLAGS.oneWay, ACTION_FLAG_BITS.runnable);
+  }
   showPoints(edge, then, firstFlags, thenFlags);
-  if (isStuckStop(edge)) changed |= clear(s, then, "runnable", CHANGED.then);
+  if (isStuckStop(edge)) changed |= clear(s, then, "runnable", CHANGED_ACTION_BITS.then);
   return changed;
 }
 
 const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
 /**
- * Clears an action's flag. Returns `whose`, a `CHANGED` bit, if the flag was set, and otherwise
- * `CHANGED.nothing`.
+ * Clears an action's flag. Returns `whose`, a `CHANGED_ACTION_BITS` bit, if the flag was set, and
+ * otherwise `CHANGED_ACTION_BITS.nothing`.
  */
 const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
-  clearFlag(action, flag, s.touch) ? whose : CHANGED.nothing;
+  clearFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
 
 function countRunnable(then: GraphAction): number {
   then.requiredBefore.runnable += 1;
   const enough = then.requiredBefore.runnable >= then.requiredBefore.count;
-  if (!enough || then.runnable) return CHANGED.nothing;
+  if (!enough || then.runnable) return CHANGED_ACTION_BITS.nothing;
   then.runnable = true;
-  return CHANGED.then;
+  return CHANGED_ACTION_BITS.then;
 }
 
 /**
@@ -109,15 +125,19 @@ function showPoints(
   thenFlags: number,
 ): void {
   const first = edge.action;
-  if (has(edge, ORDER.showsThen) && first.runnable && (firstFlags & FLAG.optional) === 0) {
+  if (
+    has(edge, ORDERING_FLAGS.showsThen) && first.runnable &&
+    (firstFlags & ACTION_FLAG_BITS.optional) === 0
+  ) {
     then.shown = true;
   }
-  if (has(edge, ORDER.showsFirst) && (thenFlags & FLAG.optional) === 0) {
+  if (has(edge, ORDERING_FLAGS.showsFirst) && (thenFlags & ACTION_FLAG_BITS.optional) === 0) {
     first.shown = true;
   }
 }
 
-const CONSEQUENCES = ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart;
+const CONSEQUENCES = ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.impliesFirst |
+  ORDERING_FLAGS.restart;
 
 /**
  * Whether the edge begins at the unrunnable stop of a blocked, unmanaged resource. The action at

@@ -1,44 +1,45 @@
 /**
- * Applies one `ORDER` flag to a pair of actions, and to the actions of members and instances.
- * Source: pcmk__update_ordered_actions.
+ * Applies one `ORDERING_FLAGS` flag to a pair of actions, and to the actions of members and
+ * instances. Source: pcmk__update_ordered_actions.
  */
 import {
   type GraphAction,
   highestRoleOf,
-  ORDER,
+  ORDERING_FLAGS,
   type Resource,
   roleRank,
   type SchedulerNode,
   singleNodeOf,
 } from "../state/mod.ts";
-import { CHANGED, type FlagPropagation } from "./flag_propagation.ts";
+import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
+  ACTION_FLAG_BITS,
   clearFlagWithReason,
-  FLAG,
-  instanceTask,
+  instanceTaskOfCloneAction,
   latestAction,
+  notifiedOrOwnTaskOf,
   orderActions,
   ownActionFlags,
-  underlyingTaskOf,
 } from "../graph/mod.ts";
-import { compatibleInstance, unassignAndStop } from "../assign/mod.ts";
+import { findCompatibleCloneInstance, unassignAndStop } from "../assign/mod.ts";
 
 export interface OrderingUpdate {
   readonly first: GraphAction;
   readonly then: GraphAction;
   /** Limits the update to instances on this node. Null for all nodes. */
   readonly node: SchedulerNode | null;
-  /** The effective `FLAG` bits of `first`. */
+  /** The effective `ACTION_FLAG_BITS` bits of `first`. */
   readonly flags: number;
-  /** The `FLAG` bits that may be changed. */
+  /** The `ACTION_FLAG_BITS` bits that may be changed. */
   readonly filter: number;
-  /** A single `ORDER` flag. */
+  /** A single `ORDERING_FLAGS` flag. */
   readonly type: number;
 }
 
 /**
- * Applies one `ORDER` flag to a pair of actions, and also to the children's actions if the affected
- * resource `whose` is a group or clone. Returns `CHANGED` bits for the actions that changed.
+ * Applies one `ORDERING_FLAGS` flag to a pair of actions, and also to the children's actions if the
+ * affected resource `whose` is a group or clone. Returns `CHANGED_ACTION_BITS` bits for the actions
+ * that changed.
  */
 export function updateOrderedActions(
   s: FlagPropagation,
@@ -69,17 +70,17 @@ function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
 
 function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
   const { first, then, node } = relation;
-  if (then.resource === null) return CHANGED.nothing;
+  if (then.resource === null) return CHANGED_ACTION_BITS.nothing;
   if (isInterleaved(first, then)) return updateInterleaved(s, relation);
   let changed = updatePair(s, relation);
   if (then.resource.kind === "primitive") return changed;
   for (const instance of then.resource.children) {
     const part = latestAction(instance, then.task, node);
     if (part === null) continue;
-    if ((s.flagsOf(part, node) & FLAG.runnable) === 0) continue;
+    if ((s.flagsOf(part, node) & ACTION_FLAG_BITS.runnable) === 0) continue;
     const now = updateOrderedActions(s, instance, { ...relation, then: part });
     changed |= now;
-    if ((now & CHANGED.then) !== 0) s.updateAfter(part);
+    if ((now & CHANGED_ACTION_BITS.then) !== 0) s.updateAfter(part);
   }
   return changed;
 }
@@ -91,23 +92,27 @@ function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
 export function isInterleaved(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
   if (first.resource === then.resource) return false;
-  const point = underlyingTaskOf(then);
+  const point = notifiedOrOwnTaskOf(then);
   const goesDown = point === "stop" || point === "demote";
   return (goesDown ? first.resource : then.resource).meta.interleave;
 }
 
 function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number {
   const { first, then, node, type } = relation;
-  if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return CHANGED.nothing;
-  let changed: number = CHANGED.nothing;
-  const task = instanceTask(first);
-  const point = underlyingTaskOf(first);
+  if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") {
+    return CHANGED_ACTION_BITS.nothing;
+  }
+  let changed: number = CHANGED_ACTION_BITS.nothing;
+  const task = instanceTaskOfCloneAction(first);
+  const point = notifiedOrOwnTaskOf(first);
   const when = point === "stopped" || point === "demoted" ? "now" : "next";
   for (const instance of then.resource.children) {
-    const beside = compatibleInstance(s.working, instance, first.resource, null, when);
+    const beside = findCompatibleCloneInstance(s.working, instance, first.resource, null, when);
     if (beside === null) {
-      const needed = (type & (ORDER.needsFirst | ORDER.impliesThen)) !== 0;
-      if (when === "next" && needed && unassignAndStop(instance, s.touch)) changed |= CHANGED.then;
+      const needed = (type & (ORDERING_FLAGS.needsFirst | ORDERING_FLAGS.impliesThen)) !== 0;
+      if (when === "next" && needed && unassignAndStop(instance, s.touch)) {
+        changed |= CHANGED_ACTION_BITS.then;
+      }
       continue;
     }
     const firstPart = latestAction(beside, task, node);
@@ -115,7 +120,7 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number
     if (firstPart === null || thenPart === null) continue;
     if (orderActions(firstPart, thenPart, type)) {
       s.touch(thenPart);
-      changed |= CHANGED.first | CHANGED.then;
+      changed |= CHANGED_ACTION_BITS.first | CHANGED_ACTION_BITS.then;
     }
     const flags = s.flagsOf(firstPart, node);
     changed |= updateOrderedActions(s, instance, {
@@ -135,31 +140,31 @@ function updatePair(
 ): number {
   const firstBefore = stateOf(first);
   const thenBefore = stateOf(then);
-  const optional = (flags & FLAG.optional) !== 0;
-  const runnable = (flags & FLAG.runnable) !== 0;
+  const optional = (flags & ACTION_FLAG_BITS.optional) !== 0;
+  const runnable = (flags & ACTION_FLAG_BITS.runnable) !== 0;
   switch (type) {
-    case ORDER.oneWay:
+    case ORDERING_FLAGS.oneWay:
       blockAfterUnrunnable(s, first, then);
       break;
-    case ORDER.impliesFirst:
+    case ORDERING_FLAGS.impliesFirst:
       if (then.optional) break;
       if (!optional) clearFlagWithReason(first, "optional", then, s.touch);
-      if ((flags & FLAG.migrateRunnable) !== 0 && !then.migrateRunnable) {
+      if ((flags & ACTION_FLAG_BITS.migrateRunnable) !== 0 && !then.migrateRunnable) {
         clearFlagWithReason(first, "migrateRunnable", then, s.touch);
       }
       break;
-    case ORDER.impliesFirstIfPromoted:
+    case ORDERING_FLAGS.impliesFirstIfPromoted:
       if (then.optional || then.resource?.role !== "promoted") break;
       clearFlagWithReason(first, "optional", then, s.touch);
       if (!then.migrateRunnable) clearFlagWithReason(first, "migrateRunnable", then, s.touch);
       break;
-    case ORDER.migration:
+    case ORDERING_FLAGS.migration:
       if (!then.migrateRunnable || !then.runnable) {
         clearFlagWithReason(first, "runnable", then, s.touch);
       }
       if (!then.optional) clearFlagWithReason(first, "optional", then, s.touch);
       break;
-    case ORDER.insteadOfThen:
+    case ORDERING_FLAGS.insteadOfThen:
       if (first.runnable) break;
       clearFlagWithReason(then, "migrateRunnable", first, s.touch);
       if (then.pseudo) {
@@ -167,27 +172,27 @@ function updatePair(
         s.touch(then);
       }
       break;
-    case ORDER.needsFirst:
+    case ORDERING_FLAGS.needsFirst:
       if (!then.runnable || runnable) break;
       clearFlagWithReason(then, "runnable", first, s.touch);
       clearFlagWithReason(then, "migrateRunnable", first, s.touch);
       break;
-    case ORDER.impliesThen:
+    case ORDERING_FLAGS.impliesThen:
       if (!optional && !first.migrateRunnable) {
         clearFlagWithReason(then, "optional", first, s.touch);
       }
       break;
-    case ORDER.restart:
+    case ORDERING_FLAGS.restart:
       restart(s, first, then, filter);
   }
-  let changed: number = CHANGED.nothing;
+  let changed: number = CHANGED_ACTION_BITS.nothing;
   if (stateOf(then) !== thenBefore) {
-    changed |= CHANGED.then;
+    changed |= CHANGED_ACTION_BITS.then;
     // Re-evaluate a child resource's action immediately. Otherwise the stop and start of a member
     // of a cloned group would not be ordered.
     if ((then.resource?.parent ?? null) !== null) s.update(then);
   }
-  if (stateOf(first) !== firstBefore) changed |= CHANGED.first;
+  if (stateOf(first) !== firstBefore) changed |= CHANGED_ACTION_BITS.first;
   return changed;
 }
 
@@ -215,9 +220,9 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
  * also stops the later members.
  */
 function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
-  const wanted = (filter & FLAG.optional) !== 0 && !then.optional;
+  const wanted = (filter & ACTION_FLAG_BITS.optional) !== 0 && !then.optional;
   // If a resource's start is unrunnable, its stop must still happen.
-  const stuck = (filter & FLAG.runnable) !== 0 && !then.runnable &&
+  const stuck = (filter & ACTION_FLAG_BITS.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;
   if (first.runnable) clearFlagWithReason(first, "optional", then, s.touch);

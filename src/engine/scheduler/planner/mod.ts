@@ -56,11 +56,11 @@ export {
   configuredInstancesOf,
 } from "./input/configured_input.ts";
 export { cycleRetryDelay, inputForCycleRetry, isPausedByCycle } from "./rules/cycles.ts";
-export { currentSchedulerInput, forecast } from "./prediction/forecast.ts";
+export { currentSchedulerInput, forecastPlan } from "./prediction/forecast.ts";
 export { onlyPossibleNodeOf } from "./input/last_active.ts";
 export { isMultipleActive } from "./rules/multiple_active.ts";
 export { hasExternalChange, nextScheduleInput, type PreviousPlan } from "./input/next_input.ts";
-export { projectInStages, type Projection } from "./prediction/projection.ts";
+export { type ProjectedPlan, projectPlanInStages } from "./prediction/projection.ts";
 export { constraintClosureOf } from "./input/related_resources.ts";
 export { activeNodesOf, isActiveStatus, resourceStatusOn } from "./input/resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";

@@ -1,7 +1,7 @@
 /** Computes the plan for a running cluster. `mod.ts` describes the stages. */
 import { baseResourceId } from "../../executor/mod.ts";
 import type { UnitName } from "../../../model/mod.ts";
-import type { ActionObstacle } from "../input.ts";
+import type { BlockedTask } from "../input.ts";
 import { runSchedulerInStages, runToCompletion } from "../run.ts";
 import type { BlockedUnit, PlannedAction, Transition } from "../transition_plan.ts";
 import { type ColocationBlock, filterActions } from "./output/action_filter.ts";
@@ -11,19 +11,19 @@ import { isIdlePlan, isNotificationAction } from "./prediction/state_after_plan.
 import { overlapCopiesIn, overlappingUnits, withoutOverlapCopies } from "./rules/overlap.ts";
 import { withoutCircularMigrations, withoutWaitingInstances } from "./rules/corrected_input.ts";
 import { cycleRetryDelay, isBestStateOfCycle } from "./rules/cycles.ts";
-import { blockedByFencing, plannedFencesOf } from "./rules/fencing.ts";
+import { plannedFencesOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
 import { withOverlappingMoves } from "./rules/overlap_move.ts";
-import { shortLivedStartsIn, targetsPinningUnstableMoves } from "./rules/stable_plan.ts";
+import { findStartsUndoneByLaterPlans, targetsPinningUnstableMoves } from "./rules/stable_plan.ts";
 import { type LiveSchedulerInput, liveSchedulerInput } from "./input/scheduler_input.ts";
-import { gratuitousArpActions, withDuplicateStops } from "./rules/multiple_active.ts";
-import { withTranslatedReports } from "./rules/other_config.ts";
+import { gratuitousArpActions, withStopsOfSplitBrainCopies } from "./rules/multiple_active.ts";
+import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
 import { placementsOf } from "./output/placements.ts";
 import { type BusyPredicate, extractPlan } from "./output/read_plan.ts";
-import { isAwaitingCheck, resourceStatusOn } from "./input/resource_status.ts";
-import { withRetries } from "./rules/retries.ts";
+import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
+import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "./input/schedule_input.ts";
-import { runAvoidingUnready } from "./rules/unready_nodes.ts";
+import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
 
 /**
  * Plans the actions that bring the cluster to its wanted state. The plan is empty if it is already
@@ -34,7 +34,7 @@ export const schedule = (input: ScheduleInput): Transition =>
 
 /** Like `schedule`, but yields between stages, so that the caller can send heartbeats. */
 export function* scheduleInStages(input: ScheduleInput): Generator<void, Transition> {
-  const { schedulerInput: _, ...transition } = yield* checkedPlan(input);
+  const { schedulerInput: _, ...transition } = yield* computeCheckedPlan(input);
   return transition;
 }
 
@@ -44,12 +44,12 @@ interface Plan extends Transition {
 }
 
 /** Runs all stages of planning, including cycle detection and the final check. */
-export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
+export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
   // The units have reached the target nodes that earlier plans chose. Plan again without those
   // targets, in case better nodes exist now.
   if (input.targets.length > 0 && isIdlePlan(plan)) {
-    return yield* checkedPlan({ ...input, targets: [] });
+    return yield* computeCheckedPlan({ ...input, targets: [] });
   }
   const { schedulerInput } = plan;
   const finished = isBestStateOfCycle(input) ? withoutChanges(plan, input) : plan;
@@ -62,10 +62,10 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const staying = yield* targetsPinningUnstableMoves(first, input, planInStages);
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
-  let shortLived: readonly ActionObstacle[] = [];
+  let shortLived: readonly BlockedTask[] = [];
   // Repeat, because after one clone instance is withheld, the next plan may start another instead.
   for (;;) {
-    const found = yield* shortLivedStartsIn(plan, input, planInStages);
+    const found = yield* findStartsUndoneByLaterPlans(plan, input, planInStages);
     const more = found.filter((one) => !shortLived.some((known) => isSameAction(one, known)));
     if (more.length === 0) return plan;
     shortLived = [...shortLived, ...more];
@@ -73,18 +73,18 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   }
 }
 
-const isSameAction = (one: ActionObstacle, other: ActionObstacle): boolean =>
+const isSameAction = (one: BlockedTask, other: BlockedTask): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
 /** Computes a single plan, without checking that the sequence of plans converges. */
 function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
-  const known = withTranslatedReports(reported);
+  const known = withReportsAdaptedToDcConfig(reported);
   const overlapping = overlappingUnits(known);
   const copies = overlapCopiesIn(known, overlapping);
-  const input = withRetries(withoutOverlapCopies(known, copies));
+  const input = withFailCountsHiddenForRetry(withoutOverlapCopies(known, copies));
   const unrestricted = liveSchedulerInput(input);
   yield;
-  const [live, first] = yield* runAvoidingUnready(unrestricted, input);
+  const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
   let [finalInput, working] = [live, first];
   for (const withoutFlaw of [withoutWaitingInstances, withoutCircularMigrations]) {
     yield;
@@ -97,7 +97,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const placements = placementsOf(working, input);
   const reasons = new ActionReasons(input, placements);
   const read = extractPlan(working, busyIn(known), (action) => reasons.of(action));
-  const planned = withDuplicateStops(read.actions, input);
+  const planned = withStopsOfSplitBrainCopies(read.actions, input);
   const { actions: filtered, blocked, separated } = filterActions(
     planned,
     read.stalled,
@@ -113,7 +113,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
         // Use the first scheduler run's result, because a corrected run omits the waiting starts
         // and thus the reasons why they are blocked.
         ...blockedUnits(first, live, input, placements, actions),
-        ...blockedByFencing(read.postponed, live, input),
+        ...unitsBlockedByFencing(read.postponed, live, input),
         ...blocked,
       ],
       separated,
@@ -134,7 +134,7 @@ function unitsIn(actions: readonly PlannedAction[], input: ScheduleInput): Reado
 const busyIn = ({ nodes }: ScheduleInput): BusyPredicate => (id, name, wanted) => {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || !resourceStatusOn(node, { id }).busy) return false;
-  return (wanted !== "stop" && wanted !== "demote") || !isAwaitingCheck(node, id);
+  return (wanted !== "stop" && wanted !== "demote") || !isAwaitingHealthCheck(node, id);
 };
 
 /**

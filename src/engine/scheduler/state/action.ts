@@ -122,7 +122,7 @@ export class GraphAction {
 }
 
 /** The exit statuses that a monitor can expect besides success. Source: OCF 1.1. */
-export const OCF = {
+export const OCF_EXIT_STATUS = {
   notRunning: 7,
   promoted: 8,
 } as const;

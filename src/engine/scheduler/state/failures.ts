@@ -74,7 +74,11 @@ function failuresOf(
 }
 
 /** The fail count, including expired failures. */
-export const failcount = (working: WorkingSet, resource: Primitive, node: SchedulerNode): number =>
+export const totalFailcount = (
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): number =>
   failuresOf(working, resource, node).reduce((sum, { count }) => addScores(sum, count), 0);
 
 /** The fail count, or 0 if the last failure is older than failure-timeout (pe_get_failcount). */
@@ -88,7 +92,7 @@ export function effectiveFailcount(
   const timeout = failureTimeout(working, resource, failures);
   const last = failures.reduce((latest, one) => Math.max(latest, one.last ?? 0), 0);
   if (timeout > 0 && last > 0 && working.input.now > last + timeout / 1000) return 0;
-  return failcount(working, resource, node);
+  return totalFailcount(working, resource, node);
 }
 
 /**

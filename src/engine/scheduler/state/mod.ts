@@ -9,14 +9,14 @@
  * `unpack/` builds the working set from a `SchedulerInput`. After the last stage it contains the
  * plan. This directory creates no actions and makes no decisions.
  */
-export { GraphAction, type IncomingEdge, OCF, type OutgoingEdge } from "./action.ts";
-export { effectiveFailcount, failcount, findOperation } from "./failures.ts";
+export { GraphAction, type IncomingEdge, OCF_EXIT_STATUS, type OutgoingEdge } from "./action.ts";
+export { effectiveFailcount, findOperation, totalFailcount } from "./failures.ts";
 export { type ResolvedMeta, resolveMeta } from "./meta.ts";
-export { constraintResource, HistoryNames, recordedName } from "./names.ts";
+export { findConstraintResource, nameInOperationHistory, ResourceHistoryNames } from "./names.ts";
 export { isNodeAvailable, type SchedulerNode } from "./node.ts";
-export { ORDER, type Ordering } from "./ordering.ts";
+export { type Ordering, ORDERING_FLAGS } from "./ordering.ts";
 export {
-  activeNode,
+  currentNodeOf,
   highestRoleOf,
   isBlocked,
   resourceDiscoveryOf,
@@ -37,8 +37,8 @@ export {
   type Clone,
   cloneOf,
   type Colocation,
+  containsResource,
   type Group,
-  isInside,
   type LocationScores,
   type NodeScores,
   type NotificationPseudoActions,
@@ -48,7 +48,7 @@ export {
   roleRank,
   type ScorePart,
   type TicketDependency,
-  topLevelOf,
+  topLevelResourceOf,
 } from "./resource.ts";
-export { ABSENT, addScore, addScoreEverywhere, newNodeScores } from "./scores.ts";
+export { addNodeScore, addScoreOnAllNodes, newNodeScores, SCORE_NOT_ALLOWED } from "./scores.ts";
 export type { WorkingSet } from "./working_set.ts";

@@ -5,9 +5,9 @@
  * histories add an instance number.
  */
 import type { WorkingSet } from "./working_set.ts";
-import { childrenOf, type Primitive, type Resource, topLevelOf } from "./resource.ts";
+import { childrenOf, type Primitive, type Resource, topLevelResourceOf } from "./resource.ts";
 
-export class HistoryNames {
+export class ResourceHistoryNames {
   /** All resource ids, and all other names under which operation histories record resources. */
   readonly #known = new Set<string>();
 
@@ -17,7 +17,7 @@ export class HistoryNames {
 
   #note(resource: Resource): void {
     this.#known.add(resource.id);
-    const recorded = recordedName(resource);
+    const recorded = nameInOperationHistory(resource);
     if (recorded !== null) this.#known.add(recorded);
     for (const child of childrenOf(resource)) this.#note(child);
   }
@@ -25,7 +25,7 @@ export class HistoryNames {
   /** The name under which a new history of the resource is recorded. */
   newName(resource: Primitive): string {
     if (resource.unique) return resource.id;
-    return (resource.orphan ? recordedName(resource) : null) ?? resource.baseId;
+    return (resource.orphan ? nameInOperationHistory(resource) : null) ?? resource.baseId;
   }
 
   /**
@@ -34,14 +34,14 @@ export class HistoryNames {
    */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);
-    return this.#known.has(preferred) ? preferred : recordedName(resource) ?? resource.id;
+    return this.#known.has(preferred) ? preferred : nameInOperationHistory(resource) ?? resource.id;
   }
 }
 
 /**
  * Returns the name under which operation histories record the resource, or null if that is its id.
  */
-export function recordedName(resource: Resource): string | null {
+export function nameInOperationHistory(resource: Resource): string | null {
   if (resource.kind !== "primitive") return null;
   if (resource.recordedAs !== null) return resource.recordedAs;
   if (resource.unique || resource.baseId === resource.id) return null;
@@ -56,16 +56,16 @@ export function recordedName(resource: Resource): string | null {
  * clone, but only if some node's operation history records that id. Otherwise this returns null,
  * because Pacemaker ignores such a constraint. Source: pcmk__find_constraint_resource.
  */
-export function constraintResource(working: WorkingSet, id: string): Resource | null {
+export function findConstraintResource(working: WorkingSet, id: string): Resource | null {
   const named = working.byId.get(id);
   if (named !== undefined) return named;
   const instance = working.byId.get(`${id}:0`);
   if (instance === undefined) return null;
-  const top = topLevelOf(instance);
+  const top = topLevelResourceOf(instance);
   return anyRecordedAs(top, id) ? top : null;
 }
 
 const anyRecordedAs = (resource: Resource, id: string): boolean =>
   resource.kind === "primitive"
-    ? (recordedName(resource) ?? resource.id) === id
+    ? (nameInOperationHistory(resource) ?? resource.id) === id
     : childrenOf(resource).some((child) => anyRecordedAs(child, id));

@@ -6,7 +6,7 @@ import type { GraphAction } from "./action.ts";
  * Bit flags for the effects that an ordering has in addition to running the earlier action before
  * the later one. They can be combined, and correspond to Pacemaker's `pe_order_…` flags.
  */
-export const ORDER = {
+export const ORDERING_FLAGS = {
   /** Pacemaker's `pe_order_none`: the ordering does not apply. */
   none: 0,
   /** Pacemaker's `pe_order_optional`: orders the two actions if both run, but requires neither. */

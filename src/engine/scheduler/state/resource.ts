@@ -6,9 +6,9 @@ import type { GraphAction } from "./action.ts";
 import type {
   CloneInput,
   GroupInput,
-  PlannerLocation,
+  PlannerLocationConstraint,
   PrimitiveInput,
-  ResourceFact,
+  ResourceStateOnNode,
   TicketInput,
 } from "../input.ts";
 
@@ -122,7 +122,7 @@ export interface Primitive extends ResourceBase {
   readonly kind: "primitive";
   readonly input: PrimitiveInput;
   /** The resource's state on each node, by node index. */
-  readonly facts: Map<number, ResourceFact>;
+  readonly facts: Map<number, ResourceStateOnNode>;
   /** The pending operation, or null. */
   pendingTask: string | null;
   /** The node on which `pendingTask` is running. */
@@ -189,8 +189,8 @@ export interface LocationScores {
    * The label that `hb explain` shows for this score: `location ID`, or `health` for node health.
    */
   readonly name: string;
-  readonly aim?: PlannerLocation["aim"];
-  readonly onlyIfEligible?: PlannerLocation["onlyIfEligible"];
+  readonly aim?: PlannerLocationConstraint["aim"];
+  readonly onlyIfEligible?: PlannerLocationConstraint["onlyIfEligible"];
   /** The role to which the constraint is limited, or null for all roles. */
   readonly role: Role | null;
   /** The scores by node index, only for the nodes that the constraint matches. */
@@ -239,7 +239,7 @@ export function cloneOf(resource: Resource): Clone | null {
 }
 
 /** The outermost group or clone that contains the resource, or else the resource itself. */
-export function topLevelOf(resource: Resource): Resource {
+export function topLevelResourceOf(resource: Resource): Resource {
   let one = resource;
   while (one.parent !== null) one = one.parent;
   return one;
@@ -253,7 +253,7 @@ export const primitivesOf = (resource: Resource): readonly Primitive[] =>
   resource.kind === "primitive" ? [resource] : resource.children.flatMap(primitivesOf);
 
 /** Whether `inner` is in `outer`, at any depth. */
-export function isInside(outer: Resource, inner: Resource): boolean {
+export function containsResource(outer: Resource, inner: Resource): boolean {
   for (let one = inner.parent; one !== null; one = one.parent) if (one === outer) return true;
   return false;
 }

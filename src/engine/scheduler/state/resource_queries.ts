@@ -59,7 +59,7 @@ export const isBlocked = (resource: Resource): boolean =>
  * the source of a partial migration, else the first clean online node if the resource does not
  * require fencing, else the first node. Source: pe__find_active_on.
  */
-export function activeNode(resource: Resource): SchedulerNode | null {
+export function currentNodeOf(resource: Resource): SchedulerNode | null {
   const { runningOn } = resource;
   const [first = null] = runningOn;
   if (runningOn.length <= 1) return first;

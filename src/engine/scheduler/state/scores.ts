@@ -7,7 +7,7 @@ import type { SchedulerNode } from "./node.ts";
  * A sentinel in a score array for a node on which the resource is not allowed, because no
  * constraint names that node (symmetric-cluster = false).
  */
-export const ABSENT = -0x8000_0000;
+export const SCORE_NOT_ALLOWED = -0x8000_0000;
 
 export const newNodeScores = (nodes: number, score: Score): NodeScores => ({
   scores: new Int32Array(nodes).fill(score),
@@ -15,27 +15,27 @@ export const newNodeScores = (nodes: number, score: Score): NodeScores => ({
 });
 
 /** Adds a score on one node to a resource and to all its children. */
-export function addScore(
+export function addNodeScore(
   resource: Resource,
   node: SchedulerNode,
   score: Score,
   name: string,
 ): void {
-  for (const child of childrenOf(resource)) addScore(child, node, score, name);
+  for (const child of childrenOf(resource)) addNodeScore(child, node, score, name);
   const { allowed: { scores }, parts } = resource;
   const old = scores[node.index] as number;
   const usable = node.online && !node.shutdown;
   const first = usable ? node.input.score : -INFINITY;
-  scores[node.index] = addScores(old === ABSENT ? first : old, score);
+  scores[node.index] = addScores(old === SCORE_NOT_ALLOWED ? first : old, score);
   parts?.push({ node: node.name, name, score });
 }
 
 /** Adds a score on every node to a resource and to all its children. */
-export function addScoreEverywhere(
+export function addScoreOnAllNodes(
   resource: Resource,
   nodes: readonly SchedulerNode[],
   score: Score,
   name: string,
 ): void {
-  for (const node of nodes) addScore(resource, node, score, name);
+  for (const node of nodes) addNodeScore(resource, node, score, name);
 }

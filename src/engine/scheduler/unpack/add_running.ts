@@ -3,7 +3,7 @@
  * several.
  */
 import {
-  addScore,
+  addNodeScore,
   blockResource,
   needsFencing,
   type Primitive,
@@ -21,7 +21,7 @@ export function addActiveNode(working: WorkingSet, resource: Resource, node: Sch
     if (node.maintenance) resource.managed = false;
   }
   if (!resource.managed) {
-    addScore(resource, node, INFINITY, "is not managed");
+    addNodeScore(resource, node, INFINITY, "is not managed");
     if (!node.online) return;
     for (let one = resource.parent; one !== null; one = one.parent as typeof one) {
       one.runningOn.push(node);

@@ -1,19 +1,19 @@
 /**
  * Derives each resource's role, active nodes and flags from its state on each node
- * (`ResourceFact`).
+ * (`ResourceStateOnNode`).
  */
 import {
-  addScore,
-  addScoreEverywhere,
+  addNodeScore,
+  addScoreOnAllNodes,
   blockResource,
   type Primitive,
   type Resource,
   roleRank,
   type SchedulerNode,
-  topLevelOf,
+  topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { FailureReaction, MigrationFact, ResourceFact } from "../input.ts";
+import type { FailureReaction, LiveMigrationState, ResourceStateOnNode } from "../input.ts";
 import { findResourceByHistoryName } from "./find_instance.ts";
 import { fenceNode, newAction } from "../graph/mod.ts";
 import { targetRoleLimitOf, unpackPrimitive } from "./resources.ts";
@@ -25,9 +25,9 @@ import { addActiveNode } from "./add_running.ts";
  * their clone instances get the lowest numbers. With fencing or shutdown locks, the recorded order
  * is used instead.
  */
-export function unpackFacts(working: WorkingSet): void {
+export function unpackResourceStates(working: WorkingSet): void {
   const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
-  const nodeOf = (fact: ResourceFact) => working.nodeByName.get(fact.node);
+  const nodeOf = (fact: ResourceStateOnNode) => working.nodeByName.get(fact.node);
   const together = fencingEnabled || shutdownLock !== null;
   for (const fact of facts) {
     const node = nodeOf(fact);
@@ -40,7 +40,7 @@ export function unpackFacts(working: WorkingSet): void {
   }
 }
 
-function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode): void {
+function unpackFact(working: WorkingSet, fact: ResourceStateOnNode, node: SchedulerNode): void {
   const resource = findResourceByHistoryName(working, fact.resource, node) ??
     addOrphan(working, fact);
   if (fact.resource !== resource.id && fact.resource !== resource.baseId) {
@@ -77,7 +77,7 @@ function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode
 function noteRecurring(
   working: WorkingSet,
   resource: Primitive,
-  fact: ResourceFact,
+  fact: ResourceStateOnNode,
   node: SchedulerNode,
 ): void {
   if (!node.online) return;
@@ -91,7 +91,7 @@ function noteRecurring(
  * clone instance can have two operation histories there, under its current and an earlier instance
  * number.
  */
-function noteFact(resource: Primitive, fact: ResourceFact, node: SchedulerNode): void {
+function noteFact(resource: Primitive, fact: ResourceStateOnNode, node: SchedulerNode): void {
   const known = resource.facts.get(node.index);
   resource.facts.set(
     node.index,
@@ -105,9 +105,9 @@ function noteFact(resource: Primitive, fact: ResourceFact, node: SchedulerNode):
 }
 
 function strictest(
-  one: ResourceFact["definition"],
-  other: ResourceFact["definition"],
-): ResourceFact["definition"] {
+  one: ResourceStateOnNode["definition"],
+  other: ResourceStateOnNode["definition"],
+): ResourceStateOnNode["definition"] {
   if (one === "restart" || other === "restart") return "restart";
   return one === "same" ? other : one;
 }
@@ -116,7 +116,10 @@ function strictest(
  * Creates an orphan for a resource that has a history but is no longer configured
  * (process_orphan_resource).
  */
-function addOrphan(working: WorkingSet, { resource: recorded, agent }: ResourceFact): Primitive {
+function addOrphan(
+  working: WorkingSet,
+  { resource: recorded, agent }: ResourceStateOnNode,
+): Primitive {
   const input = {
     kind: "primitive",
     id: recorded,
@@ -134,7 +137,7 @@ function addOrphan(working: WorkingSet, { resource: recorded, agent }: ResourceF
   if (!working.input.options.stopOrphanResources) {
     orphan.managed = false;
   } else {
-    addScoreEverywhere(orphan, working.nodes, -INFINITY, "no longer configured");
+    addScoreOnAllNodes(orphan, working.nodes, -INFINITY, "no longer configured");
   }
   return orphan;
 }
@@ -150,7 +153,7 @@ function notePending(resource: Primitive, task: string, node: SchedulerNode): vo
  * Applies the next role that a failure on this node forces on the resource, or clears it if a later
  * operation has succeeded.
  */
-function noteNextRole(resource: Primitive, fact: ResourceFact): void {
+function noteNextRole(resource: Primitive, fact: ResourceStateOnNode): void {
   if (fact.nextRoleCleared) {
     resource.nextRole = "unknown";
     resource.nextRoleBecause = null;
@@ -164,7 +167,7 @@ function noteNextRole(resource: Primitive, fact: ResourceFact): void {
 function noteMigration(
   working: WorkingSet,
   resource: Primitive,
-  { alsoOn, partial, dangling, failed, stopOn }: MigrationFact,
+  { alsoOn, partial, dangling, failed, stopOn }: LiveMigrationState,
   node: SchedulerNode,
 ): void {
   const named = (name: string | undefined) =>
@@ -186,9 +189,9 @@ function noteMigration(
  * Bans a resource after a hard or fatal agent error: from one node, or from all if `name` is null.
  */
 function ban(working: WorkingSet, whole: Resource, name: string | null, why: string): void {
-  if (name === null) return addScoreEverywhere(whole, working.nodes, -INFINITY, why);
+  if (name === null) return addScoreOnAllNodes(whole, working.nodes, -INFINITY, why);
   const node = working.nodeByName.get(name);
-  if (node !== undefined) addScore(whole, node, -INFINITY, why);
+  if (node !== undefined) addNodeScore(whole, node, -INFINITY, why);
 }
 
 /** Bans a resource from all nodes, without changing the scores of its members or instances yet. */
@@ -202,7 +205,7 @@ function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: stri
  * primitive.
  */
 function banTargetOf(resource: Primitive) {
-  const top = topLevelOf(resource);
+  const top = topLevelResourceOf(resource);
   return top.kind === "clone" && !top.unique ? top : resource;
 }
 
@@ -210,7 +213,7 @@ function banTargetOf(resource: Primitive) {
 function applyResourceState(
   working: WorkingSet,
   resource: Primitive,
-  fact: ResourceFact,
+  fact: ResourceStateOnNode,
   node: SchedulerNode,
 ): void {
   if (resource.role !== "unknown") resource.known[node.index] = 1;
@@ -270,7 +273,7 @@ function applyOnFail(
     case "block":
       return blockResource(resource);
     case "ban":
-      return addScore(
+      return addNodeScore(
         resource,
         node,
         -INFINITY,

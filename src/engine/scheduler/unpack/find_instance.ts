@@ -1,6 +1,6 @@
 /** Maps a name in an operation history to a resource or clone instance. */
 import {
-  addScore,
+  addNodeScore,
   type ChildResource,
   type Clone,
   cloneOf,
@@ -95,7 +95,7 @@ function addOrphanInstance(working: WorkingSet, clone: Clone): ChildResource {
   const instance = addCloneInstance(working, clone);
   if (!working.input.options.symmetric) return instance;
   for (const node of working.nodes) {
-    if (!node.online || node.shutdown) addScore(instance, node, -INFINITY, "node is offline");
+    if (!node.online || node.shutdown) addNodeScore(instance, node, -INFINITY, "node is offline");
   }
   return instance;
 }

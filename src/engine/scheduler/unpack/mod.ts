@@ -1,9 +1,9 @@
 /**
  * The first scheduler stage builds the working set from the input.
  *
- *     NodeInput      ─► SchedulerNode                 with its state and attributes
- *     ResourceInput  ─► Primitive · Group · Clone     trees, with every instance
- *     ResourceFact   ─► role, node, flags, bans       of the resource or instance that it names
+ *     NodeInput           ─► SchedulerNode                 with its state and attributes
+ *     ResourceInput       ─► Primitive · Group · Clone     trees, with every instance
+ *     ResourceStateOnNode ─► role, node, flags, bans       of the resource or instance that it names
  *
  * It unpacks nodes, then resources by priority, then facts in recorded order. Each fact about an
  * anonymous clone goes to the first free instance.
@@ -14,4 +14,4 @@
  * - The consequences of a failure (a required stop, an unclean node) are applied here, so all later
  *   stages agree on them.
  */
-export { unpack } from "./unpack.ts";
+export { unpackWorkingSet } from "./unpack.ts";

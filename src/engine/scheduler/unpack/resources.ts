@@ -3,7 +3,6 @@
  * instances.
  */
 import {
-  ABSENT,
   type ChildResource,
   type Clone,
   cloneOf,
@@ -13,6 +12,7 @@ import {
   type ResolvedMeta,
   resolveMeta,
   type Resource,
+  SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
 import type {
@@ -145,7 +145,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMeta, parent:
   const { options } = w.input;
   const maintenance = options.maintenanceMode || meta.maintenance;
   const size = w.nodes.length;
-  const allowed = newNodeScores(size, ABSENT);
+  const allowed = newNodeScores(size, SCORE_NOT_ALLOWED);
   if (options.symmetric) {
     for (const node of w.nodes) allowed.scores[node.index] = node.input.score;
   }

@@ -2,14 +2,14 @@
 import type { NodeInput, ResourceInput, SchedulerInput } from "../input.ts";
 import type { SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { unpackResources } from "./resources.ts";
-import { unpackFacts } from "./facts.ts";
-import { fenceAction } from "../graph/mod.ts";
+import { unpackResourceStates } from "./facts.ts";
+import { findOrCreateFenceAction } from "../graph/mod.ts";
 
 /**
  * Builds the working set for one scheduler run. With `collectScores`, the run also records the
  * named components of every score, which is slower.
  */
-export function unpack(input: SchedulerInput, collectScores = false): WorkingSet {
+export function unpackWorkingSet(input: SchedulerInput, collectScores = false): WorkingSet {
   const nodes = unpackNodes(input);
   const { fencingEnabled, watchdogFencing } = input.options;
   const working: WorkingSet = {
@@ -30,7 +30,7 @@ export function unpack(input: SchedulerInput, collectScores = false): WorkingSet
   unpackResources(working);
   if (collectScores) { for (const resource of working.byId.values()) resource.parts = []; }
   noteUnclean(working);
-  unpackFacts(working);
+  unpackResourceStates(working);
   return working;
 }
 
@@ -41,7 +41,7 @@ export function unpack(input: SchedulerInput, collectScores = false): WorkingSet
 function noteUnclean(working: WorkingSet): void {
   for (const node of working.nodes) {
     if (node.unclean && node.input.seen) {
-      fenceAction(working, node, null, true, node.uncleanBecause);
+      findOrCreateFenceAction(working, node, null, true, node.uncleanBecause);
     }
   }
 }

@@ -10,11 +10,11 @@ import { type Constraints, evaluateRule } from "../../../engine/scheduler/mod.ts
 import { childOf, type Element } from "../element.ts";
 import { readRules } from "../rule_element.ts";
 import { readColocation } from "./colocation.ts";
-import { type LocationContext, readLocation } from "./location.ts";
+import { type ConstraintReadContext, readLocation } from "./location.ts";
 import { readOrder } from "./order.ts";
 import { readTicketConstraint } from "./ticket.ts";
 
-export function readConstraints(spec: LocationContext): Constraints {
+export function readConstraints(spec: ConstraintReadContext): Constraints {
   const locations: LocationConstraint[] = [];
   const colocations: ColocationConstraint[] = [];
   const orders: OrderConstraint[] = [];
@@ -46,7 +46,7 @@ export function readConstraints(spec: LocationContext): Constraints {
   return { locations, colocations, colocationSets: [], orders, orderSets, tickets };
 }
 
-function isActiveConstraint({ reading }: LocationContext, element: Element): boolean {
+function isActiveConstraint({ reading }: ConstraintReadContext, element: Element): boolean {
   if (element.attributes["id"] === undefined) {
     reading.warn(element, "has no id and is ignored");
     return false;

@@ -9,7 +9,7 @@ import { readKeyword, readRole, readScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 import { readResourceSets, resolveReference, setsThroughFirstIncomplete } from "./resource_set.ts";
 
-export interface LocationContext {
+export interface ConstraintReadContext {
   readonly reading: CibReadContext;
   readonly names: ConstraintReferences;
   readonly health: HealthScores;
@@ -18,7 +18,7 @@ export interface LocationContext {
 }
 
 export function readLocation(
-  spec: LocationContext,
+  spec: ConstraintReadContext,
   element: Element,
 ): readonly LocationConstraint[] {
   const { rsc, role } = element.attributes;
@@ -40,7 +40,7 @@ export function readLocation(
 }
 
 function forName(
-  spec: LocationContext,
+  spec: ConstraintReadContext,
   element: Element,
   name: string,
 ): readonly LocationConstraint[] {
@@ -65,7 +65,7 @@ function forName(
  * inverts the match.
  */
 function forPattern(
-  spec: LocationContext,
+  spec: ConstraintReadContext,
   element: Element,
   pattern: string,
 ): readonly LocationConstraint[] {
@@ -125,7 +125,7 @@ interface Details {
 }
 
 function forResource(
-  { reading, health, nodes, names }: LocationContext,
+  { reading, health, nodes, names }: ConstraintReadContext,
   element: Element,
   name: string,
   { role, score: ofSet, matches }: Details,

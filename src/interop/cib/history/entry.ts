@@ -25,7 +25,7 @@ export const EXECUTION_STATUS = {
 } as const;
 
 /** An agent's exit status. Source: the OCF resource agent API 1.1. */
-export const EXIT = {
+export const OCF_EXIT_STATUS = {
   ok: 0,
   error: 1,
   invalidParameter: 2,
@@ -72,7 +72,7 @@ export function readHistoryEntry(element: Element): LrmOperation {
     interval: Math.max(0, readInteger(attributes["interval"]) ?? 0),
     callId: readInteger(attributes["call-id"]) ?? -1,
     execution: readInteger(attributes["op-status"]),
-    exit: readInteger(attributes["rc-code"]) ?? EXIT.ok,
+    exit: readInteger(attributes["rc-code"]) ?? OCF_EXIT_STATUS.ok,
     expected: expectedExit(attributes["transition-key"]),
     changed: readInteger(attributes["last-rc-change"]),
     key: attributes["operation_key"] ?? attributes["id"] ?? "",
@@ -91,9 +91,9 @@ export const isProbe = ({ task, interval }: LrmOperation): boolean =>
  * True if a probe failed with "not installed" or "invalid parameter". Pacemaker treats that as "not
  * running".
  */
-export const isMaskedProbe = (entry: LrmOperation): boolean =>
+export const isMaskedProbeFailure = (entry: LrmOperation): boolean =>
   isProbe(entry) &&
-  (entry.exit === EXIT.notInstalled || entry.exit === EXIT.invalidParameter ||
+  (entry.exit === OCF_EXIT_STATUS.notInstalled || entry.exit === OCF_EXIT_STATUS.invalidParameter ||
     entry.execution === EXECUTION_STATUS.notInstalled);
 
 /**
@@ -162,7 +162,7 @@ export function findLastStartAndStop(entries: readonly LrmOperation[]): StartSto
     if (task === "stop" && execution === EXECUTION_STATUS.done) stop = index;
     else if (task === "start" || task === "migrate_from") start = index;
     else if (monitored <= stop && task === "monitor") {
-      if (exit === EXIT.ok || exit === EXIT.promoted) monitored = index;
+      if (exit === OCF_EXIT_STATUS.ok || exit === OCF_EXIT_STATUS.promoted) monitored = index;
     } else if (task === "promote" || task === "demote") promoted = index;
   });
   if (start === -1) start = promoted === -1 ? monitored : promoted;

@@ -4,7 +4,7 @@
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
 import type { CibPrimitive } from "../primitive.ts";
-import { EXECUTION_STATUS, EXIT, isProbe, type LrmOperation } from "./entry.ts";
+import { EXECUTION_STATUS, isProbe, type LrmOperation, OCF_EXIT_STATUS } from "./entry.ts";
 import type { FailcountTotal } from "./failcount.ts";
 import type { LrmResource } from "./records.ts";
 
@@ -53,11 +53,11 @@ const hasFailcountExpired = (count: number, last: number, timeout: number, now: 
   count > 0 && last > 0 && now > last + timeout;
 
 const PROBE_RESULTS: readonly number[] = [
-  EXIT.ok,
-  EXIT.notRunning,
-  EXIT.promoted,
-  EXIT.degraded,
-  EXIT.degradedPromoted,
+  OCF_EXIT_STATUS.ok,
+  OCF_EXIT_STATUS.notRunning,
+  OCF_EXIT_STATUS.promoted,
+  OCF_EXIT_STATUS.degraded,
+  OCF_EXIT_STATUS.degradedPromoted,
 ];
 
 /**

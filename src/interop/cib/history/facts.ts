@@ -1,12 +1,12 @@
 /**
- * Reduces the operation histories to one summary (`ResourceFact`) per resource and node, in the
- * order in which Pacemaker reads them.
+ * Reduces the operation histories to one summary (`ResourceStateOnNode`) per resource and node, in
+ * the order in which Pacemaker reads them.
  */
 import { instanceNumber, isTrue, stripInstanceSuffix } from "../../../model/mod.ts";
 import {
   type ClusterOptions,
-  type RecurringFact,
-  type ResourceFact,
+  type RecurringOperationState,
+  type ResourceStateOnNode,
   roleRank,
 } from "../../../engine/scheduler/mod.ts";
 import type { Element } from "../element.ts";
@@ -23,16 +23,16 @@ import {
 import type { DigestComparison } from "./digest.ts";
 import { applyHistoryEntry } from "./interpret.ts";
 import type { LrmResource } from "./records.ts";
-import { type HistoryContext, HistoryState } from "./state.ts";
+import { type HistoryContext, HistoryReplayState } from "./state.ts";
 
 export function readResourceFacts(
   interpreter: HistoryContext,
   states: readonly Element[],
   primitives: ReadonlyMap<string, CibPrimitive>,
-): readonly ResourceFact[] {
+): readonly ResourceStateOnNode[] {
   const { nodes, options, records } = interpreter;
   const managed = new Map<string, boolean>();
-  const facts: ResourceFact[] = [];
+  const facts: ResourceStateOnNode[] = [];
   const done = new Set<CibNode>();
   for (const element of states) {
     const node = findNodeForState(nodes, element);
@@ -54,7 +54,7 @@ function readFact(
   node: CibNode,
   primitives: ReadonlyMap<string, CibPrimitive>,
   managed: Map<string, boolean>,
-): ResourceFact | null {
+): ResourceStateOnNode | null {
   const { options } = interpreter;
   const isEmpty = record.entries.length === 0;
   if (isEmpty && options.shutdownLock === null) return null;
@@ -63,7 +63,7 @@ function readFact(
   const primitive = known ??
     readOrphanPrimitive(interpreter.reading, options.nodeHealth, record.element);
   const wasManaged = managed.get(record.id) ?? isManaged(primitive, options);
-  const state = new HistoryState(interpreter, record, primitive, node, wasManaged);
+  const state = new HistoryReplayState(interpreter, record, primitive, node, wasManaged);
   const entries = sortHistoryEntries(record.entries.toReversed());
   for (const entry of entries) applyHistoryEntry(state, entry);
   noteUnreachable(state);
@@ -106,14 +106,14 @@ function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
  * Marks an offline node as unclean if a resource may be active on it, because only fencing proves
  * that it has stopped.
  */
-function noteUnreachable({ role, node, managed, record, interpreter }: HistoryState) {
+function noteUnreachable({ role, node, managed, record, interpreter }: HistoryReplayState) {
   if (roleRank(role) <= roleRank("stopped") || node.online || node.maintenance) return;
   if (managed && interpreter.options.fencingEnabled) {
     markUnclean(node, `${record.id} is thought to be active there`);
   }
 }
 
-function toFact(state: HistoryState, entries: readonly LrmOperation[]): ResourceFact {
+function toFact(state: HistoryReplayState, entries: readonly LrmOperation[]): ResourceStateOnNode {
   const { record, role, reaction } = state;
   const { type = "", class: standard = "", provider } = record.element.attributes;
   const span = findLastStartAndStop(entries);
@@ -143,8 +143,8 @@ function toFact(state: HistoryState, entries: readonly LrmOperation[]): Resource
  * whether the lock has expired.
  */
 function shutdownLockOf(
-  { record, interpreter: { options: { shutdownLock }, reading } }: HistoryState,
-): Pick<ResourceFact, "shutdownLock"> {
+  { record, interpreter: { options: { shutdownLock }, reading } }: HistoryReplayState,
+): Pick<ResourceStateOnNode, "shutdownLock"> {
   const since = readInteger(record.element.attributes["shutdown-lock"]) ?? 0;
   if (shutdownLock === null || since === 0) return {};
   const expired = shutdownLock > 0 && reading.now > since + Math.trunc(shutdownLock / 1000);
@@ -153,12 +153,12 @@ function shutdownLockOf(
 
 /** Returns the recurring operations recorded since the last start or stop. */
 function recurringOf(
-  state: HistoryState,
+  state: HistoryReplayState,
   entries: readonly LrmOperation[],
   { start, stop }: StartStopIndexes,
-): readonly RecurringFact[] {
+): readonly RecurringOperationState[] {
   const from = start < stop ? stop + 1 : Math.max(0, start);
-  return entries.slice(from).flatMap((entry): readonly RecurringFact[] => {
+  return entries.slice(from).flatMap((entry): readonly RecurringOperationState[] => {
     const { task: name, interval, expected, execution } = entry;
     if (interval === 0) return [];
     const underWay = execution === EXECUTION_STATUS.pending;
@@ -170,7 +170,7 @@ function recurringOf(
   });
 }
 
-function compareWith(state: HistoryState, entry: LrmOperation): DigestComparison {
+function compareWith(state: HistoryReplayState, entry: LrmOperation): DigestComparison {
   const { primitive, node, stale, interpreter: { digests } } = state;
   if (primitive.orphan) return "same";
   const found = digests.compare(primitive, entry, node, stale.includes(entry));
@@ -184,12 +184,12 @@ const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "m
  * restart takes precedence over a reload.
  */
 function definitionOf(
-  { primitive, node, interpreter: { digests } }: HistoryState,
+  { primitive, node, interpreter: { digests } }: HistoryReplayState,
   entries: readonly LrmOperation[],
   { start, stop }: StartStopIndexes,
-): ResourceFact["definition"] {
+): ResourceStateOnNode["definition"] {
   if (primitive.orphan || start < stop) return "same";
-  let definition: ResourceFact["definition"] = "same";
+  let definition: ResourceStateOnNode["definition"] = "same";
   for (const entry of entries.slice(Math.max(0, start))) {
     if (entry.interval > 0 || !DEFINING.has(entry.task)) continue;
     const found = digests.compare(primitive, entry, node);

@@ -4,9 +4,9 @@
  */
 import { INFINITY } from "../../../model/mod.ts";
 import type {
-  HistoryStep,
+  HistoryUpdate,
   OperationHistories,
-  ResourceFact,
+  ResourceStateOnNode,
 } from "../../../engine/scheduler/mod.ts";
 import type { Element } from "../element.ts";
 import type { CibNode } from "../node.ts";
@@ -25,22 +25,22 @@ export interface HistorySource extends HistoryContext {
 }
 
 export class CibHistories implements OperationHistories {
-  #facts: readonly ResourceFact[] | null = null;
+  #facts: readonly ResourceStateOnNode[] | null = null;
 
   constructor(private readonly source: HistorySource) {}
 
-  facts(): readonly ResourceFact[] {
+  facts(): readonly ResourceStateOnNode[] {
     return this.#facts ??= this.#readFacts();
   }
 
-  #readFacts(): readonly ResourceFact[] {
+  #readFacts(): readonly ResourceStateOnNode[] {
     const { source } = this;
     // Interpreting a history can mark a node as unclean, so work on copies.
     const nodes = source.nodes.map((node) => ({ ...node }));
     return readResourceFacts({ ...source, nodes }, source.states, source.primitives);
   }
 
-  after(steps: readonly HistoryStep[]): CibHistories {
+  after(steps: readonly HistoryUpdate[]): CibHistories {
     if (steps.length === 0) return this;
     const { source } = this;
     const fenced = new Set<string>();
@@ -73,7 +73,7 @@ const switchedOff = (node: CibNode): CibNode => ({
 
 /** Creates the history entry of a simulated action that succeeded after all recorded operations. */
 function entryOf(
-  { names, task, interval, expects, migration }: HistoryStep & { kind: "done" },
+  { names, task, interval, expects, migration }: HistoryUpdate & { kind: "done" },
   known: readonly LrmOperation[],
 ): LrmOperation {
   const callId = known.reduce((highest, one) => Math.max(highest, one.callId), 0) + 1;

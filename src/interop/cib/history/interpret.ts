@@ -2,17 +2,23 @@
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import { type FailureReaction, roleRank } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
-import { EXECUTION_STATUS, EXIT, isMaskedProbe, isProbe, type LrmOperation } from "./entry.ts";
+import {
+  EXECUTION_STATUS,
+  isMaskedProbeFailure,
+  isProbe,
+  type LrmOperation,
+  OCF_EXIT_STATUS,
+} from "./entry.ts";
 import { checkFailureExpiry, hasBlockingFailure } from "./expiry.ts";
 import { applyFailedMigrateFrom, applyFailedMigrateTo, applyMigrateTo } from "./migration.ts";
-import { type OperationOutcome, remapOutcome } from "./outcome.ts";
+import { type OperationOutcome, remapOperationOutcome } from "./outcome.ts";
 import { isMoreSevereReaction, reactionToFailure } from "./reaction.ts";
-import type { HistoryState } from "./state.ts";
+import type { HistoryReplayState } from "./state.ts";
 
 /** Actions whose results do not show whether the resource is running. */
 const IGNORED_ACTIONS: ReadonlySet<string> = new Set(["notify", "meta-data"]);
 
-export function applyHistoryEntry(state: HistoryState, entry: LrmOperation): void {
+export function applyHistoryEntry(state: HistoryReplayState, entry: LrmOperation): void {
   if (entry.task === "" || IGNORED_ACTIONS.has(entry.task)) return;
   const { execution } = entry;
   if (
@@ -23,10 +29,10 @@ export function applyHistoryEntry(state: HistoryState, entry: LrmOperation): voi
   }
   if (execution === EXECUTION_STATUS.cancelled) return;
   const expired = isExpired(state, entry);
-  const outcome = remapOutcome(state, entry);
+  const outcome = remapOperationOutcome(state, entry);
   if (expired && dropExpired(state, entry, outcome)) return;
-  if (isMaskedProbe(entry)) {
-    const invalid = entry.exit === EXIT.invalidParameter;
+  if (isMaskedProbeFailure(entry)) {
+    const invalid = entry.exit === OCF_EXIT_STATUS.invalidParameter;
     if (state.node.online && ranOnNode(entry, state.node)) {
       state.probeFailure ??= invalid ? "invalid parameter" : "not installed";
     }
@@ -55,7 +61,11 @@ export function applyHistoryEntry(state: HistoryState, entry: LrmOperation): voi
 const ranOnNode = ({ onNode }: LrmOperation, { name }: CibNode): boolean =>
   onNode === name.toLowerCase();
 
-function applyFailure(state: HistoryState, entry: LrmOperation, outcome: OperationOutcome): void {
+function applyFailure(
+  state: HistoryReplayState,
+  entry: LrmOperation,
+  outcome: OperationOutcome,
+): void {
   if (reactionToFailure(state, entry) === "ignore") {
     succeed(state, entry, entry.expected);
     state.failureIgnored = true;
@@ -66,7 +76,7 @@ function applyFailure(state: HistoryState, entry: LrmOperation, outcome: Operati
   if (outcome.execution === EXECUTION_STATUS.fatalError) state.ban(null, "fatal-error");
 }
 
-function isExpired(state: HistoryState, entry: LrmOperation): boolean {
+function isExpired(state: HistoryReplayState, entry: LrmOperation): boolean {
   const { primitive, node, record, interpreter: { reading, failcounts, digests } } = state;
   const unique = primitive.clone === null || primitive.clone.unique;
   const name = unique ? record.id : stripInstanceSuffix(record.id);
@@ -85,7 +95,7 @@ function isExpired(state: HistoryState, entry: LrmOperation): boolean {
 }
 
 function timeoutOf(
-  { primitive, record }: HistoryState,
+  { primitive, record }: HistoryReplayState,
   failed: boolean,
   entry: LrmOperation,
 ): Millis {
@@ -98,8 +108,12 @@ function timeoutOf(
  * Handles a history entry that is older than `failure-timeout`. Returns true if the entry must be
  * skipped, which applies only to failures.
  */
-function dropExpired(state: HistoryState, entry: LrmOperation, outcome: OperationOutcome): boolean {
-  if (isMaskedProbe(entry) && entry.exit !== entry.expected) {
+function dropExpired(
+  state: HistoryReplayState,
+  entry: LrmOperation,
+  outcome: OperationOutcome,
+): boolean {
+  if (isMaskedProbeFailure(entry) && entry.exit !== entry.expected) {
     if (roleRank(state.role) <= roleRank("stopped")) state.role = "unknown";
     return true;
   }
@@ -112,7 +126,7 @@ function dropExpired(state: HistoryState, entry: LrmOperation, outcome: Operatio
   return true;
 }
 
-function applyPending(state: HistoryState, entry: LrmOperation): void {
+function applyPending(state: HistoryReplayState, entry: LrmOperation): void {
   const { task } = entry;
   if (task === "start") {
     state.startPending = true;
@@ -127,17 +141,17 @@ function applyPending(state: HistoryState, entry: LrmOperation): void {
 }
 
 /** Applies an operation that succeeded or is treated as successful. */
-function succeed(state: HistoryState, entry: LrmOperation, exit: number): void {
+function succeed(state: HistoryReplayState, entry: LrmOperation, exit: number): void {
   if (applySuccess(state, entry, exit)) cancelRecovery(state);
 }
 
 /** Updates the role after a success. Returns true if the success also clears earlier failures. */
-function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): boolean {
-  if (exit === EXIT.notInstalled || isMaskedProbe(entry)) {
+function applySuccess(state: HistoryReplayState, entry: LrmOperation, exit: number): boolean {
+  if (exit === OCF_EXIT_STATUS.notInstalled || isMaskedProbeFailure(entry)) {
     state.role = "stopped";
     return false;
   }
-  if (exit === EXIT.notRunning) return true;
+  if (exit === OCF_EXIT_STATUS.notRunning) return true;
   switch (entry.task) {
     case "monitor":
       if (!state.active) state.setActive();
@@ -168,13 +182,13 @@ function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): b
  * Cancels the recovery from an earlier failure, because a later operation succeeded. A recovery by
  * stop, fence, ban or standby is not cancelled.
  */
-function cancelRecovery(state: HistoryState): void {
+function cancelRecovery(state: HistoryReplayState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;
   state.reaction = "ignore";
   state.clearNextRole();
 }
 
-function fail(state: HistoryState, entry: LrmOperation, { exit }: OperationOutcome): void {
+function fail(state: HistoryReplayState, entry: LrmOperation, { exit }: OperationOutcome): void {
   const { task } = entry;
   const reaction = reactionToFailure(state, entry);
   state.lastFailure = entry;
@@ -195,7 +209,7 @@ function fail(state: HistoryState, entry: LrmOperation, { exit }: OperationOutco
     case "demote":
       failDemotion(state, exit, reaction);
   }
-  if (isProbe(entry) && exit === EXIT.notInstalled) state.role = "stopped";
+  if (isProbe(entry) && exit === OCF_EXIT_STATUS.notInstalled) state.role = "stopped";
   else if (!state.active) state.setActive();
   if (task === "promote") state.raiseNextRole(reaction === "stop" ? "stopped" : "unpromoted");
   else if (reaction === "stop") state.raiseNextRole("stopped");
@@ -206,12 +220,12 @@ function fail(state: HistoryState, entry: LrmOperation, { exit }: OperationOutco
  * Sets the role after a failed demote. Unless `on-fail` is `block`, the resource no longer counts
  * as promoted, because otherwise every plan would repeat the demote.
  */
-function failDemotion(state: HistoryState, exit: number, reaction: FailureReaction): void {
+function failDemotion(state: HistoryReplayState, exit: number, reaction: FailureReaction): void {
   if (reaction === "block") {
     state.role = "promoted";
     state.clearNextRole();
     state.raiseNextRole("stopped");
   } else {
-    state.role = exit === EXIT.notRunning ? "stopped" : "unpromoted";
+    state.role = exit === OCF_EXIT_STATUS.notRunning ? "stopped" : "unpromoted";
   }
 }

@@ -4,8 +4,8 @@
  * not have run yet.
  */
 import type { CibNode } from "../node.ts";
-import { EXECUTION_STATUS, EXIT, type LrmOperation } from "./entry.ts";
-import type { HistoryState } from "./state.ts";
+import { EXECUTION_STATUS, type LrmOperation, OCF_EXIT_STATUS } from "./entry.ts";
+import type { HistoryReplayState } from "./state.ts";
 
 interface MigrationNodes {
   readonly source: string;
@@ -13,7 +13,7 @@ interface MigrationNodes {
 }
 
 /** Applies a successful migrate_to. The migration may be complete, dangling, partial or failed. */
-export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
+export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): void {
   const { records } = state.interpreter;
   const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
@@ -48,7 +48,7 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
 }
 
 /** Applies a failed migrate_to, after which the resource may be active on both nodes. */
-export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): void {
+export function applyFailedMigrateTo(state: HistoryReplayState, entry: LrmOperation): void {
   const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
   const { source, target } = ends;
@@ -61,7 +61,7 @@ export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): 
 }
 
 /** Applies a failed migrate_from, after which the resource may still be active on the source. */
-export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation): void {
+export function applyFailedMigrateFrom(state: HistoryReplayState, entry: LrmOperation): void {
   const ends = migrationNodesOf(entry, null, state.node);
   if (ends === null) return;
   const { source, target } = ends;
@@ -75,7 +75,7 @@ export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation)
  * for the resource, and nothing in that history supersedes the migration.
  */
 const mayBeAt = (
-  state: HistoryState,
+  state: HistoryReplayState,
   end: string,
   ends: MigrationNodes,
   departure: LrmOperation | null,
@@ -84,13 +84,13 @@ const mayBeAt = (
   !state.interpreter.records.isUnknown(nameOf(state), end) &&
   !hasNewerState(state, end, ends, departure, arrival);
 
-function noteAlsoOn(state: HistoryState, end: string): void {
+function noteAlsoOn(state: HistoryReplayState, end: string): void {
   const node = onlineNode(state, end);
   if (node !== null) state.noteMigration({ alsoOn: node.name });
 }
 
 function findSuccessful(
-  state: HistoryState,
+  state: HistoryReplayState,
   task: "migrate_to" | "migrate_from",
   node: string,
   other: string,
@@ -104,13 +104,13 @@ function findSuccessful(
  * clone instance it returns an id that matches nothing. This imitates Pacemaker, which searches for
  * an instance number that the history need not contain.
  */
-const nameOf = ({ record, primitive }: HistoryState): string =>
+const nameOf = ({ record, primitive }: HistoryReplayState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;
 
 const UNMATCHED_ID = "";
 
 const isSuccessful = ({ exit, execution }: LrmOperation): boolean =>
-  exit === EXIT.ok && execution === EXECUTION_STATUS.done;
+  exit === OCF_EXIT_STATUS.ok && execution === EXECUTION_STATUS.done;
 
 /**
  * Returns the source and target of a migration. Null if the entry lacks them or they differ from
@@ -132,12 +132,12 @@ function migrationNodesOf(
 const isNamed = (node: CibNode, name: string): boolean =>
   node.name.toLowerCase() === name.toLowerCase();
 
-const onlineNode = ({ interpreter }: HistoryState, name: string): CibNode | null =>
+const onlineNode = ({ interpreter }: HistoryReplayState, name: string): CibNode | null =>
   interpreter.nodes.find((node) => node.online && isNamed(node, name)) ?? null;
 
 /** True if the resource's history on `node` has a state that is newer than the migration. */
 function hasNewerState(
-  state: HistoryState,
+  state: HistoryReplayState,
   node: string,
   { source, target }: MigrationNodes,
   departure: LrmOperation | null,

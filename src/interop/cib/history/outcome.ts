@@ -1,6 +1,12 @@
 /** Remaps an operation's execution status and exit status according to the expected result. */
-import { EXECUTION_STATUS, EXIT, isMaskedProbe, isProbe, type LrmOperation } from "./entry.ts";
-import type { HistoryState } from "./state.ts";
+import {
+  EXECUTION_STATUS,
+  isMaskedProbeFailure,
+  isProbe,
+  type LrmOperation,
+  OCF_EXIT_STATUS,
+} from "./entry.ts";
+import type { HistoryReplayState } from "./state.ts";
 
 export interface OperationOutcome {
   readonly execution: number;
@@ -12,12 +18,15 @@ export interface OperationOutcome {
  * expected. Also updates `state` if the exit status shows that the resource is stopped or promoted,
  * or must be blocked.
  */
-export function remapOutcome(state: HistoryState, entry: LrmOperation): OperationOutcome {
+export function remapOperationOutcome(
+  state: HistoryReplayState,
+  entry: LrmOperation,
+): OperationOutcome {
   let execution = entry.execution ?? EXECUTION_STATUS.error;
   let exit = entry.task === "monitor" ? healthy(entry.exit) : entry.exit;
-  if (isMaskedProbe(entry)) {
+  if (isMaskedProbeFailure(entry)) {
     execution = EXECUTION_STATUS.done;
-    exit = EXIT.notRunning;
+    exit = OCF_EXIT_STATUS.notRunning;
   }
   if (execution === EXECUTION_STATUS.noFenceDevice || execution === EXECUTION_STATUS.noSecrets) {
     return { execution: EXECUTION_STATUS.hardError, exit };
@@ -31,41 +40,45 @@ export function remapOutcome(state: HistoryState, entry: LrmOperation): Operatio
 
 /** Maps a monitor's degraded exit statuses to their healthy equivalents. */
 const healthy = (exit: number): number =>
-  exit === EXIT.degraded ? EXIT.ok : exit === EXIT.degradedPromoted ? EXIT.promoted : exit;
+  exit === OCF_EXIT_STATUS.degraded
+    ? OCF_EXIT_STATUS.ok
+    : exit === OCF_EXIT_STATUS.degradedPromoted
+    ? OCF_EXIT_STATUS.promoted
+    : exit;
 
 function refine(
-  state: HistoryState,
+  state: HistoryReplayState,
   entry: LrmOperation,
   exit: number,
   execution: number,
 ): number {
   switch (exit) {
-    case EXIT.ok:
-      return isProbe(entry) && entry.expected === EXIT.notRunning
+    case OCF_EXIT_STATUS.ok:
+      return isProbe(entry) && entry.expected === OCF_EXIT_STATUS.notRunning
         ? EXECUTION_STATUS.done
         : execution;
-    case EXIT.notRunning:
+    case OCF_EXIT_STATUS.notRunning:
       if (!isProbe(entry) && entry.expected !== exit && state.managed) return execution;
       state.role = "stopped";
       state.reaction = "ignore";
       state.clearNextRole();
       return EXECUTION_STATUS.done;
-    case EXIT.promoted:
+    case OCF_EXIT_STATUS.promoted:
       state.role = "promoted";
       return isProbe(entry) && exit !== entry.expected ? EXECUTION_STATUS.done : execution;
-    case EXIT.degradedPromoted:
-    case EXIT.failedPromoted:
+    case OCF_EXIT_STATUS.degradedPromoted:
+    case OCF_EXIT_STATUS.failedPromoted:
       state.role = "promoted";
       return EXECUTION_STATUS.error;
-    case EXIT.notConfigured:
+    case OCF_EXIT_STATUS.notConfigured:
       return EXECUTION_STATUS.fatalError;
-    case EXIT.notImplemented:
+    case OCF_EXIT_STATUS.notImplemented:
       if (entry.interval > 0) return EXECUTION_STATUS.notSupported;
       blockIfUnrecoverable(state, entry);
       return EXECUTION_STATUS.hardError;
-    case EXIT.notInstalled:
-    case EXIT.invalidParameter:
-    case EXIT.notPrivileged:
+    case OCF_EXIT_STATUS.notInstalled:
+    case OCF_EXIT_STATUS.invalidParameter:
+    case OCF_EXIT_STATUS.notPrivileged:
       blockIfUnrecoverable(state, entry);
       return EXECUTION_STATUS.hardError;
     default:
@@ -77,6 +90,6 @@ function refine(
  * Blocks the resource if a stop failed and the node cannot be fenced, because only fencing recovers
  * from a failed stop.
  */
-function blockIfUnrecoverable(state: HistoryState, { task }: LrmOperation): void {
+function blockIfUnrecoverable(state: HistoryReplayState, { task }: LrmOperation): void {
   if (task === "stop" && !state.interpreter.canFence(state.node)) state.block();
 }

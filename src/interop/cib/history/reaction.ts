@@ -8,7 +8,7 @@ import { type CibOperation, effectiveOperationSettings, readOnFail } from "../op
 import type { CibReadContext } from "../reading.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
-import type { HistoryState } from "./state.ts";
+import type { HistoryReplayState } from "./state.ts";
 import { readRole } from "../value.ts";
 
 const SEVERITY: readonly FailureReaction[] = [
@@ -27,7 +27,7 @@ export const isMoreSevereReaction = (one: FailureReaction, other: FailureReactio
   SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
 
 export function reactionToFailure(
-  { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryState,
+  { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryReplayState,
   entry: LrmOperation,
 ): FailureReaction {
   const { task } = entry;

@@ -8,8 +8,8 @@ import { childrenOf, type Element, elementAtPath } from "../element.ts";
 import {
   compareHistoryEntries,
   EXECUTION_STATUS,
-  EXIT,
   type LrmOperation,
+  OCF_EXIT_STATUS,
   readHistoryEntry,
 } from "./entry.ts";
 
@@ -152,7 +152,7 @@ export class HistoryRecords {
     sameNode: boolean,
   ): boolean {
     const monitor = this.find(resource, "monitor", node, null);
-    return monitor !== null && event !== null && monitor.exit === EXIT.notRunning &&
+    return monitor !== null && event !== null && monitor.exit === OCF_EXIT_STATUS.notRunning &&
       monitor.execution === EXECUTION_STATUS.done &&
       compareHistoryEntries(monitor, event, sameNode) > 0;
   }

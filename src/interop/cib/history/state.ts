@@ -1,10 +1,10 @@
 /** The state that accumulates while the history of one resource on one node is replayed. */
 import type { Role } from "../../../model/mod.ts";
 import {
-  type Ban,
+  type AgentErrorBan,
   type ClusterOptions,
   type FailureReaction,
-  type MigrationFact,
+  type LiveMigrationState,
   roleRank,
 } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
@@ -27,7 +27,7 @@ export interface HistoryContext {
   readonly canFence: (node: CibNode) => boolean;
 }
 
-export class HistoryState {
+export class HistoryReplayState {
   role: Role = "unknown";
   reaction: FailureReaction = "ignore";
   lastFailure: LrmOperation | null = null;
@@ -40,8 +40,8 @@ export class HistoryState {
   pending: string | null = null;
   startPending = false;
   clearFailures: string | null = null;
-  readonly bans: Ban[] = [];
-  migrating: MigrationFact | null = null;
+  readonly bans: AgentErrorBan[] = [];
+  migrating: LiveMigrationState | null = null;
   /** Recurring operations whose failures have expired, and which must be rescheduled. */
   readonly stale: LrmOperation[] = [];
 
@@ -83,7 +83,7 @@ export class HistoryState {
     this.bans.push({ node, why, ...(instance ? { instance } : {}) });
   }
 
-  noteMigration(migration: MigrationFact): void {
+  noteMigration(migration: LiveMigrationState): void {
     this.migrating = { ...this.migrating, ...migration };
   }
 }

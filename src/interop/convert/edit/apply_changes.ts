@@ -9,9 +9,9 @@ import type { Element } from "../../cib/mod.ts";
 import {
   addToGroup,
   type ConfigEdit,
-  dissolveContainer,
+  dissolveGroupOrClone,
+  removeConfigObject,
   removeFromGroup,
-  removeObject,
   type TomlTable,
 } from "../../../config/mod.ts";
 import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
@@ -19,14 +19,22 @@ import { CRM_MEMBER_REF } from "../pacemaker/crm_commands.ts";
 import { isFenceDevice } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
 import { putConstraint } from "./constraints.ts";
-import { adaptToClone, groupOrCloneKeys, redirectConstraints, unclone } from "./containers.ts";
-import { removeDeviceBan } from "./device_bans.ts";
-import { asNameList, EditedFile } from "./edited_file.ts";
+import {
+  adaptToEnclosingClone,
+  groupOrCloneToTomlKeys,
+  redirectConstraints,
+  unclone,
+} from "./containers.ts";
+import { removeFenceDeviceBan } from "./device_bans.ts";
+import { asNameList, EditedConfigFile } from "./edited_file.ts";
 import { putFenceDevice, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
-import { addFencePlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
+import {
+  addPlaceholderFenceDevices,
+  removeLeftoverPlaceholderFenceDevices,
+} from "./manual_fencing.ts";
 import { removeOperations, setOperation } from "./operations.ts";
-import { primitiveKeys, updateParamsOrUtilization } from "./primitives.ts";
+import { primitiveToTomlKeys, updateParamsOrUtilization } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
 
@@ -44,11 +52,11 @@ export function applyCibChanges(
   changes: readonly CibChange[],
   isLive = false,
 ): Result<AppliedCibChanges, string> {
-  const file = new EditedFile(text);
+  const file = new EditedConfigFile(text);
   try {
     for (const change of changes) applyChange(file, change);
     const addsDevice = changes.some((one) => one.kind === "add" && isFenceDevice(one.element));
-    if (isLive && addsDevice) addFencePlaceholders(file);
+    if (isLive && addsDevice) addPlaceholderFenceDevices(file);
   } catch (error) {
     if (error instanceof CibChangeError) return refuse(error.message);
     throw error;
@@ -60,12 +68,12 @@ export function applyCibChanges(
  * Wraps `applyCibChanges` as an edit of the running cluster's configuration. Its notes for the
  * administrator are discarded.
  */
-export const cibEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
+export const cibChangesToConfigEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
   const applied = applyCibChanges(text, changes, true);
   return applied.ok ? ok(applied.value.text) : applied;
 };
 
-function applyChange(file: EditedFile, change: CibChange): void {
+function applyChange(file: EditedConfigFile, change: CibChange): void {
   const kind = "id" in change ? file.find(change.id)?.kind : undefined;
   switch (change.kind) {
     case "add":
@@ -90,11 +98,11 @@ function applyChange(file: EditedFile, change: CibChange): void {
       return removeOperations(file, change.id, change.op);
     case "group-add":
       file.apply(addToGroup(change.id, change.members, change));
-      return adaptToClone(file, change.id);
+      return adaptToEnclosingClone(file, change.id);
     case "group-remove":
       return file.apply(
         kind === "group" && change.members.length === 0
-          ? dissolveContainer(change.id)
+          ? dissolveGroupOrClone(change.id)
           : removeFromGroup(change.id, change.members),
       );
     case "unclone":
@@ -109,19 +117,19 @@ function applyChange(file: EditedFile, change: CibChange): void {
   }
 }
 
-function remove(file: EditedFile, id: string): void {
+function remove(file: EditedConfigFile, id: string): void {
   const kind = file.find(id)?.kind;
-  if (kind === undefined && removeDeviceBan(file, id)) return;
-  file.apply(removeObject(id));
+  if (kind === undefined && removeFenceDeviceBan(file, id)) return;
+  file.apply(removeConfigObject(id));
   if (kind === "fence" || kind === "location") file.putParts(kind, id, []);
-  if (kind === "fence") removeOrphanedPlaceholders(file);
+  if (kind === "fence") removeLeftoverPlaceholderFenceDevices(file);
 }
 
 /**
  * Deletes clones first, then groups, then resources, so that no deletion implicitly removes another
  * listed object.
  */
-function removeOnly(file: EditedFile, ids: readonly string[]): void {
+function removeOnly(file: EditedConfigFile, ids: readonly string[]): void {
   const depth = (id: string): number =>
     ["clone", "group", "resource"].indexOf(file.find(id)?.kind ?? "");
   for (const id of ids.toSorted((one, other) => depth(one) - depth(other))) {
@@ -130,7 +138,7 @@ function removeOnly(file: EditedFile, ids: readonly string[]): void {
     else {
       redirectConstraints(file, [id], String(table["of"] ?? asNameList(table["members"])[0]));
       if (kind === "clone") unclone(file, id);
-      else file.apply(dissolveContainer(id));
+      else file.apply(dissolveGroupOrClone(id));
     }
   }
 }
@@ -145,7 +153,7 @@ const KINDS = {
   rsc_order: "order",
 } as const;
 
-function add(file: EditedFile, element: Element, replace: boolean): void {
+function add(file: EditedConfigFile, element: Element, replace: boolean): void {
   if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
   const kind = isFenceDevice(element) ? "fence" : getOwn(KINDS, element.name);
@@ -160,10 +168,10 @@ function add(file: EditedFile, element: Element, replace: boolean): void {
   if (kind === "fence") putFenceDevice(file, element);
   else if (kind === "resource" || kind === "group" || kind === "clone") {
     const keys = kind === "resource"
-      ? primitiveKeys(file, element)
-      : groupOrCloneKeys(file, element, addMembers(file, element, replace));
+      ? primitiveToTomlKeys(file, element)
+      : groupOrCloneToTomlKeys(file, element, addMembers(file, element, replace));
     file.put(kind, { ...keys, ...nativeKeys(current?.table ?? {}) });
-    adaptToClone(file, String(keys["of"] ?? id));
+    adaptToEnclosingClone(file, String(keys["of"] ?? id));
   } else putConstraint(file, kind, element);
   if (description !== undefined) file.describe(id, description);
 }
@@ -183,7 +191,7 @@ const nativeKeys = (table: TomlTable): TomlTable =>
  * Adds the members that a group or clone defines inline. Returns the ids of all members, including
  * referenced ones.
  */
-function addMembers(file: EditedFile, parent: Element, replace: boolean): readonly string[] {
+function addMembers(file: EditedConfigFile, parent: Element, replace: boolean): readonly string[] {
   return parent.children.flatMap((child) => {
     const { name, attributes: { id = "" }, children } = child;
     if (name === "primitive" || name === "group") add(file, child, replace);

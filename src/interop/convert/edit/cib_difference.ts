@@ -44,7 +44,11 @@ function onlyIn(these: readonly Element[], others: readonly Element[]): readonly
  * @param stored the names of the objects that cluster.toml defines. A constraint with any other
  * name was generated for the export, from a configuration key or a ban.
  */
-export function cibDifference(before: Element, after: Element, stored: readonly string[]): Changes {
+export function diffCibConfigurations(
+  before: Element,
+  after: Element,
+  stored: readonly string[],
+): Changes {
   refuseOtherChanges(before, after, SECTIONS);
   const both = (section: string): readonly [readonly Element[], readonly Element[]] =>
     [before, after].map((one) => childrenOf(one, section).flatMap(({ children }) => children)) as [

@@ -4,29 +4,31 @@ import type { TomlTable } from "../../../config/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
 import { ConvertedNames } from "../pacemaker/names.ts";
-import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
-import { banDevice } from "./device_bans.ts";
+import { asNameList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
+import { banFenceDeviceFromNode } from "./device_bans.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { noteFailback } from "./settings.ts";
+import { warnOfDisabledFailback } from "./settings.ts";
 import { convertCibFragment } from "./translate.ts";
 
 export function putConstraint(
-  file: EditedFile,
+  file: EditedConfigFile,
   kind: "location" | "colocation" | "order",
   element: Element,
 ): void {
   const { id = "", rsc = "", node, score, "rsc-pattern": pattern } = element.attributes;
   if (node !== undefined) file.node(node);
   if (file.find(rsc)?.kind === "fence" && node !== undefined && readScore(score) <= -INFINITY) {
-    return banDevice(file, rsc, file.node(node), id);
+    return banFenceDeviceFromNode(file, rsc, file.node(node), id);
   }
   const elements = pattern === undefined ? [element] : expandPattern(file, pattern, element);
   const tables = elements.flatMap((one) => asTomlTables(convertOne(file, one)[kind]));
   file.putParts(kind, id, tables);
-  if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) noteFailback(file);
+  if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) {
+    warnOfDisabledFailback(file);
+  }
 }
 
-function convertOne(file: EditedFile, element: Element): TomlTable {
+function convertOne(file: EditedConfigFile, element: Element): TomlTable {
   const names = namesOf(file, element);
   return convertCibFragment(file, "constraints", element, (configuration, copy) => {
     const none = new Set<string>();
@@ -39,7 +41,11 @@ function convertOne(file: EditedFile, element: Element): TomlTable {
  * Copies a location constraint for each resource that matches its pattern. As in Pacemaker, only
  * top-level resources can match.
  */
-function expandPattern(file: EditedFile, pattern: string, element: Element): readonly Element[] {
+function expandPattern(
+  file: EditedConfigFile,
+  pattern: string,
+  element: Element,
+): readonly Element[] {
   const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
   if (values.some((value) => /%\d/.test(value))) {
     throw new CibChangeError(
@@ -75,7 +81,7 @@ const REFERENCES = [
  * Looks up the resources that a constraint refers to. A reference to a cloned resource resolves to
  * its clone.
  */
-function namesOf(file: EditedFile, element: Element): ConvertedNames {
+function namesOf(file: EditedConfigFile, element: Element): ConvertedNames {
   const names = new ConvertedNames();
   const parts = [element, ...descendantsOf(element)];
   const add = (id: string | undefined, qualifiers: readonly (string | undefined)[]): void => {

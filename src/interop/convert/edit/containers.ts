@@ -2,19 +2,19 @@
 import type { Element } from "../../cib/mod.ts";
 import {
   type ConfigEdit,
-  moveToClone,
+  moveConstraintsAndPreferToClone,
   redirectConstraints as redirect,
   removeClone,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
-import { makeCloneable } from "./primitives.ts";
+import { asNameList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
+import { makeVirtualIpCloneable } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { metaKeys } from "./settings.ts";
+import { metaAttributesToTomlKeys } from "./settings.ts";
 
 /** Returns the TOML keys of a group or clone. `members` must already exist in the file. */
-export function groupOrCloneKeys(
-  file: EditedFile,
+export function groupOrCloneToTomlKeys(
+  file: EditedConfigFile,
   element: Element,
   members: readonly string[],
 ): TomlTable {
@@ -22,33 +22,42 @@ export function groupOrCloneKeys(
   const [first] = members;
   if (first === undefined) throw new CibChangeError(`${name} contains no resource`);
   for (const member of members) file.resourceLike(member);
-  if (element.name === "group") return { name, members, ...metaKeys(file, "group", element) };
+  if (element.name === "group") {
+    return { name, members, ...metaAttributesToTomlKeys(file, "group", element) };
+  }
   const implied: TomlTable = element.name === "master" ? { promotable: true } : {};
-  return { name, of: first, ...implied, ...metaKeys(file, "clone", element, implied) };
+  return {
+    name,
+    of: first,
+    ...implied,
+    ...metaAttributesToTomlKeys(file, "clone", element, implied),
+  };
 }
 
-function primitivesOf(file: EditedFile, id: string): readonly string[] {
+function primitivesOf(file: EditedConfigFile, id: string): readonly string[] {
   const { kind, table } = file.resourceLike(id);
   return kind === "group" ? asNameList(table["members"]) : [id];
 }
 
 /** If `id` is cloned, its constraints and preferred nodes move to the clone, as hb requires. */
-export function adaptToClone(file: EditedFile, id: string): void {
+export function adaptToEnclosingClone(file: EditedConfigFile, id: string): void {
   const clone = file.cloneAround(id);
   if (clone === undefined) return;
-  for (const name of primitivesOf(file, String(clone.table["of"]))) makeCloneable(file, name);
-  applyRedirection(file, moveToClone(clone.name), clone.name);
+  for (const name of primitivesOf(file, String(clone.table["of"]))) {
+    makeVirtualIpCloneable(file, name);
+  }
+  applyRedirection(file, moveConstraintsAndPreferToClone(clone.name), clone.name);
 }
 
 export function redirectConstraints(
-  file: EditedFile,
+  file: EditedConfigFile,
   names: readonly string[],
   target: string,
 ): void {
   applyRedirection(file, redirect(names, target), target);
 }
 
-function applyRedirection(file: EditedFile, edit: ConfigEdit, target: string): void {
+function applyRedirection(file: EditedConfigFile, edit: ConfigEdit, target: string): void {
   const constraints = () => file.entries("location", "colocation", "order");
   const before = constraints();
   file.apply(edit);
@@ -58,7 +67,7 @@ function applyRedirection(file: EditedFile, edit: ConfigEdit, target: string): v
   });
 }
 
-export function unclone(file: EditedFile, id: string): void {
+export function unclone(file: EditedConfigFile, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
   if (clone.kind !== "clone") throw new CibChangeError(`${id} is not cloned`);
   const countOperations = (name: string) =>

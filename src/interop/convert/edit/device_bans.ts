@@ -2,14 +2,19 @@
  * Handles location constraints that forbid a node to run a fence device. hb stores them in the
  * device's `from` key, which lists the nodes that may use it.
  */
-import { deviceBanId } from "../../../model/mod.ts";
-import { asNameList, type EditedFile, isTable, omitKeys } from "./edited_file.ts";
+import { fenceDeviceBanId } from "../../../model/mod.ts";
+import { asNameList, type EditedConfigFile, isTomlTable, omitKeys } from "./edited_file.ts";
 import { readFenceDevice, writeFenceDevice } from "./fence_devices.ts";
 
-const usersOf = (file: EditedFile, id: string): readonly string[] =>
+const usersOf = (file: EditedConfigFile, id: string): readonly string[] =>
   asNameList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
 
-export function banDevice(file: EditedFile, id: string, node: string, constraint: string): void {
+export function banFenceDeviceFromNode(
+  file: EditedConfigFile,
+  id: string,
+  node: string,
+  constraint: string,
+): void {
   const device = readFenceDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
   // A node never fences itself. If only one node may still use the device, remove that node from
@@ -23,27 +28,27 @@ export function banDevice(file: EditedFile, id: string, node: string, constraint
     keys: {
       ...device.keys,
       from,
-      ...isNarrowed && isTable(delay) ? { delay: omitKeys(delay, [user]) } : {},
+      ...isNarrowed && isTomlTable(delay) ? { delay: omitKeys(delay, [user]) } : {},
     },
     plugs,
     fencesAll: device.fencesAll && !isNarrowed,
   });
   if (isNarrowed) file.note(`${id} no longer fences ${user}, because no other node may use it`);
-  if (constraint !== deviceBanId(id, node)) {
+  if (constraint !== fenceDeviceBanId(id, node)) {
     file.note(
       `hb stores this constraint in the "from" key of the fence device ${id}, and lists it as ` +
-        deviceBanId(id, node),
+        fenceDeviceBanId(id, node),
     );
   }
 }
 
 /** Removes the ban of a fence device by its constraint id. Returns false if no ban has that id. */
-export function removeDeviceBan(file: EditedFile, constraint: string): boolean {
+export function removeFenceDeviceBan(file: EditedConfigFile, constraint: string): boolean {
   const nodes = file.nodes.map(({ name }) => name);
   for (const id of file.ids("fence")) {
     const users = usersOf(file, id);
     const from = nodes.filter((node) =>
-      users.includes(node) || deviceBanId(id, node) === constraint
+      users.includes(node) || fenceDeviceBanId(id, node) === constraint
     );
     if (from.length <= users.length) continue;
     const device = readFenceDevice(file, id);

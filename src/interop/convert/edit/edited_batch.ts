@@ -4,16 +4,16 @@
  */
 import {
   batchDigest,
-  type BatchStamp,
+  type BatchFileStamp,
   childOf,
   type Element,
   parseXml,
-  type XmlBatch,
+  type XmlBatchFile,
 } from "../../cib/mod.ts";
 import { listConfigObjects } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AppliedCibChanges, applyCibChanges } from "./apply_changes.ts";
-import { canonicalXml, cibDifference } from "./cib_difference.ts";
+import { canonicalXml, diffCibConfigurations } from "./cib_difference.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 function configurationIn(xml: string): Result<Element, string> {
@@ -33,7 +33,9 @@ export function cibConfigurationDigest(xml: string): string | null {
  * both were edited, only the TOML is used, which gives the same result as hb 0.2.0, whose files had
  * no XML.
  */
-export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<AppliedCibChanges, string> {
+export function applyBatchEdits(
+  batch: XmlBatchFile<BatchFileStamp>,
+): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;
   const applied = isXmlEdited && batchDigest(source) === stamp.source
@@ -56,7 +58,7 @@ function applyXmlEdits(
   if (!after.ok) return after;
   try {
     const stored = listConfigObjects(text).map(({ name }) => name);
-    const applied = applyCibChanges(text, cibDifference(before.value, after.value, stored));
+    const applied = applyCibChanges(text, diffCibConfigurations(before.value, after.value, stored));
     if (!applied.ok) throw new CibChangeError(applied.problem);
     return applied;
   } catch (error) {

@@ -3,13 +3,13 @@
  * valid.
  */
 import {
-  addObject,
+  addConfigObject,
   type ConfigEdit,
   listConfigObjects,
   readTomlValue,
-  removeObject,
+  removeConfigObject,
   setValue,
-  spansOf,
+  tomlSpansOf,
   type TomlTable,
   type TomlValue,
   unsetValue,
@@ -24,11 +24,11 @@ type Kind = ConfigObjectEntry["kind"];
 type ResourceLike = ConfigObjectEntry & { readonly kind: "resource" | "group" | "clone" };
 type Value = TomlValue | undefined;
 
-export const isTable = (value: Value): value is TomlTable =>
+export const isTomlTable = (value: Value): value is TomlTable =>
   typeof value === "object" && !Array.isArray(value);
-export const asTomlTable = (value: Value): TomlTable => isTable(value) ? value : {};
+export const asTomlTable = (value: Value): TomlTable => isTomlTable(value) ? value : {};
 export const asTomlTables = (value: Value): readonly TomlTable[] =>
-  Array.isArray(value) ? value.filter(isTable) : [];
+  Array.isArray(value) ? value.filter(isTomlTable) : [];
 export const asNameList = (value: Value): readonly string[] =>
   Array.isArray(value) ? value.map(String) : [];
 export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =>
@@ -36,7 +36,7 @@ export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =
 
 export function parseTomlRoot(text: string): TomlTable {
   const root = readTomlValue(text, []);
-  if (!isTable(root)) throw new CibChangeError("the configuration is not valid TOML");
+  if (!isTomlTable(root)) throw new CibChangeError("the configuration is not valid TOML");
   return root;
 }
 
@@ -46,7 +46,7 @@ export function parseTomlRoot(text: string): TomlTable {
  */
 const idOf = ({ name }: ConfigObjectEntry): string => name.replace(/\.part\d+$/, "");
 
-export class EditedFile {
+export class EditedConfigFile {
   readonly notes: Set<string> = new Set();
   #text: string;
   #entries: readonly ConfigObjectEntry[] | undefined;
@@ -98,14 +98,14 @@ export class EditedFile {
   /** Adds a table, or replaces the one of that kind and name. */
   put(kind: Kind, table: TomlTable): void {
     const current = this.entries(kind).find(({ name }) => name === table["name"]);
-    if (current === undefined) this.apply(addObject(kind, table));
+    if (current === undefined) this.apply(addConfigObject(kind, table));
     else this.update(current, table);
   }
 
   putParts(kind: Kind, id: string, tables: readonly TomlTable[]): void {
     const named = tables.map((table, at) => ({ ...table, name: at ? `${id}.part${at + 1}` : id }));
     for (const { name } of this.parts(kind, id)) {
-      if (!named.some((table) => table.name === name)) this.apply(removeObject(name, [kind]));
+      if (!named.some((table) => table.name === name)) this.apply(removeConfigObject(name, [kind]));
     }
     for (const table of named) this.put(kind, table);
   }
@@ -113,7 +113,7 @@ export class EditedFile {
   /** Writes a comment above the name of an object, unless that comment is already there. */
   describe(id: string, description: string): void {
     const wanted = `${this.find(id)?.path},name`;
-    const span = spansOf(this.#text)?.find(({ path }) => path?.join() === wanted);
+    const span = tomlSpansOf(this.#text)?.find(({ path }) => path?.join() === wanted);
     const before = this.#text.slice(0, this.#text.lastIndexOf("\n", span?.range[0] ?? 0) + 1);
     const ending = before.endsWith("\r\n") ? "\r\n" : "\n";
     const lines = tomlCommentLines(description).map((line) => line + ending).join("");

@@ -7,24 +7,24 @@ import type { TomlTable } from "../../../config/mod.ts";
 import { nodeNamedBy } from "../../../model/mod.ts";
 import {
   convertFences,
-  fenceKeyOf,
-  fixedPlug,
-  hostListParams,
-  listedNodes,
-  plugParams,
+  fixedPlugOf,
+  hostListParamNames,
+  nodesInHostList,
+  plugParamNames,
+  tomlKeyOfFenceParam,
 } from "../pacemaker/fences.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
 import {
   asNameList,
   asTomlTable,
   asTomlTables,
-  type EditedFile,
-  isTable,
+  type EditedConfigFile,
+  isTomlTable,
   omitKeys,
 } from "./edited_file.ts";
-import { removeFencePlaceholders } from "./manual_fencing.ts";
+import { removePlaceholderFenceDevices } from "./manual_fencing.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { attributeSet, convertCibFragment, xmlElement } from "./translate.ts";
+import { convertCibFragment, nvpairSetElement, xmlElement } from "./translate.ts";
 
 export interface FenceDeviceEntry {
   readonly id: string;
@@ -37,9 +37,13 @@ export interface FenceDeviceEntry {
   readonly fencesAll: boolean;
 }
 
-function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): FenceDeviceEntry {
+function deviceOf(
+  file: EditedConfigFile,
+  id: string,
+  tables: readonly TomlTable[],
+): FenceDeviceEntry {
   const targets = tables.flatMap(({ nodes = file.nodes.map(({ name }) => name), level = 1 }) =>
-    (isTable(nodes) ? Object.keys(nodes) : asNameList(nodes))
+    (isTomlTable(nodes) ? Object.keys(nodes) : asNameList(nodes))
       .map((node) => ({
         node,
         plug: String(asTomlTable(nodes)[node] ?? node),
@@ -59,16 +63,16 @@ function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): F
   };
 }
 
-export function readFenceDevice(file: EditedFile, id: string): FenceDeviceEntry {
+export function readFenceDevice(file: EditedConfigFile, id: string): FenceDeviceEntry {
   const parts = file.parts("fence", id);
   if (parts.length === 0) throw new CibChangeError(`there is no fence device ${id}`);
   return deviceOf(file, id, parts.map(({ table }) => table));
 }
 
-export const readFenceDevices = (file: EditedFile): readonly FenceDeviceEntry[] =>
+export const readFenceDevices = (file: EditedConfigFile): readonly FenceDeviceEntry[] =>
   file.ids("fence").map((id) => readFenceDevice(file, id));
 
-export function writeFenceDevice(file: EditedFile, device: FenceDeviceEntry): void {
+export function writeFenceDevice(file: EditedConfigFile, device: FenceDeviceEntry): void {
   const { id, keys, plugs, levels, fencesAll } = device;
   const byLevel = Map.groupBy(plugs, ([node]) => levels.get(node) ?? 1);
   const tables = [...byLevel].map(([level, targets]): TomlTable => {
@@ -77,7 +81,7 @@ export function writeFenceDevice(file: EditedFile, device: FenceDeviceEntry): vo
     const elsewhere = [...plugs.keys()].filter((node) => !names.includes(node));
     return {
       ...keys,
-      ...isTable(keys["delay"]) ? { delay: omitKeys(keys["delay"], elsewhere) } : {},
+      ...isTomlTable(keys["delay"]) ? { delay: omitKeys(keys["delay"], elsewhere) } : {},
       ...fencesAll && byLevel.size === 1
         ? {}
         : { nodes: isByName ? names : Object.fromEntries(targets) },
@@ -92,11 +96,11 @@ export function writeFenceDevice(file: EditedFile, device: FenceDeviceEntry): vo
  * devices on a level must succeed, whereas Pacemaker without a topology needs only one device. The
  * device therefore goes on a new level after the node's other devices. Existing levels are kept.
  */
-function writeWithLevels(file: EditedFile, device: FenceDeviceEntry): void {
+function writeWithLevels(file: EditedConfigFile, device: FenceDeviceEntry): void {
   const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
   const targets = [...device.plugs.keys()];
   const added = targets.filter((node) => !current?.has(node));
-  removeFencePlaceholders(file, added);
+  removePlaceholderFenceDevices(file, added);
   const used = readFenceDevices(file).flatMap(({ levels }) =>
     added.flatMap((node) => levels.get(node) ?? [])
   );
@@ -105,14 +109,14 @@ function writeWithLevels(file: EditedFile, device: FenceDeviceEntry): void {
   writeFenceDevice(file, { ...device, levels });
 }
 
-function convertDevice(file: EditedFile, element: Element): FenceDeviceEntry {
+function convertDevice(file: EditedConfigFile, element: Element): FenceDeviceEntry {
   const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
-  const lists = hostListParams(element.attributes["type"] ?? "");
+  const lists = hostListParamNames(element.attributes["type"] ?? "");
   // Validate node names first: the converter skips unknown nodes, and a device without any known
   // node would target every node.
   for (const { attributes: { name = "", value = "" } } of pairs) {
     const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
-    if (lists.includes(name)) listedNodes(name, value).forEach((node) => file.node(node));
+    if (lists.includes(name)) nodesInHostList(name, value).forEach((node) => file.node(node));
     if (!isMap) continue;
     for (const word of value.split(/[\s;]+/).filter(Boolean)) {
       const [node = "", plug, ...more] = word.split(/[:=]/);
@@ -130,7 +134,7 @@ function convertDevice(file: EditedFile, element: Element): FenceDeviceEntry {
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
-export function putFenceDevice(file: EditedFile, element: Element): void {
+export function putFenceDevice(file: EditedConfigFile, element: Element): void {
   const device = convertDevice(file, element);
   const kept = Object.entries(file.find(device.id)?.table ?? {})
     .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
@@ -138,7 +142,7 @@ export function putFenceDevice(file: EditedFile, element: Element): void {
 }
 
 export function updateFenceDevice(
-  file: EditedFile,
+  file: EditedConfigFile,
   id: string,
   values: NvPairUpdates,
   operations: readonly Element[] = [],
@@ -149,7 +153,7 @@ export function updateFenceDevice(
   const changed = convertDevice(
     file,
     xmlElement("primitive", { id, class: "stonith", type: agent }, [
-      attributeSet(
+      nvpairSetElement(
         "instance_attributes",
         new Map([...targetParams(file, current, values), ...values]),
       ),
@@ -162,12 +166,15 @@ export function updateFenceDevice(
     ...asTomlTable(changed.keys["params"]),
   };
   const keys = {
-    ...omitKeys(current.keys, ["params", ...names.flatMap((name) => fenceKeyOf(name) ?? [])]),
+    ...omitKeys(current.keys, [
+      "params",
+      ...names.flatMap((name) => tomlKeyOfFenceParam(name) ?? []),
+    ]),
     ...omitKeys(changed.keys, ["agent"]),
     ...Object.keys(merged).length > 0 ? { params: merged } : {},
   };
-  const keepsPlugs = ![...plugParams(agent), "pcmk_host_map"].some((name) => values.has(name));
-  if (keepsPlugs && !hostListParams(agent).some((name) => values.has(name))) {
+  const keepsPlugs = ![...plugParamNames(agent), "pcmk_host_map"].some((name) => values.has(name));
+  if (keepsPlugs && !hostListParamNames(agent).some((name) => values.has(name))) {
     return writeFenceDevice(file, { ...current, keys });
   }
   const plugs = new Map(
@@ -181,13 +188,13 @@ export function updateFenceDevice(
  * parameter. Empty if the device fences all nodes or `values` names new nodes.
  */
 function targetParams(
-  file: EditedFile,
+  file: EditedConfigFile,
   { keys, plugs, fencesAll }: FenceDeviceEntry,
   values: NvPairUpdates,
 ): NvPairUpdates {
   const agent = String(keys["agent"]);
-  const owner = nodeNamedBy(fixedPlug(agent, values) ?? "", file.nodes.map(({ name }) => name));
-  const isListed = [...hostListParams(agent), "pcmk_host_map"].some((name) => values.get(name));
+  const owner = nodeNamedBy(fixedPlugOf(agent, values) ?? "", file.nodes.map(({ name }) => name));
+  const isListed = [...hostListParamNames(agent), "pcmk_host_map"].some((name) => values.get(name));
   if (fencesAll || isListed || owner !== null) return new Map();
   const isMapped = [...plugs].some(([node, plug]) => node !== plug);
   const nodes = [...plugs.keys()];

@@ -2,12 +2,12 @@
 import type { Element } from "../../cib/mod.ts";
 import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
-import type { EditedFile } from "./edited_file.ts";
+import type { EditedConfigFile } from "./edited_file.ts";
 import { readFenceDevice, readFenceDevices, writeFenceDevice } from "./fence_devices.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 /** The devices of a node by level, in ascending order. */
-function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonly string[]> {
+function topologyOf(file: EditedConfigFile, node: string): ReadonlyMap<number, readonly string[]> {
   const devices = readFenceDevices(file).filter(({ levels }) => levels.has(node));
   return new Map(
     [...Map.groupBy(devices, ({ levels }) => levels.get(node) ?? 1)]
@@ -16,7 +16,7 @@ function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonl
   );
 }
 
-function setLevel(file: EditedFile, id: string, node: string, level: number): void {
+function setLevel(file: EditedConfigFile, id: string, node: string, level: number): void {
   const device = readFenceDevice(file, id);
   if (!device.plugs.has(node)) {
     throw new CibChangeError(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
@@ -24,12 +24,12 @@ function setLevel(file: EditedFile, id: string, node: string, level: number): vo
   writeFenceDevice(file, { ...device, levels: new Map(device.levels).set(node, level) });
 }
 
-function noteTopology(file: EditedFile, node: string): void {
+function noteTopology(file: EditedConfigFile, node: string): void {
   const levels = [...topologyOf(file, node)].map(([level, ids]) => `${level}: ${ids.join(",")}`);
   file.note(`Fencing levels of ${node}: ${levels.join("; ")}`);
 }
 
-export function addFencingLevel(file: EditedFile, element: Element): void {
+export function addFencingLevel(file: EditedConfigFile, element: Element): void {
   const { index = "", target } = element.attributes;
   if (!/^[1-9]$/.test(index)) {
     throw new CibChangeError(`invalid fencing level ${index}: expected 1 to 9`);
@@ -68,7 +68,7 @@ export function addFencingLevel(file: EditedFile, element: Element): void {
  * fence a node. To get the same effect in hb, each device is put on its own level.
  */
 export function removeFencingLevels(
-  file: EditedFile,
+  file: EditedConfigFile,
   { index, target, devices }: Extract<CibChange, { kind: "level-remove" }>,
 ): void {
   const nodes = target === undefined ? file.nodes.map(({ name }) => name) : [file.node(target)];

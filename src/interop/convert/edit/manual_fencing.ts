@@ -4,14 +4,20 @@
  * the placeholder until the node gets its own. Until then, as in Pacemaker, a failover from that
  * node waits for an administrator.
  */
-import { addManualFencing, missingFenceDevice } from "../../../config/mod.ts";
-import { asNameList, asTomlTable, asTomlTables, type EditedFile, isTable } from "./edited_file.ts";
+import { addManualFencing, nameOfNeededManualFenceDevice } from "../../../config/mod.ts";
+import {
+  asNameList,
+  asTomlTable,
+  asTomlTables,
+  type EditedConfigFile,
+  isTomlTable,
+} from "./edited_file.ts";
 
 /**
  * Returns the name of each node's placeholder: the manual fence device that `addManualFencing`
  * writes for a node without a real one. `hb node add` writes such devices too.
  */
-const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
+const placeholdersIn = (file: EditedConfigFile): ReadonlyMap<string, string> =>
   new Map(
     file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
       const node = asNameList(nodes).join();
@@ -19,19 +25,21 @@ const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
     }),
   );
 
-function uncoveredNodes(file: EditedFile): readonly string[] {
+function uncoveredNodes(file: EditedConfigFile): readonly string[] {
   const lists = file.entries("fence").map(({ table }) => table["nodes"]);
   if (asTomlTable(file.root["fencing"])["enabled"] === false || lists.includes(undefined)) {
     return [];
   }
-  const covered = lists.flatMap((nodes) => isTable(nodes) ? Object.keys(nodes) : asNameList(nodes));
+  const covered = lists.flatMap((nodes) =>
+    isTomlTable(nodes) ? Object.keys(nodes) : asNameList(nodes)
+  );
   return asTomlTables(file.root["node"]).filter(({ witness }) => !witness)
     .map(({ name }) => String(name)).filter((name) => !covered.includes(name));
 }
 
-export function addFencePlaceholders(file: EditedFile): void {
+export function addPlaceholderFenceDevices(file: EditedConfigFile): void {
   for (const node of uncoveredNodes(file)) {
-    const name = missingFenceDevice(node, file.text);
+    const name = nameOfNeededManualFenceDevice(node, file.text);
     if (name === null) continue;
     file.apply(addManualFencing(name, node));
     file.note(
@@ -41,7 +49,10 @@ export function addFencePlaceholders(file: EditedFile): void {
   }
 }
 
-export function removeFencePlaceholders(file: EditedFile, nodes: readonly string[]): void {
+export function removePlaceholderFenceDevices(
+  file: EditedConfigFile,
+  nodes: readonly string[],
+): void {
   for (const [node, name] of placeholdersIn(file)) {
     if (!nodes.includes(node)) continue;
     file.putParts("fence", name, []);
@@ -53,9 +64,9 @@ export function removeFencePlaceholders(file: EditedFile, nodes: readonly string
  * Removes the manual fence devices that served as placeholders, once the last real fence device has
  * been deleted.
  */
-export function removeOrphanedPlaceholders(file: EditedFile): void {
+export function removeLeftoverPlaceholderFenceDevices(file: EditedConfigFile): void {
   const placeholders = placeholdersIn(file);
   if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {
-    removeFencePlaceholders(file, [...placeholders.keys()]);
+    removePlaceholderFenceDevices(file, [...placeholders.keys()]);
   }
 }

@@ -1,9 +1,9 @@
 /** Changes the operations of a resource. Its `monitor` key counts as an operation. */
-import { descendantsOf, type Element, readMillis, readRole } from "../../cib/mod.ts";
+import { descendantsOf, type Element, readDurationMillis, readRole } from "../../cib/mod.ts";
 import { parseTime, type TomlTable } from "../../../config/mod.ts";
-import { TIMED_ACTIONS } from "../../../model/mod.ts";
+import { ACTIONS_WITH_TIMEOUT } from "../../../model/mod.ts";
 import { OperationConverter } from "../pacemaker/operations.ts";
-import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
+import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { convertCibFragment, xmlElement } from "./translate.ts";
 
@@ -27,9 +27,9 @@ const optionsOf = (op: Element): ReadonlyMap<string, string> =>
  */
 function checkNames(op: Element): void {
   const { name = "" } = op.attributes;
-  if (![...TIMED_ACTIONS, ...UNSCHEDULED].includes(name)) {
+  if (![...ACTIONS_WITH_TIMEOUT, ...UNSCHEDULED].includes(name)) {
     throw new CibChangeError(
-      `hb does not support the operation ${name}; use ${TIMED_ACTIONS.join(", ")}`,
+      `hb does not support the operation ${name}; use ${ACTIONS_WITH_TIMEOUT.join(", ")}`,
     );
   }
   const unknown = [...optionsOf(op).keys()].find((option) => !OPTIONS.includes(option));
@@ -39,7 +39,10 @@ function checkNames(op: Element): void {
 }
 
 /** Converts `<op>` elements to the keys `monitor` and `operation`. */
-export function operationKeys(file: EditedFile, operations: readonly Element[]): TomlTable {
+export function operationsToTomlKeys(
+  file: EditedConfigFile,
+  operations: readonly Element[],
+): TomlTable {
   operations.forEach(checkNames);
   const all = xmlElement("operations", {}, operations);
   const tables = convertCibFragment(file, "resources", all, (configuration, copy) => {
@@ -58,7 +61,7 @@ const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =
  * Disables hb's default monitor unless the resource defines a monitor that replaces it. Pacemaker
  * runs only the monitors that a resource defines.
  */
-export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): TomlTable {
+export function withoutImplicitMonitor(file: EditedConfigFile, resource: TomlTable): TomlTable {
   if (operationsIn(resource).some(replacesDefaultMonitor)) return resource;
   if (operationsIn(resource).every(({ interval }) => interval === undefined)) {
     file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
@@ -96,9 +99,14 @@ function withoutOperation(resource: TomlTable, removed: string): TomlTable {
   );
 }
 
-export function setOperation(file: EditedFile, id: string, op: Element, replace: boolean): void {
+export function setOperation(
+  file: EditedConfigFile,
+  id: string,
+  op: Element,
+  replace: boolean,
+): void {
   const entry = file.primitive(id);
-  const keys = operationKeys(file, [op]);
+  const keys = operationsToTomlKeys(file, [op]);
   const wanted = operationIdentity(op);
   const isSame = (table: TomlTable): boolean => identity(table) === wanted;
   if (!replace && operationsIn(entry.table).some(isSame)) {
@@ -116,7 +124,7 @@ export function setOperation(file: EditedFile, id: string, op: Element, replace:
   file.update(entry, wanted === BASIC_MONITOR ? withoutImplicitMonitor(file, updated) : updated);
 }
 
-export function removeOperations(file: EditedFile, id: string, op: Element): void {
+export function removeOperations(file: EditedConfigFile, id: string, op: Element): void {
   const entry = file.primitive(id);
   const found = operationsIn(entry.table).filter((table) => matches(table, op));
   if (found.length === 0) {
@@ -133,7 +141,7 @@ function matches(table: TomlTable, op: Element): boolean {
     if (name === "OCF_CHECK_LEVEL") return Number(value) === (table["depth"] ?? 0);
     if (name === "role") return readRole(value) === (current ?? "started");
     return ["interval", "timeout", "start-delay"].includes(name)
-      ? readMillis(value) === parseTime(String(current ?? "0s"))
+      ? readDurationMillis(value) === parseTime(String(current ?? "0s"))
       : value === String(current);
   });
 }

@@ -2,25 +2,30 @@
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
-import { ipaddrParams, setAgent, setParams } from "../pacemaker/agent.ts";
+import { toIpaddr2Params, writeAgentAndParams, writeResourceParams } from "../pacemaker/agent.ts";
 import { hasCheckLevel, setUtilization, unsupportedAgentReason } from "../pacemaker/resources.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
 import {
   asTomlTable,
   asTomlTables,
   type ConfigObjectEntry,
-  type EditedFile,
+  type EditedConfigFile,
   omitKeys,
 } from "./edited_file.ts";
-import { operationKeys, withoutImplicitMonitor } from "./operations.ts";
+import { operationsToTomlKeys, withoutImplicitMonitor } from "./operations.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { metaKeys } from "./settings.ts";
-import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
+import { metaAttributesToTomlKeys } from "./settings.ts";
+import {
+  convertCibFragment,
+  nvpairSetElement,
+  removedNvPairNames,
+  xmlElement,
+} from "./translate.ts";
 
 const VIP = "hb:vip";
 const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
 
-export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
+export function primitiveToTomlKeys(file: EditedConfigFile, element: Element): TomlTable {
   const { id = "", template, description: _, ...agent } = element.attributes;
   if (template !== undefined) {
     throw new CibChangeError(`hb does not support @${template} in commands; use hb config edit`);
@@ -35,8 +40,8 @@ export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
   return withoutImplicitMonitor(file, {
     name: id,
     ...agentKeys(file, xmlElement("primitive", { id, ...agent }, sets), mayBeVip),
-    ...metaKeys(file, "resource", element),
-    ...operationKeys(
+    ...metaAttributesToTomlKeys(file, "resource", element),
+    ...operationsToTomlKeys(
       file,
       childrenOf(element, "operations").flatMap(({ children, attributes }) => {
         if ("id-ref" in attributes) {
@@ -49,18 +54,19 @@ export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
 }
 
 /** Converts the agent, if the element has one, the parameters and the utilization. */
-function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlTable {
+function agentKeys(file: EditedConfigFile, element: Element, mayBeVip: boolean): TomlTable {
   const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
     const table = configuration.task.draft.table("[[resource]]");
     const params = configuration.pairsIn(copy, "instance_attributes");
     const { class: standard, type } = copy.attributes;
     // Accept the class `hb`, because `crm configure show` prints it for hb's built-in agents.
     if (standard === "hb") configuration.set(table, "agent", `hb:${type}`, copy, "class", "type");
-    if (standard === "hb" || standard === undefined) setParams(configuration, table, params);
-    else {
+    if (standard === "hb" || standard === undefined) {
+      writeResourceParams(configuration, table, params);
+    } else {
       const problem = unsupportedAgentReason(copy);
       if (problem !== null) throw new CibChangeError(problem);
-      setAgent(configuration, table, copy, params, mayBeVip);
+      writeAgentAndParams(configuration, table, copy, params, mayBeVip);
     }
     setUtilization(configuration, table, copy);
   });
@@ -68,7 +74,7 @@ function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlT
 }
 
 export function updateParamsOrUtilization(
-  file: EditedFile,
+  file: EditedConfigFile,
   id: string,
   key: "params" | "utilization",
   values: NvPairUpdates,
@@ -78,9 +84,9 @@ export function updateParamsOrUtilization(
   if (key === "params" && entry.table["agent"] === VIP && hasIpaddrName) {
     return updateVip(file, entry, values, true);
   }
-  const set = attributeSet(key === "params" ? "instance_attributes" : key, values);
+  const set = nvpairSetElement(key === "params" ? "instance_attributes" : key, values);
   const merged = {
-    ...omitKeys(asTomlTable(entry.table[key]), removedNames(values)),
+    ...omitKeys(asTomlTable(entry.table[key]), removedNvPairNames(values)),
     ...asTomlTable(agentKeys(file, xmlElement("primitive", {}, [set]), false)[key]),
   };
   const isEmpty = Object.keys(merged).length === 0;
@@ -88,7 +94,7 @@ export function updateParamsOrUtilization(
 }
 
 /** Converts an hb:vip resource to IPaddr2, because hb:vip cannot be cloned. */
-export function makeCloneable(file: EditedFile, id: string): void {
+export function makeVirtualIpCloneable(file: EditedConfigFile, id: string): void {
   const entry = file.primitive(id);
   if (entry.table["agent"] === VIP) updateVip(file, entry, new Map(), false);
 }
@@ -98,15 +104,15 @@ export function makeCloneable(file: EditedFile, id: string): void {
  * one of the parameters.
  */
 function updateVip(
-  file: EditedFile,
+  file: EditedConfigFile,
   entry: ConfigObjectEntry,
   values: NvPairUpdates,
   mayBeVip: boolean,
 ): void {
   const current = asTomlTable(entry.table["params"]);
-  const known = ipaddrParams(current);
+  const known = toIpaddr2Params(current);
   const native = omitKeys(current, ["address", "interface", "label"]);
-  const set = attributeSet("instance_attributes", new Map([...known ?? [], ...values]));
+  const set = nvpairSetElement("instance_attributes", new Map([...known ?? [], ...values]));
   const keys = agentKeys(file, xmlElement("primitive", IPADDR, [set]), mayBeVip);
   const isVip = keys["agent"] === VIP;
   const isMixed = [...values.keys()].some((name) => getOwn(VIP_PARAMS, name) !== undefined);

@@ -3,13 +3,23 @@ import { isTrue } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
-import { convertDefaults, isMetaAttribute, metaKeyOf, setMeta } from "../pacemaker/meta.ts";
-import { convertProperties, propertyPath } from "../pacemaker/properties.ts";
+import {
+  convertDefaults,
+  isMetaAttribute,
+  tomlKeyOfMetaAttribute,
+  writeMetaAttributes,
+} from "../pacemaker/meta.ts";
+import { convertProperties, tomlPathOfProperty } from "../pacemaker/properties.ts";
 import { dropInapplicableCloneLimits } from "../pacemaker/resources.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
-import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
+import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
+import {
+  convertCibFragment,
+  nvpairSetElement,
+  removedNvPairNames,
+  xmlElement,
+} from "./translate.ts";
 
 function checkMetaNames(names: Iterable<string>): void {
   for (const name of names) {
@@ -24,8 +34,8 @@ function checkMetaNames(names: Iterable<string>): void {
  * Converts the meta attributes of `element` to cluster.toml keys. `current` holds the object's
  * existing keys that this change does not replace.
  */
-export function metaKeys(
-  file: EditedFile,
+export function metaAttributesToTomlKeys(
+  file: EditedConfigFile,
   kind: "resource" | "group" | "clone",
   element: Element,
   current: TomlTable = {},
@@ -47,27 +57,30 @@ export function metaKeys(
       // Treat the resource as promotable, so that a promoted `target-role` is kept: a later change
       // may put it in a promotable clone. The finished file is validated afterwards.
       const table = configuration.task.draft.table(`[[${kind}]]`);
-      setMeta(configuration, table, fitting, { kind, promotable: true });
+      writeMetaAttributes(configuration, table, fitting, { kind, promotable: true });
     },
   );
   const keys = asTomlTables(tables[kind])[0] ?? {};
-  if ("stickiness" in keys) noteFailback(file);
+  if ("stickiness" in keys) warnOfDisabledFailback(file);
   return keys;
 }
 
-export function updateMeta(file: EditedFile, id: string, values: NvPairUpdates): void {
+export function updateMeta(file: EditedConfigFile, id: string, values: NvPairUpdates): void {
   const entry = file.resourceLike(id);
   checkMetaNames(values.keys());
-  const kept = omitKeys(entry.table, [...values.keys()].flatMap((name) => metaKeyOf(name) ?? []));
-  const element = xmlElement(entry.kind, {}, [attributeSet("meta_attributes", values)]);
-  file.update(entry, { ...kept, ...metaKeys(file, entry.kind, element, kept) });
+  const kept = omitKeys(
+    entry.table,
+    [...values.keys()].flatMap((name) => tomlKeyOfMetaAttribute(name) ?? []),
+  );
+  const element = xmlElement(entry.kind, {}, [nvpairSetElement("meta_attributes", values)]);
+  file.update(entry, { ...kept, ...metaAttributesToTomlKeys(file, entry.kind, element, kept) });
 }
 
 /**
  * Warns that preferences do not move a running resource: hb's default stickiness is infinite,
  * whereas Pacemaker's is 0.
  */
-export function noteFailback(file: EditedFile): void {
+export function warnOfDisabledFailback(file: EditedConfigFile): void {
   if (asTomlTable(file.root["cluster"])["auto_failback"] === true) return;
   file.note(
     "Stickiness is infinite because auto_failback is false, so preferences do not move a running " +
@@ -81,32 +94,32 @@ const OPERATION_DEFAULTS: Readonly<Record<string, string>> = {
 };
 
 export function updateDefaults(
-  file: EditedFile,
+  file: EditedConfigFile,
   section: "rsc_defaults" | "op_defaults",
   values: NvPairUpdates,
 ): void {
   const isMeta = section === "rsc_defaults";
   if (isMeta) checkMetaNames(values.keys());
-  for (const name of removedNames(values)) {
-    const key = isMeta ? metaKeyOf(name) : getOwn(OPERATION_DEFAULTS, name);
+  for (const name of removedNvPairNames(values)) {
+    const key = isMeta ? tomlKeyOfMetaAttribute(name) : getOwn(OPERATION_DEFAULTS, name);
     if (key === undefined) throw new CibChangeError(`hb does not support ${name} in ${section}`);
     file.unset(isMeta ? ["defaults", key] : ["defaults", "operation", key]);
   }
   merge(
     file,
-    convertCibFragment(file, section, attributeSet("meta_attributes", values), convertDefaults),
+    convertCibFragment(file, section, nvpairSetElement("meta_attributes", values), convertDefaults),
   );
 }
 
-export function updateProperties(file: EditedFile, values: NvPairUpdates): void {
-  for (const name of removedNames(values)) {
-    const path = propertyPath(name);
+export function updateProperties(file: EditedConfigFile, values: NvPairUpdates): void {
+  for (const name of removedNvPairNames(values)) {
+    const path = tomlPathOfProperty(name);
     if (path === null) {
       throw new CibChangeError(`hb has no setting to remove for the property ${name}`);
     }
     file.unset(path);
   }
-  const set = attributeSet("cluster_property_set", values);
+  const set = nvpairSetElement("cluster_property_set", values);
   const tables = convertCibFragment(file, "crm_config", set, (configuration) => {
     for (const { element } of convertProperties(configuration)) {
       configuration.report("left", element, "add a [watchdog] table with hb config edit");
@@ -125,10 +138,10 @@ export function updateProperties(file: EditedFile, values: NvPairUpdates): void 
   }
 }
 
-function merge(file: EditedFile, tables: TomlTable, path: readonly string[] = []): void {
+function merge(file: EditedConfigFile, tables: TomlTable, path: readonly string[] = []): void {
   for (const [key, value] of Object.entries(tables)) {
     if (typeof value === "object") merge(file, asTomlTable(value), [...path, key]);
     else file.set([...path, key], value);
-    if (key === "stickiness") noteFailback(file);
+    if (key === "stickiness") warnOfDisabledFailback(file);
   }
 }

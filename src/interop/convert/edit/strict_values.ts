@@ -78,7 +78,7 @@ function checkValue(name: string, value: string): void {
   throw new CibChangeError(`invalid value in ${name}=${value}: expected ${format[1]}`);
 }
 
-export function checkValues(element: Element): void {
+export function rejectInvalidCibValues(element: Element): void {
   for (const [name, value] of Object.entries(element.attributes)) checkValue(name, value);
   for (
     const [name, value] of element.name === "duration" ? Object.entries(element.attributes) : []
@@ -91,7 +91,7 @@ export function checkValues(element: Element): void {
   const isUserDefined = ["instance_attributes", "utilization"].includes(element.name);
   for (const child of element.children) {
     const { name = child.attributes["id-ref"] ?? "", value } = child.attributes;
-    if (child.name !== "nvpair") checkValues(child);
+    if (child.name !== "nvpair") rejectInvalidCibValues(child);
     else if (value === undefined) {
       throw new CibChangeError(`${name} has no value; write NAME=VALUE`);
     } else if (value.includes(REDACTED)) {

@@ -5,12 +5,12 @@
 import { childOf, type Element, upgradeCib } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { ConfigDraft } from "../draft.ts";
-import { redactParamValue, TrackedCib } from "../pacemaker/configuration.ts";
-import { type ConversionRemark, OutcomeLedger } from "../statement.ts";
+import { CibConversionTracker, redactParamValue } from "../pacemaker/configuration.ts";
+import { ConversionOutcomes, type ConversionRemark } from "../statement.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
-import { type EditedFile, parseTomlRoot } from "./edited_file.ts";
+import { type EditedConfigFile, parseTomlRoot } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { checkValues } from "./strict_values.ts";
+import { rejectInvalidCibValues } from "./strict_values.ts";
 
 export const xmlElement = (
   name: string,
@@ -19,7 +19,7 @@ export const xmlElement = (
 ): Element => ({ name, attributes, children });
 
 /** Builds a set of `nvpair` elements from the values that are not null. */
-export const attributeSet = (kind: string, values: NvPairUpdates): Element =>
+export const nvpairSetElement = (kind: string, values: NvPairUpdates): Element =>
   xmlElement(
     kind,
     {},
@@ -29,7 +29,7 @@ export const attributeSet = (kind: string, values: NvPairUpdates): Element =>
   );
 
 /** Returns the names to remove, which are those with a null value. */
-export const removedNames = (values: NvPairUpdates): readonly string[] =>
+export const removedNvPairNames = (values: NvPairUpdates): readonly string[] =>
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
 /**
@@ -38,21 +38,21 @@ export const removedNames = (values: NvPairUpdates): readonly string[] =>
  * error if `refuseNotes` is set.
  */
 export function convertCibFragment(
-  file: EditedFile,
+  file: EditedConfigFile,
   section: string,
   element: Element,
-  rules: (configuration: TrackedCib, element: Element) => void,
+  rules: (configuration: CibConversionTracker, element: Element) => void,
   refuseNotes = false,
 ): TomlTable {
-  checkValues(element);
-  const account = new OutcomeLedger();
+  rejectInvalidCibValues(element);
+  const account = new ConversionOutcomes();
   const draft = new ConfigDraft(account);
   // Declaring an old schema version makes `upgradeCib` translate legacy names, as `hb convert` does
   // for crm scripts.
   const cib = numbered(xmlElement("cib", { "validate-with": "pacemaker-1.2" }, [
     xmlElement("configuration", {}, [xmlElement(section, {}, [element])]),
   ]));
-  const configuration = new TrackedCib(
+  const configuration = new CibConversionTracker(
     { draft, account },
     childOf(upgradeCib(cib), "configuration") ?? cib,
     [{ file: "command", cib, textOf: label }],

@@ -2,7 +2,7 @@
  * Converts authkeys to comments in the new keys file. Secrets never appear in remarks or messages.
  * Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
  */
-import { parseKeys, printKey } from "../../../config/mod.ts";
+import { parseKeysFile, printKey } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";
 import { type ConversionTask, findInputFile } from "../task.ts";
 
@@ -21,7 +21,7 @@ interface AuthkeysLine {
  * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
  * cluster.
  */
-export function formatOldSecrets(task: ConversionTask): string {
+export function formatHeartbeatSecrets(task: ConversionTask): string {
   const { account } = task;
   const lines = readLines(task);
   const keys = lines.filter(({ first }) => first !== "auth");
@@ -89,5 +89,5 @@ function explainKey({ first, second: method, secret }: AuthkeysLine): string | n
  */
 function printOld({ first, secret }: AuthkeysLine): string | null {
   const line = printKey({ id: `heartbeat-${first}`, secret: new TextEncoder().encode(secret) });
-  return parseKeys(line, "keys").keys === null ? null : line;
+  return parseKeysFile(line, "keys").keys === null ? null : line;
 }

@@ -3,7 +3,7 @@
  * ha.cf(5) of Heartbeat 3.0.6, and the daemon's messages for slightly malformed files.
  */
 import { didYouMean } from "../../../base/mod.ts";
-import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 
 export interface HaCfDirective {
@@ -36,7 +36,7 @@ export type DirectiveName = typeof HA_CF_DIRECTIVES[number];
  */
 export function readHaCf(
   { name: file, text }: InputFile,
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
 ): readonly HaCfDirective[] {
   return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
     const content = whole.replace(/#.*/, "");
@@ -61,7 +61,7 @@ function nameOf(
   written: string,
   values: readonly string[],
   statement: SourceStatement,
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
 ): Pick<HaCfDirective, "name" | "values"> | null {
   const [before = "", ...after] = written.split("=");
   const isAssigned = after.length > 0 || values[0]?.startsWith("=") === true;
@@ -93,7 +93,10 @@ const withoutSecrets = (name: string, values: readonly string[]): string =>
  * repeated.
  */
 export class HaCfSettings {
-  constructor(readonly directives: readonly HaCfDirective[], readonly account: OutcomeLedger) {}
+  constructor(
+    readonly directives: readonly HaCfDirective[],
+    readonly account: ConversionOutcomes,
+  ) {}
 
   all(...names: readonly DirectiveName[]): readonly HaCfDirective[] {
     return this.directives.filter(({ name }) => names.includes(name));

@@ -6,7 +6,7 @@
  *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
 import { readBoolean } from "../../../model/mod.ts";
-import type { OutcomeLedger } from "../statement.ts";
+import type { ConversionOutcomes } from "../statement.ts";
 import { type ConversionTask, findInputFile, type LocalHostFacts } from "../task.ts";
 import {
   convertClusterName,
@@ -23,7 +23,7 @@ import type { IpaddrArgument } from "./ipaddr_argument.ts";
 import { convertRemainingDirectives } from "./remaining_directives.ts";
 import { convertPings } from "./pings.ts";
 import { convertHaresources, type HaresourcesContext } from "./resources.ts";
-import { convertTimes } from "./times.ts";
+import { convertHaCfTimeouts } from "./times.ts";
 
 /** The path from which Heartbeat on this host reads its configuration. */
 const ACTIVE_HA_CF = "/etc/ha.d/ha.cf";
@@ -52,7 +52,7 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
     );
   }
   convertClusterName(settings, draft);
-  const times = convertTimes(settings, draft.table("[cluster]"));
+  const times = convertHaCfTimeouts(settings, draft.table("[cluster]"));
   convertFailback(settings, draft, decider);
   const virtualIps = convertLines(lines, decider, { nodes, host: here, draft, account });
   convertLinks(settings, draft, { nodes, virtualIps, host: here });
@@ -124,7 +124,7 @@ function convertLines(
   return convertHaresources(lines, place);
 }
 
-function reportIgnoredLines(lines: readonly HaresourcesLine[], account: OutcomeLedger): void {
+function reportIgnoredLines(lines: readonly HaresourcesLine[], account: ConversionOutcomes): void {
   for (const { statement, resources } of lines) {
     for (const each of [statement, ...resources]) {
       account.needless(each, "with crm on, Heartbeat ignores haresources and uses the CIB");

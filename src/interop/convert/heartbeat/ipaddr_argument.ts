@@ -4,7 +4,7 @@
  * interface.
  */
 import { parseNetwork } from "../../../config/mod.ts";
-import { broadcastOf, ok, refuse, type Result } from "../../../base/mod.ts";
+import { broadcastAddressOf, ok, refuse, type Result } from "../../../base/mod.ts";
 import { prefixLengthOfNetmask } from "../draft.ts";
 import { stripInterfaceAlias } from "./media.ts";
 
@@ -68,7 +68,8 @@ function explainBroadcast(
 ): string | null {
   if (broadcast === undefined || prefix === null) return null;
   const own = parseNetwork(address)?.address;
-  return typeof own === "number" && parseNetwork(broadcast)?.address === broadcastOf(own, prefix)
+  return typeof own === "number" &&
+      parseNetwork(broadcast)?.address === broadcastAddressOf(own, prefix)
     ? null
     : `hb uses the last address of the /${prefix} network as the ` +
       `broadcast address, not ${broadcast}`;

@@ -7,10 +7,15 @@ import type { ConfigDraft, DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
-import { DEFAULT_UDP_PORT, type HeartbeatMedia, type HeartbeatMedium, readMedia } from "./media.ts";
+import {
+  DEFAULT_UDP_PORT,
+  type HeartbeatMedia,
+  type HeartbeatMedium,
+  readHeartbeatMedia,
+} from "./media.ts";
 import type { IpaddrArgument } from "./ipaddr_argument.ts";
 
-export interface LinkContext {
+export interface LinkConversionContext {
   readonly nodes: readonly string[];
   /** The virtual IPs defined in haresources. */
   readonly virtualIps: readonly IpaddrArgument[];
@@ -24,10 +29,10 @@ type Addresses = Readonly<Record<string, string>>;
 export function convertLinks(
   settings: HaCfSettings,
   draft: ConfigDraft,
-  around: LinkContext,
+  around: LinkConversionContext,
 ): void {
   const { account } = settings;
-  const { media, ports } = readMedia(settings);
+  const { media, ports } = readHeartbeatMedia(settings);
   // Take the cluster's UDP port from the first link that is not mcast, because mcast lines specify
   // their own port.
   const first = media.find(({ kind }) => kind !== "mcast");
@@ -137,7 +142,7 @@ interface Choice {
 function writeUnicastLink(
   table: DraftTable,
   media: readonly HeartbeatMedium[],
-  around: LinkContext,
+  around: LinkConversionContext,
   isSure: boolean,
 ): void {
   const { account } = table;
@@ -160,7 +165,7 @@ function writeUnicastLink(
 function choose(
   interfaceName: string,
   peers: readonly string[],
-  around: LinkContext,
+  around: LinkConversionContext,
   isSure: boolean,
 ): Choice {
   const { nodes, virtualIps } = around;
@@ -205,7 +210,7 @@ const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 function addressesHere(
   interfaceName: string,
   peers: readonly string[],
-  { nodes, host, virtualIps }: LinkContext,
+  { nodes, host, virtualIps }: LinkConversionContext,
 ): Addresses | null {
   const self = nodes.find((node) => host !== null && isSameNodeName(node, host.hostname));
   const other = nodes.find((node) => node !== self);

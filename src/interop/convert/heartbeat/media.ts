@@ -1,5 +1,5 @@
 /** Parses the network media of ha.cf: ucast, bcast and mcast. */
-import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import { type HaCfDirective, type HaCfSettings, readUnsignedInteger } from "./ha_cf.ts";
 
 export interface HeartbeatMedium {
@@ -24,7 +24,7 @@ export interface HeartbeatMedia {
 export const DEFAULT_UDP_PORT = 694;
 
 /** Reads the media in file order, because `udpport` applies only to the lines after it. */
-export function readMedia(settings: HaCfSettings): HeartbeatMedia {
+export function readHeartbeatMedia(settings: HaCfSettings): HeartbeatMedia {
   const { account } = settings;
   const ports: HeartbeatMedia["ports"][number][] = [];
   let port = DEFAULT_UDP_PORT;
@@ -86,7 +86,10 @@ const UNSUPPORTED_MEDIA = ["ucast6", "tipc", "rds"] as const;
 export const stripInterfaceAlias = (name: string): string => name.replace(/:.*/, "");
 
 /** Parses `udpport`. Heartbeat truncates a larger number to 16 bits. */
-function readPort({ values, statement }: HaCfDirective, account: OutcomeLedger): number | null {
+function readPort(
+  { values, statement }: HaCfDirective,
+  account: ConversionOutcomes,
+): number | null {
   const parsed = readUnsignedInteger(values.at(-1) ?? "");
   if (parsed === null || parsed === 0) {
     account.refused(statement, "Heartbeat would not start: the port must be between 1 and 65535");
@@ -104,7 +107,7 @@ function readPort({ values, statement }: HaCfDirective, account: OutcomeLedger):
 function readUcast(
   { values: [interfaceName = "", peer, ...more], statement }: HaCfDirective,
   port: number,
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
 ): readonly HeartbeatMedium[] {
   if (peer === undefined) {
     account.refused(statement, "the peer address is missing; expected ucast INTERFACE ADDRESS");

@@ -1,6 +1,6 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
 import type { ConfigDraft, DraftTable } from "../draft.ts";
-import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { isSameNodeName } from "./ha_cf.ts";
 import type { HaresourcesLine } from "./haresources.ts";
@@ -24,7 +24,7 @@ export interface HaresourcesContext {
   /** Facts about the local host, or null if it is not a cluster node. */
   readonly host: LocalHostFacts | null;
   readonly draft: ConfigDraft;
-  readonly account: OutcomeLedger;
+  readonly account: ConversionOutcomes;
 }
 
 /**

@@ -10,7 +10,7 @@ import {
 } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { DirectiveName, HaCfSettings } from "./ha_cf.ts";
 
 type TimeName = keyof typeof CLUSTER_TIME_RANGES;
@@ -32,7 +32,7 @@ const DEADTIME: Millis = 10_000;
  * Writes keepalive, deadtime, warntime and initdead to [cluster]. Returns the resulting keepalive
  * and deadtime.
  */
-export function convertTimes(settings: HaCfSettings, cluster: DraftTable) {
+export function convertHaCfTimeouts(settings: HaCfSettings, cluster: DraftTable) {
   const { account } = settings;
   const read = (name: TimeName) => {
     const time = readHaCfDuration(settings, name);
@@ -120,7 +120,7 @@ function readMillis(word: string): { readonly millis: Millis; unit: string | nul
 function withinRange(
   name: TimeName,
   { value, statement }: { readonly value: Millis; readonly statement: SourceStatement },
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
 ): Millis {
   const [low = 0, high = 0] = CLUSTER_TIME_RANGES[name].map((limit) => parseTime(limit) ?? 0);
   const nearest = Math.min(Math.max(Math.round(value), low), high);
@@ -137,7 +137,7 @@ function withinRange(
  * Shortens keepalive if it is too long for deadtime. Deadtime stays unchanged because it determines
  * the failover time.
  */
-function limitKeepalive(keepalive: Time, deadtime: Time, account: OutcomeLedger): Time {
+function limitKeepalive(keepalive: Time, deadtime: Time, account: ConversionOutcomes): Time {
   const maxKeepalive = deadtime.value / MIN_KEEPALIVES_PER_DEADTIME;
   if (keepalive.value <= maxKeepalive) return keepalive;
   const step = maxKeepalive >= 1000 ? 100 : maxKeepalive >= 100 ? 10 : 1;

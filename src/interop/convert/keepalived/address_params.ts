@@ -6,7 +6,7 @@ import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
-export interface HostAddress {
+export interface VirtualAddressDefinition {
   readonly instance: VrrpInstance;
   readonly address: VirtualAddress;
 }
@@ -15,15 +15,20 @@ export interface HostAddress {
  * Returns the interface of a virtual IP. If none is configured, returns null for IPv4, for which hb
  * selects the interface by subnet, and a placeholder for IPv6.
  */
-export const interfaceOf = ({ address, instance }: HostAddress): string | null =>
+export const interfaceOfVirtualAddress = (
+  { address, instance }: VirtualAddressDefinition,
+): string | null =>
   address.interface ?? instance.directives.get("interface")?.args[0] ??
     (address.address.includes(":") ? placeholderFor("its interface") : null);
 
-export function addressParams(
-  definitions: readonly HostAddress[],
+export function mergedVipParams(
+  definitions: readonly VirtualAddressDefinition[],
   reporter: KeepalivedReporter,
 ): Readonly<Record<string, TomlValue>> {
-  const common = <Value>(what: string, read: (each: HostAddress) => Value): Value | null => {
+  const common = <Value>(
+    what: string,
+    read: (each: VirtualAddressDefinition) => Value,
+  ): Value | null => {
     const values = definitions.map(read);
     for (const [index, { address }] of definitions.entries()) {
       if (values[index] === values[0]) continue;
@@ -31,9 +36,11 @@ export function addressParams(
     }
     return values[0] ?? null;
   };
-  const names = [...new Set(definitions.map(interfaceOf))];
+  const names = [...new Set(definitions.map(interfaceOfVirtualAddress))];
   const perNode = definitions.flatMap((each) =>
-    interfaceOf(each) === null ? [] : [`${each.instance.host.name}=${interfaceOf(each)}`]
+    interfaceOfVirtualAddress(each) === null
+      ? []
+      : [`${each.instance.host.name}=${interfaceOfVirtualAddress(each)}`]
   );
   const label = common("label", ({ address }) => address.label);
   const fits = label === null ||

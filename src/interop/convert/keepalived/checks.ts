@@ -8,11 +8,11 @@ import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { priorityToScore, type VrrpPlacement } from "./placement.ts";
 import {
-  type CheckEffect,
-  hostRule,
-  limitPriorities,
-  namedLocation,
+  addNamedLocation,
+  type CheckPlacementEffect,
   reportUselessWeights,
+  ruleMatchingHosts,
+  writePriorityLimitRules,
 } from "./priorities.ts";
 import type { CheckWeight, TrackedCheck } from "./tracked.ts";
 
@@ -26,7 +26,7 @@ interface Use {
 
 type Uses = readonly [Use, ...Use[]];
 
-export class TrackingChecks {
+export class TrackedCheckConverter {
   /**
    * The names of the `ocf:hb:check` resources generated so far, keyed by the check's definition and
    * its hosts.
@@ -46,7 +46,7 @@ export class TrackingChecks {
   effectsOf(
     tracked: readonly TrackedCheck[],
     hosts: ReadonlySet<KeepalivedHost>,
-  ): readonly CheckEffect[] {
+  ): readonly CheckPlacementEffect[] {
     const onlyOn = (uses: Uses): readonly KeepalivedHost[] | null => {
       const own = [...hosts].filter((host) => uses.some(({ tracked }) => tracked.host === host));
       return own.length < hosts.size ? own : null;
@@ -55,7 +55,7 @@ export class TrackingChecks {
     return grouped(uses, identityOf).flatMap((sameCheck) => {
       const check = this.#resourceFor(sameCheck, onlyOn(sameCheck));
       return grouped(sameCheck, ({ weight }) => weight).flatMap((same) =>
-        conditionsOf(check, same[0]).map((condition): CheckEffect => ({
+        conditionsOf(check, same[0]).map((condition): CheckPlacementEffect => ({
           ...condition,
           hosts: onlyOn(same),
           tracked: same.map(({ tracked }) => tracked),
@@ -67,18 +67,22 @@ export class TrackingChecks {
     });
   }
 
-  writeEffects(resource: string, effects: readonly CheckEffect[], place: VrrpPlacement): void {
+  writeEffects(
+    resource: string,
+    effects: readonly CheckPlacementEffect[],
+    place: VrrpPlacement,
+  ): void {
     const { reporter } = this;
     for (const { check, rule, score, hosts, tracked, weighedBy } of effects) {
       const lines = [...tracked.map(({ entry }) => entry), ...weighedBy];
       const verb = score === null ? "requires" : "tracks";
-      const table = namedLocation(reporter.draft, `${resource}-${verb}-${check}`)
+      const table = addNamedLocation(reporter.draft, `${resource}-${verb}-${check}`)
         .set("resource", resource, reporter.cite(lines))
-        .set("rule", hosts === null ? rule : `${hostRule(hosts)} and (${rule})`, "");
+        .set("rule", hosts === null ? rule : `${ruleMatchingHosts(hosts)} and (${rule})`, "");
       if (score === "attribute") table.set("score_attribute", check, "");
       else table.set("score", score ?? "-INFINITY", score === null ? "" : "ten times the weight");
     }
-    limitPriorities(resource, effects, place, reporter);
+    writePriorityLimitRules(resource, effects, place, reporter);
     reportUselessWeights(effects, place, reporter);
   }
 
@@ -113,7 +117,7 @@ export class TrackingChecks {
   #resourceFor(uses: Uses, hosts: readonly KeepalivedHost[] | null): string {
     const { draft } = this.reporter;
     const [{ tracked, params, definition: { interval } }] = uses;
-    const key = JSON.stringify([identityOf(uses[0]), hosts && hostRule(hosts)]);
+    const key = JSON.stringify([identityOf(uses[0]), hosts && ruleMatchingHosts(hosts)]);
     const known = this.#names.get(key);
     if (known !== undefined) return known;
     const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
@@ -153,7 +157,7 @@ export class TrackingChecks {
     if (hosts === null) return;
     clone.set("max", hosts.length, "");
     draft.table("[[location]]").set("resource", name, "")
-      .set("rule", hostRule(hosts, "ne"), "the other hosts do not use this check")
+      .set("rule", ruleMatchingHosts(hosts, "ne"), "the other hosts do not use this check")
       .set("score", "-INFINITY", "");
   }
 }
@@ -176,7 +180,7 @@ const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly U
 function conditionsOf(
   check: string,
   { weight: { value, isReversed }, params }: Use,
-): readonly Pick<CheckEffect, "check" | "rule" | "otherwise" | "score">[] {
+): readonly Pick<CheckPlacementEffect, "check" | "rule" | "otherwise" | "score">[] {
   if ("weight" in params) {
     return [
       { check, rule: `defined ${check}`, score: "attribute" },

@@ -6,7 +6,7 @@ import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
 /** @param instances the VRRP instances of all hosts. */
-export function writeCluster(
+export function writeClusterTable(
   instances: readonly VrrpInstance[],
   reporter: KeepalivedReporter,
 ): void {

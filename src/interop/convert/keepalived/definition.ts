@@ -1,9 +1,11 @@
-/** Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`. */
-import { shellWord } from "../../../base/mod.ts";
+/**
+ * Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`.
+ */
+import { quoteShellArgument } from "../../../base/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { processCommand } from "./process_check.ts";
+import { processCheckCommand } from "./process_check.ts";
 import { type CheckWeight, readNumberDirective, readWeight, type TrackedCheck } from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;
@@ -162,7 +164,7 @@ function scriptParams(directives: Directives, reporter: KeepalivedReporter): Par
  * of N seconds becomes a `fall` or `rise` count of N + 1.
  */
 function processParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
-  const command = processCommand(directives, reporter);
+  const command = processCheckCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {
     const seconds = readNumberDirective(directives, directives.has(word) ? word : "delay", [
       0,
@@ -191,7 +193,7 @@ function fileParams(directives: Directives, reporter: KeepalivedReporter): Param
 }
 
 const interfaceUp = (name: string): CheckDefinition => ({
-  params: { command: `grep -qx 1 /sys/class/net/${shellWord(name)}/carrier` },
+  params: { command: `grep -qx 1 /sys/class/net/${quoteShellArgument(name)}/carrier` },
   interval: 1,
   weight: { value: 0, isReversed: false },
   lines: { block: [], params: [], interval: [], weight: [] },

@@ -1,7 +1,7 @@
 /**
  * Parses keepalived.conf into a tree. Each entry has a keyword, arguments and an optional block.
  */
-import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 import { preprocessKeepalivedConf, type SourceLine } from "./source_lines.ts";
 
@@ -70,7 +70,7 @@ export class KeepalivedParser {
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
 
-  constructor(readonly file: InputFile, readonly account: OutcomeLedger) {}
+  constructor(readonly file: InputFile, readonly account: ConversionOutcomes) {}
 
   read(host: string | null): readonly KeepalivedEntry[] {
     const { lines, elsewhere } = preprocessKeepalivedConf(this.file.text, host);

@@ -4,10 +4,10 @@
  */
 import { isPrototypeKey } from "../../../base/mod.ts";
 import { sanitizeName } from "../draft.ts";
-import type { OutcomeLedger } from "../statement.ts";
+import type { ConversionOutcomes } from "../statement.ts";
 import type { InputFile, LocalHostFacts as HostFacts } from "../task.ts";
 import { type KeepalivedEntry, KeepalivedParser } from "./entry.ts";
-import { hostsNamedIn } from "./source_lines.ts";
+import { hostNamesInConditions } from "./source_lines.ts";
 
 export interface KeepalivedHost {
   /** The node name for cluster.toml, or a placeholder if it is unknown. */
@@ -29,13 +29,13 @@ const UNKNOWN =
  */
 export function readKeepalivedHosts(
   files: readonly InputFile[],
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
   here: HostFacts | null,
 ): readonly KeepalivedHost[] {
   const names = namesByPath(files.map(({ name }) => name));
   return files.flatMap((file, index) => {
     const reader = new KeepalivedParser(file, account);
-    const named = files.length > 1 ? [] : hostsNamedIn(file.text);
+    const named = files.length > 1 ? [] : hostNamesInConditions(file.text);
     const isHere = here !== null && isFileOf(file, here);
     const name = isHere ? toNodeName(here.hostname) : names[index] ?? null;
     const own = named.length > 0

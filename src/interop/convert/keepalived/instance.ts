@@ -4,7 +4,7 @@ import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { readTrackedChecks, type TrackedCheck } from "./tracked.ts";
-import { INSTANCE_OMISSIONS } from "./omissions.ts";
+import { INSTANCE_OMISSION_REASONS } from "./omissions.ts";
 import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";
 
 export interface VrrpInstance {
@@ -104,9 +104,9 @@ export function readVrrpInstance(
         reporter.refused(earlier, `overridden by line ${each.statement.line}`);
       }
       directives.delete("nopreempt");
-      reporter.reportFromTable(each, INSTANCE_OMISSIONS);
+      reporter.reportFromTable(each, INSTANCE_OMISSION_REASONS);
     } else if (NOTIFY_KEYWORDS.includes(keyword)) notices.push(each);
-    else {reporter.reportFromTable(each, INSTANCE_OMISSIONS, [
+    else {reporter.reportFromTable(each, INSTANCE_OMISSION_REASONS, [
         ...VALUES,
         ...BLOCKS,
         ...NOTIFY_KEYWORDS,
@@ -118,7 +118,7 @@ export function readVrrpInstance(
   }
   for (const each of blocks.get("virtual_rules") ?? []) reporter.left(each, RULES);
   for (const each of blocks.get("track_bfd") ?? []) {
-    reporter.reportFromTable({ ...each, keyword: "track_bfd" }, INSTANCE_OMISSIONS);
+    reporter.reportFromTable({ ...each, keyword: "track_bfd" }, INSTANCE_OMISSION_REASONS);
   }
   const addresses = [
     ...blocks.get("virtual_ipaddress") ?? [],

@@ -8,19 +8,19 @@
  * Every line becomes either a key or a remark. `omissions.ts` has the reasons for directives
  * without a key.
  */
-import type { OutcomeLedger } from "../statement.ts";
+import type { ConversionOutcomes } from "../statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts as HostFacts } from "../task.ts";
-import { TrackingChecks } from "./checks.ts";
-import { writeCluster } from "./cluster.ts";
+import { TrackedCheckConverter } from "./checks.ts";
+import { writeClusterTable } from "./cluster.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, readKeepalivedHosts } from "./host.ts";
 import { KeepalivedReporter } from "./reporter.ts";
-import { writeNodes } from "./links.ts";
+import { writeNodesAndLinks } from "./links.ts";
 import { readVrrpPlacement, writeFailback } from "./placement.ts";
 import { writeFailbackDelay } from "./preempt_delay.ts";
-import { writeUnit } from "./services.ts";
+import { writeVrrpUnit } from "./services.ts";
 import { readVrrpUnits } from "./unit.ts";
-import { GLOBAL_DEFS_OMISSIONS, TOP_LEVEL_OMISSIONS } from "./omissions.ts";
+import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omissions.ts";
 import { writeVirtualServers } from "./virtual_servers.ts";
 
 /**
@@ -39,11 +39,11 @@ export function convertKeepalived(
   const units = readVrrpUnits(hosts, reporter);
   const routers = units.flatMap((unit) => unit.routers);
   if (routers.length > 0) {
-    writeCluster(routers.flat(), reporter);
-    const all = writeNodes(hosts, routers, reporter);
+    writeClusterTable(routers.flat(), reporter);
+    const all = writeNodesAndLinks(hosts, routers, reporter);
     const context = {
       hosts: all,
-      checks: new TrackingChecks(reporter),
+      checks: new TrackedCheckConverter(reporter),
       reporter,
       taken: new Map<string, KeepalivedEntry>(),
     };
@@ -54,7 +54,9 @@ export function convertKeepalived(
         ...addresses.flatMap((address) => address.interface ?? []),
       ]),
     );
-    const tables = placed.map(({ unit, place }) => writeUnit(unit, place, interfaceNames, context));
+    const tables = placed.map(({ unit, place }) =>
+      writeVrrpUnit(unit, place, interfaceNames, context)
+    );
     writeFailback(placed.map(({ place }) => place), tables, reporter);
     writeFailbackDelay(placed, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
@@ -77,7 +79,7 @@ const NAMED = ["vrrp_instance", "vrrp_sync_group"];
  */
 function reportRemainingEntries(
   { entries }: KeepalivedHost,
-  account: OutcomeLedger,
+  account: ConversionOutcomes,
   reporter: KeepalivedReporter,
 ): void {
   const isOpen = ({ statement }: KeepalivedEntry) => account.outcomesOf(statement).size === 0;
@@ -87,18 +89,18 @@ function reportRemainingEntries(
     if (keyword === "global_defs") {
       reporter.checkUnnamedBlock(entry);
       for (const each of lines.filter(isOpen)) {
-        reporter.reportFromTable(each, GLOBAL_DEFS_OMISSIONS);
+        reporter.reportFromTable(each, GLOBAL_DEFS_OMISSION_REASONS);
       }
     } else if (isOpen(entry) && (lines.length === 0 || args.length > 0)) {
       if (NAMED.includes(keyword)) reporter.refused(entry, "the { … } block is missing");
-      else {reporter.reportFromTable(entry, TOP_LEVEL_OMISSIONS, [
+      else {reporter.reportFromTable(entry, TOP_LEVEL_OMISSION_REASONS, [
           ...NAMED,
-          ...GLOBAL_DEFS_OMISSIONS.keys(),
+          ...GLOBAL_DEFS_OMISSION_REASONS.keys(),
         ]);}
     }
     // The remaining lines of a block are reported as unnecessary only if the whole block has no
     // effect, such as a `vrrp_script` that no instance tracks. Otherwise they need review.
-    const isUnused = TOP_LEVEL_OMISSIONS.get(keyword)?.fate === "needless";
+    const isUnused = TOP_LEVEL_OMISSION_REASONS.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
       if (isUnused) reporter.needless(each, `not used by ${title}`);

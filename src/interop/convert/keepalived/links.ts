@@ -8,7 +8,7 @@ import type { VirtualRouter } from "./unit.ts";
  * Writes the [[node]] and [[link]] tables. Returns all hosts, including placeholders for peers
  * whose keepalived.conf is not among the input.
  */
-export function writeNodes(
+export function writeNodesAndLinks(
   hosts: readonly KeepalivedHost[],
   routers: readonly VirtualRouter[],
   reporter: KeepalivedReporter,

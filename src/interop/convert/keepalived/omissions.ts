@@ -34,12 +34,12 @@ const SWITCHES = /^(vrrp_)?(smtp_alert(_vrrp)?|strict_mode|notify_priority_chang
 const DURATIONS = /_(delay|interval|extra_if)$/;
 
 /** True if the value turns the feature off, so that nothing is lost without it. */
-export const isTurnedOff = ({ keyword, args }: KeepalivedEntry): boolean =>
+export const isDirectiveTurnedOff = ({ keyword, args }: KeepalivedEntry): boolean =>
   SWITCHES.test(keyword)
     ? /^(off|false|no)$/.test(args.join(" "))
     : DURATIONS.test(keyword) && /^0+(\.0+)?$/.test(args.join(" "));
 
-export const TOP_LEVEL_OMISSIONS = omissionReasonsByKeyword({
+export const TOP_LEVEL_OMISSION_REASONS = omissionReasonsByKeyword({
   "use_pid_dir instance child_wait_time linkbeat_use_polling include_check": KEEPALIVED_INTERNAL,
   linkbeat_interfaces: "hb gets link state from the kernel",
   "track_group": "this setting applies only to static addresses and routes",
@@ -58,7 +58,7 @@ export const TOP_LEVEL_OMISSIONS = omissionReasonsByKeyword({
     "hb convert does not follow includes; paste the included text here and run it again",
 });
 
-export const GLOBAL_DEFS_OMISSIONS = omissionReasonsByKeyword({
+export const GLOBAL_DEFS_OMISSION_REASONS = omissionReasonsByKeyword({
   "notification_email notification_email_from smtp_server smtp_helo_name smtp_connect_timeout no_email_faults no_checker_emails checker_log_all_failures smtp_alert_checker rs_init_notifies":
     "hb does not use keepalived's mail settings; to send mail, add an [[alert]]",
   router_id: "hb identifies nodes by host name (uname -n)",
@@ -101,7 +101,7 @@ export const GLOBAL_DEFS_OMISSIONS = omissionReasonsByKeyword({
 });
 
 /** The directives of instances and sync groups that have no key in cluster.toml. */
-export const INSTANCE_OMISSIONS = omissionReasonsByKeyword({
+export const INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
   authentication: "hb signs every message; hb convert -o DIR generates the keys " +
     "file, which you copy to all nodes",
   "garp_master_repeat garp_lower_prio_repeat garp_master_refresh_repeat": GARP_COUNT,

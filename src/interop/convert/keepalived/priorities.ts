@@ -10,7 +10,7 @@ import type { TrackedCheck } from "./tracked.ts";
  * The effect of one keepalived check on the placement of a VRRP instance or sync group, as a
  * location rule and a score.
  */
-export interface CheckEffect {
+export interface CheckPlacementEffect {
   readonly check: string;
   readonly rule: string;
   /** The negation of the rule, if the score is a number. */
@@ -28,7 +28,10 @@ export interface CheckEffect {
 }
 
 /** Returns a rule that matches these hosts or, with "ne", all other hosts. */
-export function hostRule(hosts: readonly KeepalivedHost[], operator: "eq" | "ne" = "eq"): string {
+export function ruleMatchingHosts(
+  hosts: readonly KeepalivedHost[],
+  operator: "eq" | "ne" = "eq",
+): string {
   const tests = hosts.map(({ name }) =>
     `#uname ${operator} ${toNodeName(name) === name ? name : `"${name}"`}`
   );
@@ -41,7 +44,7 @@ export function hostRule(hosts: readonly KeepalivedHost[], operator: "eq" | "ne"
  * Adds a [[location]] with a unique name, which the log and `hb explain` show as the reason for a
  * move.
  */
-export function namedLocation(draft: ConfigDraft, wanted: string): DraftTable {
+export function addNamedLocation(draft: ConfigDraft, wanted: string): DraftTable {
   const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
   const base = draft.freeName(wanted);
   let name = base;
@@ -55,12 +58,15 @@ const limited = (score: number): number =>
 interface Range {
   readonly host: KeepalivedHost;
   readonly base: number;
-  readonly weights: readonly CheckEffect[];
+  readonly weights: readonly CheckPlacementEffect[];
   readonly lowest: number;
   readonly highest: number;
 }
 
-function rangesOf(effects: readonly CheckEffect[], { ranks }: VrrpPlacement): readonly Range[] {
+function rangesOf(
+  effects: readonly CheckPlacementEffect[],
+  { ranks }: VrrpPlacement,
+): readonly Range[] {
   return ranks.map(({ instance: { host }, priority }) => {
     const base = priorityToScore(priority);
     const weights = effects.filter(({ score, hosts }) =>
@@ -88,15 +94,15 @@ const MAX_COMBINED = 4;
  * gets a correcting rule. If the combinations cannot be enumerated, one offset keeps all totals
  * positive.
  */
-export function limitPriorities(
+export function writePriorityLimitRules(
   resource: string,
-  effects: readonly CheckEffect[],
+  effects: readonly CheckPlacementEffect[],
   place: VrrpPlacement,
   { draft }: KeepalivedReporter,
 ): void {
   const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
   const write = (suffix: string, rule: string, score: number, comment: string): void => {
-    namedLocation(draft, `${resource}-${suffix}`).set("resource", resource, "").set(
+    addNamedLocation(draft, `${resource}-${suffix}`).set("resource", resource, "").set(
       "rule",
       rule,
       "",
@@ -117,7 +123,7 @@ export function limitPriorities(
           { when: `${when} and ${rule}`, total: total + Number(score) },
           { when: `${when} and ${otherwise}`, total },
         ]),
-      [{ when: hostRule([host]), total: base }],
+      [{ when: ruleMatchingHosts([host]), total: base }],
     );
     for (const { when, total } of combinations) {
       if (total === base || total === limited(total)) continue;
@@ -134,7 +140,7 @@ const OFFSET =
  * usually forces the failover by stopping keepalived, which has no effect on hb.
  */
 export function reportUselessWeights(
-  effects: readonly CheckEffect[],
+  effects: readonly CheckPlacementEffect[],
   place: VrrpPlacement,
   reporter: KeepalivedReporter,
 ): void {

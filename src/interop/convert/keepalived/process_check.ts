@@ -1,5 +1,5 @@
 /** Converts `vrrp_track_process` to a pgrep command. */
-import { shellWord } from "../../../base/mod.ts";
+import { quoteShellArgument } from "../../../base/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
@@ -10,7 +10,7 @@ type Directives = ReadonlyMap<string, KeepalivedEntry>;
 const COMM = 15;
 
 /** Returns the shell command that checks for the process, or null if the block names no process. */
-export function processCommand(
+export function processCheckCommand(
   directives: Directives,
   reporter: KeepalivedReporter,
 ): string | null {
@@ -23,8 +23,8 @@ export function processCommand(
   const directory = name === program ? "([^ ]*/)?" : "";
   const start = directory + escaped(words.join(" "));
   const selector = usesCommandLine
-    ? `fx ${shellWord(start + suffix(directives, words.length > 1, reporter))}`
-    : `x ${shellWord(escaped(name.slice(0, COMM)))}`;
+    ? `fx ${quoteShellArgument(start + suffix(directives, words.length > 1, reporter))}`
+    : `x ${quoteShellArgument(escaped(name.slice(0, COMM)))}`;
   const max = readNumberDirective(directives, "quorum_max", [0, 65_535], reporter);
   const min = readNumberDirective(directives, "quorum", [1, 65_535], reporter) ??
     (max === 0 ? 0 : 1);

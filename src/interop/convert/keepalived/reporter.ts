@@ -7,7 +7,7 @@ import type { ConfigDraft } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { OmissionReason } from "../reason.ts";
-import { isTurnedOff } from "./omissions.ts";
+import { isDirectiveTurnedOff } from "./omissions.ts";
 
 /** Reports each remark on a line only once, even if the line was read for several hosts. */
 export class KeepalivedReporter {
@@ -55,7 +55,7 @@ export class KeepalivedReporter {
     known: Iterable<string> = [],
   ): void {
     const verdict = table.get(entry.keyword);
-    if (verdict !== undefined && isTurnedOff(entry)) {
+    if (verdict !== undefined && isDirectiveTurnedOff(entry)) {
       return this.needless(entry, "this setting is turned off");
     }
     if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);

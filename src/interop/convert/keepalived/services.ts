@@ -4,8 +4,12 @@
  */
 import { isLinkLocalIpv6 } from "../../../config/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import { addressParams, type HostAddress, interfaceOf } from "./address_params.ts";
-import type { TrackingChecks } from "./checks.ts";
+import {
+  interfaceOfVirtualAddress,
+  mergedVipParams,
+  type VirtualAddressDefinition,
+} from "./address_params.ts";
+import type { TrackedCheckConverter } from "./checks.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
@@ -13,12 +17,12 @@ import { findNotifiedServices, type NotifiedService } from "./notified_services.
 import { writeNotifyScripts } from "./notify_scripts.ts";
 import { type VrrpPlacement, writeNodePreferences } from "./placement.ts";
 import type { VirtualRouter, VrrpUnit } from "./unit.ts";
-import { checksTrackedBy, requireCarrier } from "./unit_tracking.ts";
+import { checksTrackedBy, writeCarrierRule } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
-export interface KeepalivedContext {
+export interface KeepalivedConversionContext {
   readonly hosts: readonly KeepalivedHost[];
-  readonly checks: TrackingChecks;
+  readonly checks: TrackedCheckConverter;
   readonly reporter: KeepalivedReporter;
   /** The line that first defined each address. */
   readonly taken: Map<string, KeepalivedEntry>;
@@ -30,11 +34,11 @@ export interface KeepalivedContext {
  *
  * @param interfaceNames the network interfaces of all VRRP instances and virtual IPs.
  */
-export function writeUnit(
+export function writeVrrpUnit(
   unit: VrrpUnit,
   place: VrrpPlacement,
   interfaceNames: ReadonlySet<string>,
-  context: KeepalivedContext,
+  context: KeepalivedConversionContext,
 ): DraftTable | null {
   const { checks, reporter, hosts } = context;
   const addresses = unit.routers.flatMap((router) => addressesOf(router, context));
@@ -65,7 +69,7 @@ export function writeUnit(
     for (const { entry } of tracked) reporter.left(entry, STAYS);
   }
   checks.writeEffects(name, effects, place);
-  if (first !== undefined && interfaceNames.size === 1) requireCarrier(unit, table, reporter);
+  if (first !== undefined && interfaceNames.size === 1) writeCarrierRule(unit, table, reporter);
   writeNotifyScripts(
     unit,
     {
@@ -90,12 +94,12 @@ const STAYS = "with nopreempt, a weight never causes a failover, in keepalived o
 interface MergedAddress {
   readonly address: string;
   readonly lines: readonly KeepalivedEntry[];
-  readonly definitions: readonly HostAddress[];
+  readonly definitions: readonly VirtualAddressDefinition[];
 }
 
 function addressesOf(
   router: VirtualRouter,
-  { taken, reporter }: KeepalivedContext,
+  { taken, reporter }: KeepalivedConversionContext,
 ): readonly MergedAddress[] {
   const all = router.flatMap((instance) =>
     instance.addresses.map((address) => ({ instance, address }))
@@ -107,7 +111,7 @@ function addressesOf(
     for (const { address } of own.flatMap((each) => each.slice(1))) {
       reporter.needless(address.entry, "this address is already listed");
     }
-    const [interfaceName = null] = same.map(interfaceOf);
+    const [interfaceName = null] = same.map(interfaceOfVirtualAddress);
     // The same link-local address may be used on several interfaces.
     const key = isLinkLocalIpv6(alone) ? `${alone}%${interfaceName}` : alone;
     const owner = taken.get(key);
@@ -124,7 +128,10 @@ function addressesOf(
           "virtual router; the new file defines it for all nodes",
       );
     }
-    for (const repeated of own.filter((each) => new Set(each.map(interfaceOf)).size > 1).flat()) {
+    for (
+      const repeated of own.filter((each) => new Set(each.map(interfaceOfVirtualAddress)).size > 1)
+        .flat()
+    ) {
       reporter.left(repeated.address.entry, "hb adds an address to only one interface of a node");
     }
     return [{ address: alone, lines, definitions: own.flatMap((each) => each.slice(0, 1)) }];
@@ -137,12 +144,12 @@ const addressAlone = ({ address }: VirtualAddress): string =>
 function writeAddress(
   name: string,
   { lines, definitions }: MergedAddress,
-  { reporter }: KeepalivedContext,
+  { reporter }: KeepalivedConversionContext,
 ): DraftTable {
   return reporter.draft.table("[[resource]]")
     .set("name", name, reporter.cite(definitions.map(({ instance }) => instance)))
     .set("agent", "hb:vip", "")
-    .set("params", addressParams(definitions, reporter), reporter.cite(lines));
+    .set("params", mergedVipParams(definitions, reporter), reporter.cite(lines));
 }
 
 function writeGroup(
@@ -150,7 +157,7 @@ function writeGroup(
   name: string,
   addresses: readonly MergedAddress[],
   services: readonly NotifiedService[],
-  context: KeepalivedContext,
+  context: KeepalivedConversionContext,
 ): DraftTable {
   const { reporter } = context;
   const { draft } = reporter;

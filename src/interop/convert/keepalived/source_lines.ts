@@ -49,7 +49,7 @@ export function preprocessKeepalivedConf(text: string, host: string | null): Pre
 }
 
 /** Returns the host names that appear in `@name` and `@^name` conditions. */
-export function hostsNamedIn(text: string): readonly string[] {
+export function hostNamesInConditions(text: string): readonly string[] {
   const names = text.split("\n").flatMap((line) =>
     /^\s*(?:\$\w+=\s*)?@\^?([^\s^]+)\s/.exec(withoutComment(line))?.[1] ?? []
   );

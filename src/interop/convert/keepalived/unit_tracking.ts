@@ -4,7 +4,7 @@ import type { DraftTable } from "../draft.ts";
 import { topLevelBlocksOf } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { namedLocation } from "./priorities.ts";
+import { addNamedLocation } from "./priorities.ts";
 import type { TrackedCheck } from "./tracked.ts";
 import type { SyncGroup, VrrpUnit } from "./unit.ts";
 
@@ -51,7 +51,7 @@ const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
  * Writes a location rule that bans nodes whose interface has no carrier. Otherwise an unplugged
  * node would consider its peers dead and start the virtual IP.
  */
-export function requireCarrier(
+export function writeCarrierRule(
   { routers }: VrrpUnit,
   table: DraftTable,
   { draft }: KeepalivedReporter,
@@ -59,7 +59,7 @@ export function requireCarrier(
   if (!routers.flat().every(tracksPrimary)) return;
   const name = String(table.get("name"));
   const [address] = [table.get("members") ?? name].flat();
-  namedLocation(draft, `${name}-requires-carrier`).set("resource", name, "")
+  addNamedLocation(draft, `${name}-requires-carrier`).set("resource", name, "")
     .set(
       "rule",
       `defined ${carrierAttribute(resourceId(String(address)))}`,

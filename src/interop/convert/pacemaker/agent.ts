@@ -1,7 +1,7 @@
 /** Converts the agent and parameters of a primitive. */
 import type { Element } from "../../cib/mod.ts";
 import {
-  explainCorosyncAgent,
+  corosyncAgentProblem,
   explainInvalidParamName,
   tomlKey,
   type TomlTable,
@@ -10,7 +10,7 @@ import {
 import { getOwn } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod.ts";
 import { type DraftTable, prefixLengthOfNetmask } from "../draft.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 
 /**
  * Formats a primitive's `class`, `provider` and `type` as an agent name. Null if the name is
@@ -34,7 +34,7 @@ const IPADDR_TO_VIP_PARAM: Readonly<Record<string, string>> = {
 };
 
 /** The parameters of an hb:vip under IPaddr2's names, or null unless it has exactly one address. */
-export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | null {
+export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> | null {
   const [, ip, netmask] = /^([^\s,/]+)(?:\/(\d+))?$/.exec(String(params["address"] ?? "")) ?? [];
   if (ip === undefined) return null;
   return new Map(
@@ -51,8 +51,8 @@ export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | n
  * @param alone true if IPaddr2 may become hb:vip: the resource is not a template, is not cloned and
  * has no deep monitors.
  */
-export function setAgent(
-  configuration: TrackedCib,
+export function writeAgentAndParams(
+  configuration: CibConversionTracker,
   table: DraftTable,
   element: Element,
   params: readonly EffectiveNvPair[],
@@ -63,7 +63,7 @@ export function setAgent(
   if (agent === null) return;
   // A resource with an unsupported agent stays in the file, so that its dependents cannot start
   // without it.
-  const unsupported = explainCorosyncAgent(agent);
+  const unsupported = corosyncAgentProblem(agent);
   if (unsupported !== null) {
     configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);
   }
@@ -86,7 +86,7 @@ export function setAgent(
         one === element ? configuration.of(one, ...agentAttributes) : configuration.of(one)
       );
     configuration.setBy(table, "agent", text, origin);
-    setParams(configuration, table, params.filter((pair) => !places.includes(pair)));
+    writeResourceParams(configuration, table, params.filter((pair) => !places.includes(pair)));
   } else {
     configuration.set(table, "agent", agent, element, ...agentAttributes);
     if (element.attributes["class"] === "service") {
@@ -94,12 +94,12 @@ export function setAgent(
         "Pacemaker prefers an init script of this name. If one exists, use lsb:NAME instead.",
       );
     }
-    setParams(configuration, table, params);
+    writeResourceParams(configuration, table, params);
   }
 }
 
-export function setParams(
-  configuration: TrackedCib,
+export function writeResourceParams(
+  configuration: CibConversionTracker,
   table: DraftTable,
   params: readonly EffectiveNvPair[],
 ): void {

@@ -35,7 +35,7 @@ export interface CibSource {
   readonly textOf: (element: Element, attribute?: string) => string;
 }
 
-export class TrackedCib {
+export class CibConversionTracker {
   readonly #statements: ReadonlyMap<XmlPosition, Attributes>;
   readonly reading: CibReadContext;
   /**

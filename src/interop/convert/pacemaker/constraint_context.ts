@@ -4,13 +4,13 @@
  */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import type { TrackedCib } from "./configuration.ts";
+import type { CibConversionTracker } from "./configuration.ts";
 import type { ConvertedNames, ConvertedObject } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 
 export interface ConstraintContext {
-  readonly configuration: TrackedCib;
+  readonly configuration: CibConversionTracker;
   /** The converted resources, groups, clones, templates and tags. */
   readonly names: ConvertedNames;
   /** The names of constraints, which have a separate namespace. */
@@ -39,16 +39,17 @@ export function resolveConstraintTarget(
   id = "",
 ): ConvertedObject | OmissionReason {
   const found = names.find(id);
-  if (found?.isUnused) return notNeeded(`no resource uses template ${id}`);
+  if (found?.isUnused) return reasonNotNeeded(`no resource uses template ${id}`);
   if (found !== null) return found;
-  if (fences.has(id)) return notNeeded("fence devices are not resources in hb");
+  if (fences.has(id)) return reasonNotNeeded("fence devices are not resources in hb");
   return ids.has(id)
-    ? notConverted(`${id} was not converted`)
-    : notNeeded(`${id || "the resource"} does not exist, so this constraint has no effect`);
+    ? reasonNotConverted(`${id} was not converted`)
+    : reasonNotNeeded(`${id || "the resource"} does not exist, so this constraint has no effect`);
 }
 
-export const isReason = (found: ConvertedObject | OmissionReason): found is OmissionReason =>
-  "fate" in found;
+export const isOmissionReason = (
+  found: ConvertedObject | OmissionReason,
+): found is OmissionReason => "fate" in found;
 
 /**
  * Resolves the resource sets of a constraint. Returns null if it has none, or a reason if a member
@@ -71,12 +72,12 @@ export function resolveResourceSets(
       meant: resolveConstraintTarget(context, reference.attributes["id"]),
     }))
   );
-  const wrong = found.map(({ meant }) => meant).find(isReason);
+  const wrong = found.map(({ meant }) => meant).find(isOmissionReason);
   if (wrong !== undefined) return wrong;
   const seen = new Set<string>();
   return elements.map((element) => {
     const members = found.flatMap(({ element: of, meant, reference }) => {
-      if (of !== element || isReason(meant) || seen.has(meant.name)) return [];
+      if (of !== element || isOmissionReason(meant) || seen.has(meant.name)) return [];
       seen.add(meant.name);
       return [{ meant, reference }];
     });

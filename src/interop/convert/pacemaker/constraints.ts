@@ -15,10 +15,10 @@ import type { DraftTable } from "../draft.ts";
 import { convertLocation } from "./locations.ts";
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedObject } from "./names.ts";
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import {
   type ConstraintContext,
-  isReason,
+  isOmissionReason,
   newConstraintTable,
   resolveConstraintTarget,
   type ResolvedResourceSets,
@@ -32,7 +32,7 @@ export function convertConstraint(context: ConstraintContext, element: Element):
 
 function convertOne(context: ConstraintContext, element: Element): OmissionReason | null {
   if (childOf(element, "lifetime") !== null) {
-    return notConverted(
+    return reasonNotConverted(
       "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
   }
@@ -44,9 +44,9 @@ function convertOne(context: ConstraintContext, element: Element): OmissionReaso
     case "rsc_order":
       return convertOrder(context, element);
     case "rsc_ticket":
-      return notConverted("hb does not support tickets or multi-site clusters");
+      return reasonNotConverted("hb does not support tickets or multi-site clusters");
     default:
-      return notConverted(`hb does not support ${element.name}`);
+      return reasonNotConverted(`hb does not support ${element.name}`);
   }
 }
 
@@ -67,8 +67,8 @@ function pairOf(
 ): Two | OmissionReason {
   const first = resolveConstraintTarget(context, element.attributes[one]);
   const second = resolveConstraintTarget(context, element.attributes[other]);
-  if (isReason(first)) return first;
-  return isReason(second) ? second : { first, second };
+  if (isOmissionReason(first)) return first;
+  return isOmissionReason(second) ? second : { first, second };
 }
 
 function convertColocation(context: ConstraintContext, element: Element): OmissionReason | null {
@@ -77,24 +77,24 @@ function convertColocation(context: ConstraintContext, element: Element): Omissi
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return notNeeded("a colocation with only one resource has no effect");
+    return reasonNotNeeded("a colocation with only one resource has no effect");
   }
   const isListed =
     sets?.some(({ element: { attributes } }) =>
       (attributes["ordering"] ?? "group").toLowerCase() !== "group"
     ) ?? false;
   if (isListed && sets?.length !== 1) {
-    return notConverted(
+    return reasonNotConverted(
       "hb does not support the ordering attribute with multiple sets; split the constraint",
     );
   }
   if (sets === null && readScore(score) === 0) {
-    return notNeeded("a colocation with score 0 has no effect");
+    return reasonNotNeeded("a colocation with score 0 has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
   if (pair !== null && "fate" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
-    return notNeeded("this constraint relates a resource to itself");
+    return reasonNotNeeded("this constraint relates a resource to itself");
   }
   const table = newConstraintTable(context, "[[colocation]]", element);
   if (sets !== null) setSets(context, table, sets, isListed);
@@ -129,13 +129,13 @@ function convertOrder(context: ConstraintContext, element: Element): OmissionRea
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return notNeeded("an order with only one resource has no effect");
+    return reasonNotNeeded("an order with only one resource has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "first", "then") : null;
   if (pair !== null && "fate" in pair) return pair;
   const never = pair === null ? null : findUnpromotable(pair, element);
   if (never !== null) {
-    return notConverted(
+    return reasonNotConverted(
       `Pacemaker ignores this order because ${never.name} is not promotable; to start it ` +
         'after the promotion, add an [[order]] with then_action = "start"',
     );

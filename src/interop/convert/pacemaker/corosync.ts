@@ -24,9 +24,9 @@ interface Open extends Section {
   readonly inner: Open[];
 }
 
-export const isCorosync = ({ text }: InputFile): boolean => /^[ \t]*totem[ \t]*\{/m.test(text);
+export const isCorosyncConf = ({ text }: InputFile): boolean => /^[ \t]*totem[ \t]*\{/m.test(text);
 
-export function readCorosync(
+export function readCorosyncConf(
   { account }: ConversionTask,
   { name: file, text }: InputFile,
 ): CorosyncConf {

@@ -3,7 +3,7 @@
  * omit only if an entry in `RULES` says so. `hb convert` reports a setting without an entry as
  * unrecognized.
  */
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import type { ConversionTask } from "../task.ts";
 import { type CorosyncConf, corosyncSettingsIn } from "./corosync.ts";
 
@@ -13,10 +13,10 @@ import { type CorosyncConf, corosyncSettingsIn } from "./corosync.ts";
  */
 type Rule = readonly [section: string, keys: string, reason: OmissionReason];
 
-const INTERNAL = notNeeded("this setting only tunes Corosync's own protocol or process");
-const INACTIVE = notNeeded("this setting has no effect here");
-const LINKS = notNeeded("hb sends heartbeats on every [[link]], by default to UDP port 694");
-const NETWORK = notConverted(
+const INTERNAL = reasonNotNeeded("this setting only tunes Corosync's own protocol or process");
+const INACTIVE = reasonNotNeeded("this setting has no effect here");
+const LINKS = reasonNotNeeded("hb sends heartbeats on every [[link]], by default to UDP port 694");
+const NETWORK = reasonNotConverted(
   "hb convert did not create a link from this setting; add or edit a [[link]]",
 );
 
@@ -36,25 +36,25 @@ const RULES: readonly Rule[] = [
   [
     "totem",
     "secauth crypto_(hash|model|type|compat) key keyfile block_unlisted_ips",
-    notNeeded("hb authenticates every message with its own keys file"),
+    reasonNotNeeded("hb authenticates every message with its own keys file"),
   ],
   ["totem", "transport ip_version link_mode rrp_.*", LINKS],
   [
     "totem",
     "consensus heartbeat_failures_allowed",
-    notConverted(
+    reasonNotConverted(
       "this setting changes the failover time, which only deadtime controls in hb; review it",
     ),
   ],
   [
     "totem",
     "token_warning",
-    notConverted("set warntime in [cluster] to this percentage of deadtime"),
+    reasonNotConverted("set warntime in [cluster] to this percentage of deadtime"),
   ],
   [
     "totem",
     "netmtu knet_mtu",
-    notConverted("hb has no MTU setting; test the links if their MTU is low"),
+    reasonNotConverted("hb has no MTU setting; test the links if their MTU is low"),
   ],
   [
     "totem.interface",
@@ -65,17 +65,21 @@ const RULES: readonly Rule[] = [
   [
     "totem.interface",
     "mcastport",
-    notConverted("hb uses UDP port 694; open it, or set port in [[link]]"),
+    reasonNotConverted("hb uses UDP port 694; open it, or set port in [[link]]"),
   ],
-  ["totem.interface", "knet_transport", notConverted("hb supports only UDP; open UDP port 694")],
+  [
+    "totem.interface",
+    "knet_transport",
+    reasonNotConverted("hb supports only UDP; open UDP port 694"),
+  ],
   ["totem.interface", "bindnetaddr mcastaddr broadcast ttl member.memberaddr", NETWORK],
   ["nodelist.node", "ring\\d_addr", NETWORK],
   [
     "nodelist.node",
     "name nodeid quorum_votes",
-    notConverted("the CIB lacks this node; add a [[node]]"),
+    reasonNotConverted("the CIB lacks this node; add a [[node]]"),
   ],
-  ["quorum", "provider", notNeeded("hb has built-in quorum")],
+  ["quorum", "provider", reasonNotNeeded("hb has built-in quorum")],
   [
     "quorum",
     "two_node votes=1 last_man_standing_window auto_tie_breaker_node " +
@@ -85,43 +89,51 @@ const RULES: readonly Rule[] = [
   [
     "quorum",
     "auto_tie_breaker",
-    notConverted(
+    reasonNotConverted(
       "hb has no automatic tie breaker; set votes = 2 in the [[node]] that must win a tie",
     ),
   ],
   [
     "quorum",
     "votes expected_votes expected_votes_tracking last_man_standing allow_downscale",
-    notConverted(
+    reasonNotConverted(
       "hb always counts the votes of all configured nodes; review votes in each [[node]]",
     ),
   ],
   [
     "quorum.device",
     ".*",
-    notConverted(
+    reasonNotConverted(
       "hb does not support a corosync quorum device; add a [[node]] with witness = true, or an " +
         "[arbiter]",
     ),
   ],
-  ["logging", ".*", notNeeded("this setting applies to Corosync's log; see [log] for hb's log")],
+  [
+    "logging",
+    ".*",
+    reasonNotNeeded("this setting applies to Corosync's log; see [log] for hb's log"),
+  ],
   ["resources", "watchdog_device=(off)?", INACTIVE],
   [
     "resources",
     "watchdog_.*",
-    notConverted("add a [watchdog] table to reset a node on which hb hangs"),
+    reasonNotConverted("add a [watchdog] table to reset a node on which hb hangs"),
   ],
   [
     "resources",
     ".*",
-    notConverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
+    reasonNotConverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
   ],
   [
     "nozzle",
     ".*",
-    notConverted("hb provides no tunnel interface; move its traffic to another network"),
+    reasonNotConverted("hb provides no tunnel interface; move its traffic to another network"),
   ],
-  ["uidgid", ".*", notConverted("only root and members of the haclient group can control hb")],
+  [
+    "uidgid",
+    ".*",
+    reasonNotConverted("only root and members of the haclient group can control hb"),
+  ],
   ["system", "qb_ipc_type sched_rr priority move_to_root_cgroup state_dir allow_knet_.*", INTERNAL],
   ["qb", "ipc_type", INTERNAL],
   ["service", "name=pacemaker ver use_logd use_mgmtd", INTERNAL],

@@ -1,7 +1,7 @@
 /** Computes the fencing levels: the order in which devices are tried for each node. */
 import { childrenOf, type Element, matchResourcePattern, readInteger } from "../../cib/mod.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import type { PacemakerNode } from "./nodes.ts";
 
 /** The highest fencing level that cluster.toml allows. */
@@ -40,7 +40,7 @@ interface LevelAssignment {
  * its own level.
  */
 export function assignFencingLevels(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   devices: readonly FenceDeviceTargets[],
   nodes: readonly PacemakerNode[],
 ): FencingLevelMap {

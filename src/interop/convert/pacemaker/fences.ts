@@ -4,8 +4,8 @@ import {
   descendantsOf,
   type Element,
   expandTemplate,
+  readDurationMillis,
   readInteger,
-  readMillis,
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
@@ -13,8 +13,8 @@ import { getOwn } from "../../../base/mod.ts";
 import { INFINITY, isSbdAgent, isTrue, nodeNamedBy } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
-import { setParams } from "./agent.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import { writeResourceParams } from "./agent.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import {
   assignFencingLevels,
   type FenceDeviceTargets,
@@ -45,7 +45,7 @@ interface Users {
  * @param action the cluster's fencing action.
  */
 export function convertFences(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   nodes: readonly PacemakerNode[],
   properties: readonly EffectiveNvPair[],
   action: string = String(
@@ -90,7 +90,7 @@ export function convertFences(
  * Reports that fencing is disabled for lack of devices. Pacemaker would start no resource in that
  * state.
  */
-function reportFencingDisabled(configuration: TrackedCib): void {
+function reportFencingDisabled(configuration: CibConversionTracker): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
     if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrue(value)) continue;
@@ -103,7 +103,10 @@ function reportFencingDisabled(configuration: TrackedCib): void {
   }
 }
 
-function devicesIn(configuration: TrackedCib, nodes: readonly PacemakerNode[]): readonly Device[] {
+function devicesIn(
+  configuration: CibConversionTracker,
+  nodes: readonly PacemakerNode[],
+): readonly Device[] {
   const resources = configuration.section("resources");
   const all = resources === null ? [] : [...descendantsOf(resources)];
   return all.filter(({ name }) => name === "primitive").flatMap((element): readonly Device[] => {
@@ -138,7 +141,7 @@ function devicesIn(configuration: TrackedCib, nodes: readonly PacemakerNode[]): 
  * Reports the remaining resource settings of a fence device, such as meta attributes, most of which
  * have no effect in hb.
  */
-function reportRemainingSettings(configuration: TrackedCib, { element }: Device): void {
+function reportRemainingSettings(configuration: CibConversionTracker, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
     if (name === "target-role" && value.toLowerCase() === "stopped") {
       configuration.report(
@@ -156,7 +159,10 @@ function reportRemainingSettings(configuration: TrackedCib, { element }: Device)
  * Returns the ids of the groups and clones that directly contain a device. They may contain other
  * resources too.
  */
-function parentIdsOf({ root }: TrackedCib, { attributes: { id } }: Element): readonly string[] {
+function parentIdsOf(
+  { root }: CibConversionTracker,
+  { attributes: { id } }: Element,
+): readonly string[] {
   return [...descendantsOf(root)].flatMap(({ name, attributes, children }) =>
     ["group", "clone", "master"].includes(name) &&
       children.some((one) => one.attributes["id"] === id)
@@ -170,14 +176,14 @@ function parentIdsOf({ root }: TrackedCib, { attributes: { id } }: Element): rea
  * machine to switch). cluster-glue plugins have none, because their `port` is an ordinary
  * parameter.
  */
-export const plugParams = (agent: string): readonly string[] =>
+export const plugParamNames = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
 /**
  * Returns the names of the parameters that list the nodes that a device fences. All but
  * `pcmk_host_list` belong to cluster-glue's plugins.
  */
-export const hostListParams = (agent: string): readonly string[] => [
+export const hostListParamNames = (agent: string): readonly string[] => [
   "pcmk_host_list",
   "hostlist",
   "hostname",
@@ -185,7 +191,7 @@ export const hostListParams = (agent: string): readonly string[] => [
 ];
 
 /** The nodes in a host list. The `hostlist` of external/libvirt has the form NODE:DOMAIN. */
-export const listedNodes = (param: string, list: string): readonly string[] =>
+export const nodesInHostList = (param: string, list: string): readonly string[] =>
   list.split(/[\s,;]+/).filter(Boolean)
     .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
 
@@ -193,11 +199,11 @@ export const listedNodes = (param: string, list: string): readonly string[] =>
  * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
  * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
  */
-export const fixedPlug = (
+export const fixedPlugOf = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
 ): string | undefined =>
-  plugParams(agent).flatMap((name) => values.get(name) || [])
+  plugParamNames(agent).flatMap((name) => values.get(name) || [])
     .find((value) => value.toLowerCase() !== "dynamic");
 
 /**
@@ -209,14 +215,14 @@ function plugsOf(
   values: ReadonlyMap<string, string>,
   nodes: readonly PacemakerNode[],
 ): ReadonlyMap<string, string> {
-  const plug = fixedPlug(agent, values);
+  const plug = fixedPlugOf(agent, values);
   const map = new Map(
     // A backslash escapes a separator in the plug's name.
     [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
       .map(([, node = "", port = ""]) => [node.toLowerCase(), port.replace(/\\(.)/gs, "$1")]),
   );
-  const param = hostListParams(agent).find((name) => values.has(name)) ?? "";
-  const listed = listedNodes(param, values.get(param)?.toLowerCase() ?? "");
+  const param = hostListParamNames(agent).find((name) => values.has(name)) ?? "";
+  const listed = nodesInHostList(param, values.get(param)?.toLowerCase() ?? "");
   const known = nodes.map(({ name }) => name);
   const named = [...new Set([...map.keys(), ...listed])]
     .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
@@ -244,7 +250,7 @@ const KEYS: Readonly<
   pcmk_reboot_action: ["action", actionOf],
 };
 
-export const fenceKeyOf = (param: string): string | undefined => getOwn(KEYS, param)?.[0];
+export const tomlKeyOfFenceParam = (param: string): string | undefined => getOwn(KEYS, param)?.[0];
 
 /** Parses `pcmk_delay_base`: one delay for all nodes, or a list such as `node1:5s;node2:0`. */
 function delayOf(value: string): TomlValue | null {
@@ -266,7 +272,7 @@ const NEEDLESS =
   /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;
 
 function writeDevice(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   table: DraftTable,
   { element, pairs }: Device,
   { action, targets }: {
@@ -312,7 +318,7 @@ function writeDevice(
       } else params.push({ name, value, element: pair });
     }
   }
-  setParams(configuration, table, params);
+  writeResourceParams(configuration, table, params);
 }
 
 /**
@@ -327,10 +333,10 @@ function restrictToTargets(value: TomlValue | null, targets: readonly string[]):
 /** Returns the fence device parameters that become the `nodes` key of [[fence]]. */
 const targetParams = (
   agent: string,
-): readonly string[] => [...plugParams(agent), "pcmk_host_list", "pcmk_host_map"];
+): readonly string[] => [...plugParamNames(agent), "pcmk_host_list", "pcmk_host_map"];
 
 function writeNodes(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   table: DraftTable,
   { element, plugs, pairs }: Device,
   targets: readonly string[],
@@ -354,7 +360,7 @@ function writeNodes(
  * banned.
  */
 function usersOf(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   id: string,
   nodes: readonly PacemakerNode[],
 ): Users | null {
@@ -379,7 +385,7 @@ function usersOf(
 }
 
 function convertWatchdog(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   names: ConvertedNames,
   properties: readonly EffectiveNvPair[],
   { nodes, levels, hasSbd }: {
@@ -391,7 +397,7 @@ function convertWatchdog(
   for (const { name, value, element } of properties) {
     if (!name.endsWith("watchdog-timeout")) {
       configuration.report("needless", element, "no fence device is configured");
-    } else if ((readMillis(value) ?? 0) === 0) {
+    } else if ((readDurationMillis(value) ?? 0) === 0) {
       configuration.report(
         "needless",
         element,

@@ -2,11 +2,11 @@
 import { childrenOf, type Element, matchResourcePattern, readRole } from "../../cib/mod.ts";
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedObject } from "./names.ts";
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import { convertLocationRule, type LocationCondition } from "./rules.ts";
 import {
   type ConstraintContext,
-  isReason,
+  isOmissionReason,
   newConstraintTable,
   resolveConstraintTarget,
   resolveResourceSets,
@@ -31,17 +31,17 @@ export function convertLocation(
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
     const place = resolveNode(context, { kind: "node", node });
-    if (place === null) return notNeeded(`node ${node} does not exist`);
+    if (place === null) return reasonNotNeeded(`node ${node} does not exist`);
     for (const target of targets) write(context, element, target, place, null);
     return null;
   }
   const rules = childrenOf(element, "rule").flatMap((one) => configuration.resolve(one) ?? []);
-  if (rules.length === 0) return notNeeded("this constraint has neither a score nor a rule");
+  if (rules.length === 0) return reasonNotNeeded("this constraint has neither a score nor a rule");
   const reasons = rules.map((rule) => {
     const where = convertLocationRule(configuration.reading, rule, context.nodes);
     const place = where === null ? null : resolveNode(context, where);
-    if (where === null) return notConverted(UNCONVERTIBLE_RULE);
-    if (place === null) return notNeeded("the node does not exist");
+    if (where === null) return reasonNotConverted(UNCONVERTIBLE_RULE);
+    if (place === null) return reasonNotNeeded("the node does not exist");
     for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
@@ -73,7 +73,7 @@ function targetsOf(
   }
   if (pattern === undefined) {
     const named = resolveConstraintTarget(context, rsc);
-    return isReason(named) ? named : [{ named, by: element }];
+    return isOmissionReason(named) ? named : [{ named, by: element }];
   }
   const ids = context.configuration.section("resources")?.children
     .flatMap(({ name, attributes: { id } }) => name === "template" || id === undefined ? [] : id);
@@ -81,10 +81,10 @@ function targetsOf(
     .flatMap((id) => context.names.find(id) ?? []);
   // Rules can refer to submatches of the pattern, which hb does not support.
   if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) {
-    return notConverted(UNCONVERTIBLE_RULE);
+    return reasonNotConverted(UNCONVERTIBLE_RULE);
   }
   return found.length === 0
-    ? notNeeded("the pattern matches no resource")
+    ? reasonNotNeeded("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 

@@ -1,24 +1,24 @@
 /** Converts meta attributes to keys of resources, groups, clones and [defaults]. */
 import { readOnFail, readResourceMeta } from "../../cib/mod.ts";
-import { hasCloneOnlyMeta, writeMeta } from "../../../config/mod.ts";
+import { encodeMetaAttributes, hasCloneOnlyMeta } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
-export interface MetaOwner {
+export interface MetaAttributeOwner {
   readonly kind: "resource" | "group" | "clone" | "defaults";
   readonly promotable: boolean;
 }
 
 /** Converts `rsc_defaults` and `op_defaults` to [defaults]. */
-export function convertDefaults(configuration: TrackedCib): void {
+export function convertDefaults(configuration: CibConversionTracker): void {
   const table = configuration.task.draft.table("[defaults]");
   const section = configuration.section("rsc_defaults");
   const pairs = configuration.pairsIn(section, "meta_attributes");
-  setMeta(configuration, table, pairs, { kind: "defaults", promotable: true });
+  writeMetaAttributes(configuration, table, pairs, { kind: "defaults", promotable: true });
   for (const { element } of configuration.pairsIn(section, "instance_attributes")) {
     configuration.report(
       "left",
@@ -44,11 +44,11 @@ export function convertDefaults(configuration: TrackedCib): void {
   }
 }
 
-export function setMeta(
-  configuration: TrackedCib,
+export function writeMetaAttributes(
+  configuration: CibConversionTracker,
   table: DraftTable,
   pairs: readonly EffectiveNvPair[],
-  spec: MetaOwner,
+  spec: MetaAttributeOwner,
 ): void {
   for (const { name, value, element } of pairs) {
     const meta = readOne(name, value);
@@ -65,7 +65,7 @@ export function setMeta(
       : meta.requires === "unfencing" // In hb, every resource waits for unfencing.
       ? { requires: "fencing" }
       : meta;
-    for (const [key, value] of Object.entries(writeMeta(converted))) {
+    for (const [key, value] of Object.entries(encodeMetaAttributes(converted))) {
       configuration.set(table, key, value, element);
     }
   }
@@ -93,8 +93,8 @@ export const isMetaAttribute = (name: string): boolean =>
   Object.keys(readSample(name)).length > 0 || Object.hasOwn(KNOWN, name);
 
 /** The key of a meta attribute in cluster.toml, if it has one. */
-export const metaKeyOf = (name: string): string | undefined =>
-  Object.keys(writeMeta(readSample(name)))[0];
+export const tomlKeyOfMetaAttribute = (name: string): string | undefined =>
+  Object.keys(encodeMetaAttributes(readSample(name)))[0];
 
 const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 
@@ -104,41 +104,45 @@ const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 function explain(
   name: string,
   meta: ResourceMeta,
-  { kind, promotable }: MetaOwner,
+  { kind, promotable }: MetaAttributeOwner,
 ): OmissionReason | null {
   const [field] = Object.keys(meta);
   if (field === undefined) {
-    return getOwn(KNOWN, name) ?? notNeeded("this attribute has no effect in Pacemaker");
+    return getOwn(KNOWN, name) ?? reasonNotNeeded("this attribute has no effect in Pacemaker");
   }
   if (field === "restartType") {
     return meta.restartType === "restart"
-      ? notConverted(
+      ? reasonNotConverted(
         "hb does not support restart-type; the kind of an [[order]] " +
           "determines whether dependent resources restart",
       )
-      : notNeeded("this is the default");
+      : reasonNotNeeded("this is the default");
   }
   if (field === "colocated") {
-    return meta.colocated ? notNeeded("group members are always colocated") : notConverted(
-      "group members are always colocated; replace the group with an [[order]]",
-    );
+    return meta.colocated
+      ? reasonNotNeeded("group members are always colocated")
+      : reasonNotConverted(
+        "group members are always colocated; replace the group with an [[order]]",
+      );
   }
   if (field === "ordered" && kind === "group") {
-    return meta.ordered ? notNeeded("group members always start in order") : notConverted(
-      "group members always start in order; replace the group with a [[colocation]]",
-    );
+    return meta.ordered
+      ? reasonNotNeeded("group members always start in order")
+      : reasonNotConverted(
+        "group members always start in order; replace the group with a [[colocation]]",
+      );
   }
   const role = meta.targetRole;
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
-    return notNeeded("the resource is not promotable, so this role means started");
+    return reasonNotNeeded("the resource is not promotable, so this role means started");
   }
   if (kind === "clone" || !hasCloneOnlyMeta(meta)) return null;
   return kind === "defaults"
-    ? notConverted("hb does not support this setting as a default; set it in each [[clone]]")
-    : notNeeded("this setting applies only to clones");
+    ? reasonNotConverted("hb does not support this setting as a default; set it in each [[clone]]")
+    : reasonNotNeeded("this setting applies only to clones");
 }
 
-const GUEST = notConverted(
+const GUEST = reasonNotConverted(
   "hb does not support guest nodes; manage the guest's services " +
     "from the host, or install hb in the guest",
 );
@@ -150,8 +154,8 @@ const KNOWN: Readonly<Record<string, OmissionReason>> = {
   "remote-port": GUEST,
   "remote-connect-timeout": GUEST,
   "remote-allow-migrate": GUEST,
-  "container-attribute-target": notConverted("hb does not support bundles"),
-  container: notConverted(
+  "container-attribute-target": reasonNotConverted("hb does not support bundles"),
+  container: reasonNotConverted(
     "hb does not support the container attribute; add an [[order]] between the two resources",
   ),
 };

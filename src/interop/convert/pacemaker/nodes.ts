@@ -1,10 +1,10 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
 import { childrenOf, type Element } from "../../cib/mod.ts";
-import { explainAttributeName, tomlKey } from "../../../config/mod.ts";
+import { explainInvalidAttributeName, tomlKey } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
 import { compareNames, isTrue } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import type { TrackedCib } from "./configuration.ts";
+import type { CibConversionTracker } from "./configuration.ts";
 import { setUtilization } from "./resources.ts";
 
 export interface PacemakerNode {
@@ -15,7 +15,7 @@ export interface PacemakerNode {
 }
 
 /** Writes the nodes sorted by name, because Pacemaker breaks ties in that order. */
-export function convertNodes(configuration: TrackedCib): readonly PacemakerNode[] {
+export function convertNodes(configuration: CibConversionTracker): readonly PacemakerNode[] {
   const elements = childrenOf(configuration.section("nodes"), "node");
   const nodes = elements.flatMap((element): readonly PacemakerNode[] => {
     const { id = "", uname = id, type } = element.attributes;
@@ -45,7 +45,7 @@ const LEFT = {
 } as const;
 
 function convertNode(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   { name, element, attributes }: PacemakerNode,
 ): void {
   const table = tableOf(configuration, name);
@@ -62,7 +62,7 @@ function convertNode(
   if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
     const state = getOwn(STATES, pair.name);
-    const reason = explainAttributeName(pair.name);
+    const reason = explainInvalidAttributeName(pair.name);
     if (state !== undefined) {
       const isImplied = isWitness && pair.name === "standby";
       if (isTrue(pair.value) && !isImplied) configuration.report("left", pair.element, state(name));
@@ -84,7 +84,7 @@ const STATES: Readonly<Record<string, (name: string) => string>> = {
 };
 
 /** Returns the node's table, which the conversion of ha.cf may already have created. */
-function tableOf({ task: { draft } }: TrackedCib, name: string): DraftTable {
+function tableOf({ task: { draft } }: CibConversionTracker, name: string): DraftTable {
   const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
   return there ?? draft.table("[[node]]");
 }

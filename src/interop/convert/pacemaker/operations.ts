@@ -2,23 +2,23 @@
 import {
   childrenOf,
   type Element,
+  readDurationMillis,
   readInteger,
-  readMillis,
   readOnFail,
   readRole,
 } from "../../cib/mod.ts";
 import { allowsOnFail, type TomlValue } from "../../../config/mod.ts";
 import {
+  ACTIONS_WITH_TIMEOUT,
+  type ActionWithTimeout,
   formatMillis,
   type Millis,
   readBoolean,
-  TIMED_ACTIONS,
-  type TimedAction,
 } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { TrackedCib } from "./configuration.ts";
-import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import type { CibConversionTracker } from "./configuration.ts";
+import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
 /**
@@ -42,7 +42,7 @@ export class OperationConverter {
   readonly #intervals = new Set<Millis>();
 
   constructor(
-    readonly configuration: TrackedCib,
+    readonly configuration: CibConversionTracker,
     readonly table: DraftTable,
     readonly promotable: boolean,
   ) {}
@@ -74,33 +74,33 @@ export class OperationConverter {
 
   #write(operation: Operation): OmissionReason | null {
     const { name, interval, settings } = operation;
-    if (!TIMED_ACTIONS.some((known) => known === name)) {
-      return notNeeded(`hb does not schedule the ${name} operation`);
+    if (!ACTIONS_WITH_TIMEOUT.some((known) => known === name)) {
+      return reasonNotNeeded(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
     const role = readRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
-      return notConverted(
+      return reasonNotConverted(
         "hb does not monitor stopped resources; it probes them when a node joins",
       );
     }
     const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
     if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
-      return notNeeded("the resource is not promotable");
+      return reasonNotNeeded("the resource is not promotable");
     }
     const depth = depthOf(settings);
     const key = `${name} ${depth} ${ofRole ?? ""}`;
     if (this.#keys.has(key)) {
       return interval === 0
-        ? notNeeded("probes use the timeout of the monitor")
-        : notConverted("hb supports only one monitor for each depth and role");
+        ? reasonNotNeeded("probes use the timeout of the monitor")
+        : reasonNotConverted("hb supports only one monitor for each depth and role");
     }
     if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
-      return notNeeded("probes use the basic monitor, without a depth or role");
+      return reasonNotNeeded("probes use the basic monitor, without a depth or role");
     }
     const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
     const [only] = keys;
-    if (only === undefined) return notNeeded("hb runs this operation by default");
+    if (only === undefined) return reasonNotNeeded("hb runs this operation by default");
     this.#keys.add(key);
     this.#fill(name, keys, operation);
     return null;
@@ -168,7 +168,7 @@ export class OperationConverter {
     add("timeout", "timeout", toTomlDuration(settings.get("timeout")?.value));
     const onFail = readOnFail(settings.get("on-fail")?.value);
     const isAllowed = onFail !== null && onFail !== "ban" && onFail !== "restart-container" &&
-      allowsOnFail(action as TimedAction, role, onFail);
+      allowsOnFail(action as ActionWithTimeout, role, onFail);
     add("on-fail", "on_fail", isAllowed ? onFail : null);
     if (!isMonitor) return keys;
     add("start-delay", "start_delay", toTomlDuration(settings.get("start-delay")?.value));
@@ -203,7 +203,7 @@ function isDefaultSetting(key: string, value: string): boolean {
     case "start-delay":
     case "depth":
     case "OCF_CHECK_LEVEL":
-      return (readMillis(value) ?? 1) === 0;
+      return (readDurationMillis(value) ?? 1) === 0;
     case "role":
       return readRole(value) !== "stopped";
     case "enabled":
@@ -215,7 +215,7 @@ function isDefaultSetting(key: string, value: string): boolean {
 
 const DEPTH = "OCF_CHECK_LEVEL";
 
-function readOperation(configuration: TrackedCib, element: Element): Operation {
+function readOperation(configuration: CibConversionTracker, element: Element): Operation {
   const settings = new Map<string, Setting>();
   for (const sets of ["instance_attributes", "meta_attributes"]) {
     for (const { name, value, element: pair } of configuration.pairsIn(element, sets)) {
@@ -228,7 +228,7 @@ function readOperation(configuration: TrackedCib, element: Element): Operation {
   return {
     element,
     name: element.attributes["name"] ?? "",
-    interval: readMillis(settings.get("interval")?.value) ?? 0,
+    interval: readDurationMillis(settings.get("interval")?.value) ?? 0,
     settings,
   };
 }

@@ -2,17 +2,22 @@
  * Converts Pacemaker's cib.xml, the output of `crm configure show`, and corosync.conf.
  *
  *     cib.xml ─ parseXml ─────┐
- *     crm text ─ readCrmText ─┴─► elements, upgraded ─► TrackedCib ─► rules for each section
+ *     crm text ─ readCrmText ─┴─► elements, upgraded ─► CibConversionTracker ─► section rules
  *
  * Both inputs produce the same elements, so they share one set of rules.
  */
 import { childOf, descendantsOf, type Element, parseXml, upgradeCib } from "../../cib/mod.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
-import { type CibSource, redactParamValue, TrackedCib } from "./configuration.ts";
+import { CibConversionTracker, type CibSource, redactParamValue } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
 import { convertDefaults } from "./meta.ts";
 import { convertFences } from "./fences.ts";
-import { type CorosyncConf, findCorosyncSetting, isCorosync, readCorosync } from "./corosync.ts";
+import {
+  type CorosyncConf,
+  findCorosyncSetting,
+  isCorosyncConf,
+  readCorosyncConf,
+} from "./corosync.ts";
 import { reportCorosyncOmissions } from "./corosync_omissions.ts";
 import { convertCorosyncSettings } from "./corosync_settings.ts";
 import { crmSourceQuoter, isCrmText, readCrmText } from "./crm_text.ts";
@@ -24,11 +29,11 @@ import { ResourceConverter } from "./resources.ts";
 
 export function convertPacemaker(task: ConversionTask): void {
   const read = task.files.flatMap((file) => readFile(task, file) ?? []);
-  const file = task.files.find(isCorosync);
-  const corosync = file === undefined ? null : readCorosync(task, file);
+  const file = task.files.find(isCorosyncConf);
+  const corosync = file === undefined ? null : readCorosyncConf(task, file);
   if (read.length === 0 && corosync === null) return;
   const root = mergeConfigurations(read);
-  const configuration = new TrackedCib(task, root, read);
+  const configuration = new CibConversionTracker(task, root, read);
   const names = new ConvertedNames();
   nameCluster(task, corosync);
   const ofDevices = convertProperties(configuration);
@@ -93,7 +98,7 @@ function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): 
  * Reports the CIB sections that hb cannot convert (alerts and ACLs), and then all settings that hb
  * does not need.
  */
-function reportRemainingSections(configuration: TrackedCib): void {
+function reportRemainingSections(configuration: CibConversionTracker): void {
   for (const [section, text] of Object.entries(LEFT)) {
     for (const element of configuration.section(section)?.children ?? []) {
       configuration.report("left", element, text);
@@ -126,7 +131,7 @@ const MAX_HEAD = 10_000;
 function readFile(task: ConversionTask, file: InputFile): CibSource | null {
   const { name, text } = file;
   const { account } = task;
-  if (OTHERS.test(name) || isCorosync(file)) return null;
+  if (OTHERS.test(name) || isCorosyncConf(file)) return null;
   if (isCrmText(file)) {
     return { file: name, cib: readCrmText(task, file), textOf: crmSourceQuoter(file) };
   }

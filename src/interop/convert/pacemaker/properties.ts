@@ -6,7 +6,7 @@ import { isTrue, readBoolean } from "../../../model/mod.ts";
 import { readInteger } from "../../cib/mod.ts";
 import { equivalentKeyOf, readTomlValue, type TomlValue } from "../../../config/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
 import { ConvertedNames } from "./names.ts";
 
@@ -71,7 +71,7 @@ function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: 
  * Returns the path of the cluster.toml key for a Pacemaker property. Null if the property has no
  * key that can be unset.
  */
-export function propertyPath(name: string): readonly string[] | null {
+export function tomlPathOfProperty(name: string): readonly string[] | null {
   if (!Object.hasOwn(CARRIED, name)) return null;
   const [header, key] = keyOf(name);
   return [header.slice(1, -1), ...key.split(".")];
@@ -81,7 +81,7 @@ export function propertyPath(name: string): readonly string[] | null {
 export const configuredProperties = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.keys(CARRIED).flatMap((name) => {
-      const value = readTomlValue(text, propertyPath(name) ?? []);
+      const value = readTomlValue(text, tomlPathOfProperty(name) ?? []);
       return value === undefined || name.startsWith("fencing-") ? [] : [[name, String(value)]];
     }),
   );
@@ -144,7 +144,7 @@ const WATCHDOG_PROPERTIES: ReadonlySet<string> = new Set([
  * Converts the cluster properties. Returns the watchdog properties, which are converted with the
  * fence devices.
  */
-export function convertProperties(configuration: TrackedCib): readonly EffectiveNvPair[] {
+export function convertProperties(configuration: CibConversionTracker): readonly EffectiveNvPair[] {
   const { task: { draft } } = configuration;
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {

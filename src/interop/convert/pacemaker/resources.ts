@@ -9,9 +9,9 @@ import {
 } from "../../cib/mod.ts";
 import { explainInvalidCapacityName, tomlKey } from "../../../config/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import { formatCibAgent, setAgent, setParams } from "./agent.ts";
-import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
-import { type MetaOwner, setMeta } from "./meta.ts";
+import { formatCibAgent, writeAgentAndParams, writeResourceParams } from "./agent.ts";
+import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
+import { type MetaAttributeOwner, writeMetaAttributes } from "./meta.ts";
 import type { ConvertedNames, ConvertedObjectKind } from "./names.ts";
 import { OperationConverter } from "./operations.ts";
 
@@ -26,7 +26,7 @@ export class ResourceConverter {
   readonly #monitoredTemplates = new Set<string>();
   #isAllMonitored = true;
 
-  constructor(readonly configuration: TrackedCib, readonly names: ConvertedNames) {
+  constructor(readonly configuration: CibConversionTracker, readonly names: ConvertedNames) {
     this.#all = configuration.section("resources");
   }
 
@@ -85,7 +85,7 @@ export class ResourceConverter {
     const named = this.names.find(id);
     if (users.length === 0 && named !== null) this.names.add(id, { ...named, isUnused: true });
     const params = this.configuration.pairsIn(element, "instance_attributes");
-    setAgent(this.configuration, table, element, params, false);
+    writeAgentAndParams(this.configuration, table, element, params, false);
     this.#settings(table, element, { kind: "resource", promotable: true });
     if (!opened && this.#operations(table, element, true)) this.#monitoredTemplates.add(id);
   }
@@ -126,10 +126,10 @@ export class ResourceConverter {
     );
     if (template === null) {
       const isPlain = !around.some(isClone) && !hasCheckLevel(element);
-      setAgent(this.configuration, table, element, params, isPlain);
+      writeAgentAndParams(this.configuration, table, element, params, isPlain);
     } else {
       this.configuration.set(table, "template", template.name, original, "template");
-      setParams(this.configuration, table, params);
+      writeResourceParams(this.configuration, table, params);
     }
     this.#settings(table, original, { kind: "resource", promotable });
     const isOpened = this.#inlinedTemplates.has(original.attributes["template"] ?? "");
@@ -140,8 +140,8 @@ export class ResourceConverter {
     return this.names.find(original.attributes["id"])?.name ?? null;
   }
 
-  #settings(table: DraftTable, element: Element, spec: MetaOwner): void {
-    setMeta(
+  #settings(table: DraftTable, element: Element, spec: MetaAttributeOwner): void {
+    writeMetaAttributes(
       this.configuration,
       table,
       this.configuration.pairsIn(element, "meta_attributes"),
@@ -182,7 +182,7 @@ export class ResourceConverter {
       this.configuration.pairsIn(element, "meta_attributes"),
       promotable,
     );
-    setMeta(this.configuration, table, pairs, { kind: "clone", promotable });
+    writeMetaAttributes(this.configuration, table, pairs, { kind: "clone", promotable });
     const clone = this.names.find(element.attributes["id"]);
     // A constraint on a cloned resource applies to its clone.
     for (const { name, attributes: { id = "" } } of [child, ...child.children]) {
@@ -252,7 +252,7 @@ const isClone = ({ name }: Element): boolean => name === "clone" || name === "ma
  * Drops the instance limits that cannot apply to a clone, which Pacemaker silently caps or ignores.
  */
 export function dropInapplicableCloneLimits(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   pairs: readonly EffectiveNvPair[],
   promotable: boolean,
 ): readonly EffectiveNvPair[] {
@@ -291,7 +291,7 @@ function withInherited(
 
 /** Converts the utilization of a node or resource. */
 export function setUtilization(
-  configuration: TrackedCib,
+  configuration: CibConversionTracker,
   table: DraftTable,
   element: Element,
 ): void {

@@ -1,6 +1,6 @@
 /** Converts CIB values to their cluster.toml format. */
-import { readMillis, readScore } from "../../cib/mod.ts";
-import { writeScore } from "../../../config/mod.ts";
+import { readDurationMillis, readScore } from "../../cib/mod.ts";
+import { encodeScore } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 
 /**
@@ -8,9 +8,9 @@ import { formatMillis, type Millis } from "../../../model/mod.ts";
  * than `min`.
  */
 export function toTomlDuration(text: string | undefined, min: Millis = 1): string | null {
-  const millis = readMillis(text);
+  const millis = readDurationMillis(text);
   return millis === null || millis < min ? null : formatMillis(millis);
 }
 
 export const toTomlScore = (text: string | undefined): string | number =>
-  writeScore(readScore(text));
+  encodeScore(readScore(text));

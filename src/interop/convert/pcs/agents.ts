@@ -81,7 +81,7 @@ const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> 
  * Returns the operations that pcs adds by default. They always include a monitor, even if the agent
  * advises none.
  */
-export function defaultOperations(
+export function defaultOperationsOfAgent(
   { name, metadata }: PcsAgent,
   isPromotable: boolean,
 ): readonly PcsOperation[] {

@@ -1,5 +1,5 @@
 /** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
-import { getOwn, ok, readPairs, refuse, type Result } from "../../../base/mod.ts";
+import { getOwn, ok, parseNameValuePairs, refuse, type Result } from "../../../base/mod.ts";
 
 /** A mistake in a command. The message never contains the value of a parameter. */
 export class PcsError extends Error {}
@@ -87,13 +87,15 @@ export function checkUsage(command: PcsSubcommand<PcsSyntax>): readonly string[]
   const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
     ["--all", "--force", "--full", "--wait"].includes(option)
       ? `${option} has no effect on pcs ${name}`
-      : throwPcsError(`hb does not support ${option} here; ${usageOf(command)}`)
+      : throwPcsError(`hb does not support ${option} here; ${formatPcsUsage(command)}`)
   );
-  if (words.length < minOperands || words.length > maxOperands) throwPcsError(usageOf(command));
+  if (words.length < minOperands || words.length > maxOperands) {
+    throwPcsError(formatPcsUsage(command));
+  }
   return warnings;
 }
 
-export const usageOf = ({ name, entry }: PcsSubcommand<PcsSyntax>): string =>
+export const formatPcsUsage = ({ name, entry }: PcsSubcommand<PcsSyntax>): string =>
   `usage: pcs ${name} ${entry.usage}`.trimEnd();
 
 /**
@@ -101,11 +103,11 @@ export const usageOf = ({ name, entry }: PcsSubcommand<PcsSyntax>): string =>
  *
  * @param allowed the valid names; by default, any name is valid.
  */
-export function requirePairs(
+export function parseNameValueWords(
   words: readonly string[],
   allowed?: readonly string[],
 ): ReadonlyMap<string, string> {
-  const pairs = readPairs(words, { allowIdentical: true });
+  const pairs = parseNameValuePairs(words, { allowIdentical: true });
   if (!pairs.ok) {
     const fault = pairs.problem;
     if (fault.kind === "repeated") throwPcsError(`'${fault.name}' has two different values`);
@@ -141,7 +143,7 @@ export function splitClauses(
   return clauses;
 }
 
-export const wordsAfter = (clauses: readonly PcsClause[], keyword: string): readonly string[] =>
+export const wordsOfClause = (clauses: readonly PcsClause[], keyword: string): readonly string[] =>
   clauses.flatMap((clause) => clause.keyword === keyword ? clause.words : []);
 
 const ROLES: Readonly<Record<string, string>> = {

@@ -4,17 +4,17 @@
  */
 import type { Element } from "../../cib/mod.ts";
 import { getOwn } from "../../../base/mod.ts";
-import { type ClusterConfig, commandConstraints } from "../../../model/mod.ts";
+import { cliConstraintIdsOf, type ClusterConfig } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import {
+  formatPcsUsage,
   isScore,
+  parseNameValueWords,
   parsePcsRole,
   type PcsCommandLine,
-  requirePairs,
   splitClauses,
   throwPcsError,
-  usageOf,
-  wordsAfter,
+  wordsOfClause,
 } from "./command_line.ts";
 import {
   addElementChange,
@@ -24,7 +24,7 @@ import {
   type PcsCommandReader,
   requireValidId,
   sanitizeId,
-  uniqueId,
+  uniqueCibId,
 } from "./context.ts";
 import { readRuleExpression } from "./rule.ts";
 
@@ -60,7 +60,7 @@ const VALUES: Readonly<Record<string, (word: string) => string>> = {
 };
 
 const readOptions = (words: readonly string[], allowed: string): Attributes =>
-  Object.fromEntries(requirePairs(words.map(normalized), allowed.split(" ")));
+  Object.fromEntries(parseNameValueWords(words.map(normalized), allowed.split(" ")));
 
 /**
  * Normalizes the value in NAME=VALUE, so that two spellings such as master and Promoted do not
@@ -101,7 +101,7 @@ function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): rea
   }];
 }
 
-export const addLocation: PcsCommandReader = (
+export const readLocationAddCommand: PcsCommandReader = (
   { words: [id = "", subject = "", node = "", ...rest] },
   { config },
 ) => {
@@ -118,9 +118,11 @@ export const addLocation: PcsCommandReader = (
 export const readLocationCommand: PcsCommandReader = (command, { config }) => {
   const [subject = "", verb, ...rest] = command.words;
   if (verb === "rule") return [ruleLocation(subject, rest, config)];
-  if (verb !== "prefers" && verb !== "avoids") throwPcsError(usageOf(command));
+  if (verb !== "prefers" && verb !== "avoids") throwPcsError(formatPcsUsage(command));
   const [name, attributes] = readSubject(subject);
-  const scores = requirePairs(rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`));
+  const scores = parseNameValueWords(
+    rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`),
+  );
   return [...scores].flatMap(([node, given]) => {
     validScore(given);
     const score = verb === "prefers" ? given : `-${given}`.replace("--", "").replace("+", "");
@@ -134,7 +136,7 @@ function ruleLocation(subject: string, words: readonly string[], config: Cluster
   const start = words.findIndex((word) => !/^[\w-]+=/.test(word));
   if (start < 0) throwPcsError("the rule has no expression");
   const {
-    "constraint-id": id = uniqueId(`location-${name}`, config),
+    "constraint-id": id = uniqueCibId(`location-${name}`, config),
     "resource-discovery": discovery,
     ...options
   } = readOptions(
@@ -165,14 +167,14 @@ function rejectDuplicate(
   throwPcsError(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
 }
 
-export const addColocation: PcsCommandReader = (command, { config }) => {
+export const readColocationAddCommand: PcsCommandReader = (command, { config }) => {
   const rest = [...command.words];
   const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
   const [rsc = "", keyword] = rest.splice(0, 2);
   const next = rest[1] ?? "=";
   if (!isScore(next) && !next.includes("=")) roles.push(`with-rsc-role=${rest.shift()}`);
   const other = rest.shift();
-  if (keyword !== "with" || other === undefined) throwPcsError(usageOf(command));
+  if (keyword !== "with" || other === undefined) throwPcsError(formatPcsUsage(command));
   const { score = "INFINITY", ...options } = readOptions(
     [...namingScore(rest), ...roles],
     "id score node-attribute influence rsc-role with-rsc-role",
@@ -186,7 +188,7 @@ export const addColocation: PcsCommandReader = (command, { config }) => {
     ),
     command,
   );
-  const id = uniqueId(`colocation-${rsc}-${other}-${score}`, config);
+  const id = uniqueCibId(`colocation-${rsc}-${other}-${score}`, config);
   return [
     addElementChange(
       cibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
@@ -197,14 +199,14 @@ export const addColocation: PcsCommandReader = (command, { config }) => {
 const SYMMETRY = { symmetrical: "symmetrical=true", nonsymmetrical: "symmetrical=false" };
 const ORDER_OPTIONS = "id kind score symmetrical require-all";
 
-export const addOrder: PcsCommandReader = (command, { config }) => {
+export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
   const rest = [...command.words];
   const action = (): string => ACTIONS.includes(rest[0] ?? "") && rest.shift() || "start";
   const firstAction = action();
   const [first = "", keyword] = rest.splice(0, 2);
   const thenAction = action();
   const then = rest.shift();
-  if (keyword !== "then" || then === undefined) throwPcsError(usageOf(command));
+  if (keyword !== "then" || then === undefined) throwPcsError(formatPcsUsage(command));
   const options = readOptions(rest.map((word) => getOwn(SYMMETRY, word) ?? word), ORDER_OPTIONS);
   rejectDuplicate(
     config.orders.find((old) =>
@@ -213,7 +215,7 @@ export const addOrder: PcsCommandReader = (command, { config }) => {
     ),
     command,
   );
-  const id = uniqueId(
+  const id = uniqueCibId(
     `order-${first}-${then}-${options["kind"] ?? options["score"] ?? "mandatory"}`,
     config,
   );
@@ -221,7 +223,7 @@ export const addOrder: PcsCommandReader = (command, { config }) => {
   return [addElementChange(cibElement("rsc_order", { id, first, then, ...actions, ...options }))];
 };
 
-export const addSetConstraint =
+export const setConstraintCommandReader =
   (type: "order" | "colocation"): PcsCommandReader => ({ words }, { config }) => {
     const clauses = splitClauses(words, (word) => word === "set" || word === "setoptions");
     const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
@@ -239,7 +241,7 @@ export const addSetConstraint =
     });
     const initials = sets.flatMap(({ children }) => children).slice(0, 3)
       .map(({ attributes: { id = "" } }) => `${id.at(0)}${id.at(-1)}`).join("");
-    const given = wordsAfter(clauses, "setoptions");
+    const given = wordsOfClause(clauses, "setoptions");
     const options = type === "order"
       ? readOptions(given, ORDER_OPTIONS)
       : { score: "INFINITY", ...readOptions(given, "id score influence") };
@@ -247,14 +249,14 @@ export const addSetConstraint =
       addElementChange(
         cibElement(
           `rsc_${type}`,
-          { id: uniqueId(`${type}_set_${initials}`, config), ...options },
+          { id: uniqueCibId(`${type}_set_${initials}`, config), ...options },
           sets,
         ),
       ),
     ];
   };
 
-export const removeConstraints: PcsCommandReader = ({ words }, { config }) =>
+export const readConstraintRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
   words.map((id) =>
     constraintIds(config).includes(id)
       ? deleteObjectChange(id)
@@ -266,12 +268,12 @@ const removeMatches = (matches: readonly { readonly id: string }[]): readonly Ci
     ? matches.map(({ id }) => deleteObjectChange(id))
     : throwPcsError("no constraint matches; see pcs constraint");
 
-export const removeColocations: PcsCommandReader = ({ words }, { config }) =>
+export const readColocationRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
   removeMatches(
     config.colocations.filter((old) => words.includes(old.resource) && words.includes(old.with)),
   );
 
-export const removeOrders: PcsCommandReader = ({ words }, { config }) => {
+export const readOrderRemoveCommand: PcsCommandReader = ({ words }, { config }) => {
   const set = config.orderSets.find(({ sets }) =>
     sets.some(({ resources }) => resources.some((id) => words.includes(id)))
   );
@@ -289,7 +291,9 @@ export const removeOrders: PcsCommandReader = ({ words }, { config }) => {
  * Parses `pcs resource ban` or `pcs resource move-with-constraint` for use without a running
  * cluster. The result is the location constraint that crm_resource would create.
  */
-export const banOrMove: PcsCommandReader = ({ name, words: [rsc = "", node = ""], options }) => {
+export const readBanOrMoveCommand: PcsCommandReader = (
+  { name, words: [rsc = "", node = ""], options },
+) => {
   const [id, score] = name === "resource ban"
     ? [`cli-ban-${rsc}-on-${node}`, "-INFINITY"]
     : [`cli-prefer-${rsc}`, "INFINITY"];
@@ -303,7 +307,10 @@ export const banOrMove: PcsCommandReader = ({ name, words: [rsc = "", node = ""]
   return [{ kind: "add", element: cibElement("rsc_location", attributes), replace: true }];
 };
 
-export const clearBans: PcsCommandReader = ({ words: [rsc = "", node], options }, { config }) =>
-  commandConstraints(config, rsc, node, options.has("--promoted")).map((id) =>
+export const readClearCommand: PcsCommandReader = (
+  { words: [rsc = "", node], options },
+  { config },
+) =>
+  cliConstraintIdsOf(config, rsc, node, options.has("--promoted")).map((id) =>
     deleteObjectChange(id)
   );

@@ -1,6 +1,6 @@
 /** The context in which a pcs command is parsed, and helpers that build its CIB elements. */
 import type { Element } from "../../cib/mod.ts";
-import { type ClusterConfig, deviceBans } from "../../../model/mod.ts";
+import { type ClusterConfig, fenceDeviceBans } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import type { PcsAgents } from "./agents.ts";
 import { type PcsSubcommand, type PcsSyntax, throwPcsError } from "./command_line.ts";
@@ -33,7 +33,7 @@ export const resourceIds = (config: ClusterConfig): readonly string[] => [
 export const constraintIds = (config: ClusterConfig): readonly string[] =>
   [
     config.locations,
-    deviceBans(config),
+    fenceDeviceBans(config),
     config.colocations,
     config.orders,
     config.colocationSets,
@@ -41,8 +41,10 @@ export const constraintIds = (config: ClusterConfig): readonly string[] =>
   ]
     .flatMap((constraints) => constraints.map(({ id }) => id));
 
-/** Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use. */
-export function uniqueId(wanted: string, config: ClusterConfig): string {
+/**
+ * Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use.
+ */
+export function uniqueCibId(wanted: string, config: ClusterConfig): string {
   const used = new Set([...resourceIds(config), ...constraintIds(config)]);
   const base = sanitizeId(wanted);
   let id = base;

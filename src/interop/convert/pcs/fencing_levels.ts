@@ -1,5 +1,5 @@
 /** Reads `pcs stonith level`. */
-import { splitClauses, throwPcsError, wordsAfter } from "./command_line.ts";
+import { splitClauses, throwPcsError, wordsOfClause } from "./command_line.ts";
 import {
   addElementChange,
   cibElement,
@@ -19,7 +19,7 @@ function targetAttributes(target: string): Readonly<Record<string, string>> {
   return name ? { "target-attribute": name, "target-value": value } : { target: nodeOf(target) };
 }
 
-export const readLevelAdd: PcsCommandReader = (
+export const readFencingLevelAddCommand: PcsCommandReader = (
   { words: [level = "", target = "", ...devices] },
 ) => [
   addElementChange(cibElement("fencing-level", {
@@ -36,14 +36,14 @@ function readSelection(
   { config }: PcsContext,
 ): { target?: string; devices?: readonly string[] } {
   const clauses = splitClauses(words, (word) => word === "target" || word === "stonith");
-  const bare = wordsAfter(clauses, "");
+  const bare = wordsOfClause(clauses, "");
   const count = config.nodes.some(({ name }) => name === nodeOf(bare[0] ?? "")) ? 1 : 0;
-  const [target, second] = [...bare.slice(0, count), ...wordsAfter(clauses, "target")];
+  const [target, second] = [...bare.slice(0, count), ...wordsOfClause(clauses, "target")];
   const isIncomplete = clauses.slice(1).some(({ words }) => words.length === 0);
   if (second !== undefined || isIncomplete) {
     throwPcsError("expected [target NODE] [stonith DEVICE…]");
   }
-  const devices = [...bare.slice(count), ...wordsAfter(clauses, "stonith")]
+  const devices = [...bare.slice(count), ...wordsOfClause(clauses, "stonith")]
     .flatMap((word) => word.split(","));
   return {
     ...target === undefined ? {} : { target: nodeOf(target) },
@@ -51,10 +51,13 @@ function readSelection(
   };
 }
 
-export const readLevelRemove: PcsCommandReader = ({ words: [level = "", ...rest] }, context) => [
+export const readFencingLevelRemoveCommand: PcsCommandReader = (
+  { words: [level = "", ...rest] },
+  context,
+) => [
   { kind: "level-remove", index: readIndex(level), ...readSelection(rest, context) },
 ];
 
-export const readLevelClear: PcsCommandReader = ({ words }, context) => [
+export const readFencingLevelClearCommand: PcsCommandReader = ({ words }, context) => [
   { kind: "level-remove", ...readSelection(words, context) },
 ];

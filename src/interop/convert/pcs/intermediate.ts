@@ -4,16 +4,16 @@
  * opt-in cluster.
  */
 import {
-  addObject,
+  addConfigObject,
+  composeEdits,
   formatProblem,
-  inSequence,
   parseConfig,
   unsetValue,
 } from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { throwPcsError } from "./command_line.ts";
 
-export interface IntermediateConfig {
+export interface UnfinishedConfig {
   /**
    * The parsed configuration, for looking up and listing objects only. It must never become active.
    */
@@ -27,16 +27,16 @@ export interface IntermediateConfig {
 
 const PLACEHOLDER = "missing-fence-device";
 
-const complete = inSequence([
+const complete = composeEdits([
   unsetValue(["cluster", "symmetric_cluster"]),
-  addObject("fence", { name: PLACEHOLDER, agent: "manual", level: 9 }),
+  addConfigObject("fence", { name: PLACEHOLDER, agent: "manual", level: 9 }),
 ]);
 
 /**
  * @param file the name of the configuration file. If it is given, error messages include the file
  * name and position.
  */
-export function readIntermediateConfig(text: string, file?: string): IntermediateConfig {
+export function readUnfinishedConfig(text: string, file?: string): UnfinishedConfig {
   const parsed = parseConfig(text, file ?? "");
   if (parsed.config !== null) return { config: parsed.config, incomplete: null };
   const errors = parsed.problems.filter(({ severity }) => severity === "error")

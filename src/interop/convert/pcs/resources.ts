@@ -1,24 +1,24 @@
 /** Reads the `pcs resource` and `pcs stonith` commands that change the configuration. */
-import { type Element, readMillis } from "../../cib/mod.ts";
-import { type ClusterConfig, formatAgentRef, TIMED_ACTIONS } from "../../../model/mod.ts";
+import { type Element, readDurationMillis } from "../../cib/mod.ts";
+import { ACTIONS_WITH_TIMEOUT, type ClusterConfig, formatAgentRef } from "../../../model/mod.ts";
 import type { CibChange, NvPairUpdates } from "../edit/cib_change.ts";
 import {
   checkParameterNames,
   checkRequiredParameters,
-  defaultOperations,
+  defaultOperationsOfAgent,
   findAgent,
   type PcsAgent,
   type PcsOperation,
 } from "./agents.ts";
 import {
+  parseNameValueWords,
   parsePcsRole,
   type PcsClause,
   type PcsCommandLine,
   type PcsSubcommand,
-  requirePairs,
   splitClauses,
   throwPcsError,
-  wordsAfter,
+  wordsOfClause,
 } from "./command_line.ts";
 import {
   addElementChange,
@@ -28,12 +28,12 @@ import {
   type PcsContext,
   requireValidId,
   resourceIds,
-  uniqueId,
+  uniqueCibId,
 } from "./context.ts";
 
 /** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
 export const readAssignments = (words: readonly string[]): NvPairUpdates =>
-  new Map([...requirePairs(words)].map(([name, value]) => [name, value || null]));
+  new Map([...parseNameValueWords(words)].map(([name, value]) => [name, value || null]));
 
 function attributeSet(name: string, values: NvPairUpdates): readonly Element[] {
   const pairs = [...values].flatMap(([name, value]) =>
@@ -49,7 +49,7 @@ function readOperation(name: string, words: readonly string[]): PcsOperation {
   if (!/^[\w-]+$/.test(name)) {
     throwPcsError("an operation must begin with its name, such as monitor");
   }
-  return { name, ...Object.fromEntries(requirePairs(words, OPERATION_OPTIONS)) };
+  return { name, ...Object.fromEntries(parseNameValueWords(words, OPERATION_OPTIONS)) };
 }
 
 /** Parses the `op` clauses. One `op` keyword may introduce several operations. */
@@ -93,7 +93,7 @@ export function agentOfPcsCommand(
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
-export const createResource: PcsCommandReader = (command, { config, agents }) => {
+export const readCreateCommand: PcsCommandReader = (command, { config, agents }) => {
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) {
     throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
@@ -109,17 +109,17 @@ export const createResource: PcsCommandReader = (command, { config, agents }) =>
   // Without --future, pcs 0.10 and 0.11 give every `meta` clause to the primitive.
   const end = isCloned && options.has("--future") ? clauses.indexOf(parent) : clauses.length;
   const disabled = options.has("--disabled") ? ["target-role=Stopped"] : [];
-  const meta = [...wordsAfter(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];
-  const params = readAssignments(wordsAfter(clauses, ""));
+  const meta = [...wordsOfClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];
+  const params = readAssignments(wordsOfClause(clauses, ""));
   if (!force) {
     checkParameterNames(agent, [...params.keys()]);
     checkRequiredParameters(agent, [...params.keys()]);
   }
   const given = readOperations(clauses);
   const onlyMonitors = options.has("--no-default-ops") || agent.name.startsWith("stonith:");
-  const wanted: readonly string[] = onlyMonitors ? ["monitor"] : TIMED_ACTIONS;
+  const wanted: readonly string[] = onlyMonitors ? ["monitor"] : ACTIONS_WITH_TIMEOUT;
   const isPromotable = parent?.keyword === "promotable" || rest.includes("promotable=true");
-  const defaults = defaultOperations(agent, isPromotable).filter(({ name = "" }) =>
+  const defaults = defaultOperationsOfAgent(agent, isPromotable).filter(({ name = "" }) =>
     wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
     given.every((operation) => operation["name"] !== name)
   );
@@ -133,7 +133,7 @@ export const createResource: PcsCommandReader = (command, { config, agents }) =>
   ]);
   const grouping = groupOfNewResource(id, options, isCloned ? undefined : parent);
   if (!isCloned) return [addElementChange(primitive), ...grouping];
-  const words = [...parent.words, ...wordsAfter(clauses.slice(end), "meta"), ...disabled];
+  const words = [...parent.words, ...wordsOfClause(clauses.slice(end), "meta"), ...disabled];
   return [addElementChange(cloneElement(primitive, { ...parent, words }, config))];
 };
 
@@ -154,13 +154,15 @@ function groupOfNewResource(
   }
   const [group = options.get("--group"), side, neighbor = ""] = clause?.words ?? [];
   if (group !== undefined) {
-    return [groupAdd(group, [id], side ? new Map([...options, [`--${side}`, neighbor]]) : options)];
+    return [
+      groupAddChange(group, [id], side ? new Map([...options, [`--${side}`, neighbor]]) : options),
+    ];
   }
   const isPlaced = options.has("--before") || options.has("--after");
   return isPlaced ? throwPcsError("--before and --after require --group") : [];
 }
 
-export function groupAdd(
+export function groupAddChange(
   id: string,
   members: readonly string[],
   options: PcsCommandLine["options"],
@@ -182,7 +184,9 @@ function cloneElement(
 ): Element {
   const [first = "meta"] = words;
   const isNamed = first !== "meta" && !first.includes("=");
-  const id = isNamed ? requireValidId(first) : uniqueId(`${child.attributes["id"]}-clone`, config);
+  const id = isNamed
+    ? requireValidId(first)
+    : uniqueCibId(`${child.attributes["id"]}-clone`, config);
   const meta = readAssignments([
     ...keyword === "promotable" ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
@@ -198,7 +202,7 @@ function currentAgent(
   return [...agents.values()].flat().find((agent) => agent.name === name);
 }
 
-export const cloneResource: PcsCommandReader = (command, context) => {
+export const readCloneCommand: PcsCommandReader = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
@@ -212,7 +216,7 @@ export const cloneResource: PcsCommandReader = (command, context) => {
     {};
   // Add the agent's default promote, demote and notify operations. `pcs resource create` omitted
   // them, because the resource was not cloned yet.
-  const missing = (agent === undefined ? [] : defaultOperations(agent, true)).filter((
+  const missing = (agent === undefined ? [] : defaultOperationsOfAgent(agent, true)).filter((
     { name = "" },
   ) =>
     ["promote", "demote", ...notifies(words) ? ["notify"] : []].includes(name) &&
@@ -224,11 +228,11 @@ export const cloneResource: PcsCommandReader = (command, context) => {
   ];
 };
 
-export const updateResource: PcsCommandReader = (command, context) => {
+export const readUpdateCommand: PcsCommandReader = (command, context) => {
   const [id = "", ...rest] = command.words;
   const clauses = splitClauses(rest, (word) => word === "op" || word === "meta");
-  const params = readAssignments(wordsAfter(clauses, ""));
-  const meta = readAssignments(wordsAfter(clauses, "meta"));
+  const params = readAssignments(wordsOfClause(clauses, ""));
+  const meta = readAssignments(wordsOfClause(clauses, "meta"));
   const agent = currentAgent(command, context);
   if (agent !== undefined && !command.options.has("--force")) {
     checkParameterNames(agent, [...params.keys()].filter((key) => params.get(key) !== null));
@@ -246,7 +250,7 @@ export const updateResource: PcsCommandReader = (command, context) => {
   ];
 };
 
-export const deleteResources: PcsCommandReader = ({ name, words }, { config }) => {
+export const readDeleteCommand: PcsCommandReader = ({ name, words }, { config }) => {
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
@@ -258,18 +262,22 @@ export const deleteResources: PcsCommandReader = ({ name, words }, { config }) =
   );
 };
 
-export const addOperation: PcsCommandReader = ({ words: [id = "", name = "", ...rest] }) => [
+export const readOperationAddCommand: PcsCommandReader = (
+  { words: [id = "", name = "", ...rest] },
+) => [
   { kind: "op-add", id, op: newOperation(readOperation(name, rest)) },
 ];
 
-const OPERATION_ID = new RegExp(`^(.+)-(${TIMED_ACTIONS.join("|")})-interval-(\\w+)$`);
+const OPERATION_ID = new RegExp(`^(.+)-(${ACTIONS_WITH_TIMEOUT.join("|")})-interval-(\\w+)$`);
 
-export const removeOperation: PcsCommandReader = ({ words: [first = "", action, ...rest] }) => {
+export const readOperationRemoveCommand: PcsCommandReader = (
+  { words: [first = "", action, ...rest] },
+) => {
   if (action !== undefined) {
     return [{ kind: "op-remove", id: first, op: operationElement(readOperation(action, rest)) }];
   }
   const [, id = "", name = "", interval = ""] = OPERATION_ID.exec(first) ?? [];
-  if (readMillis(interval) === null) {
+  if (readDurationMillis(interval) === null) {
     throwPcsError(`operation '${first}' does not exist; see pcs resource config`);
   }
   return [{ kind: "op-remove", id, op: cibElement("op", { name, interval }) }];
@@ -279,12 +287,13 @@ export const removeOperation: PcsCommandReader = ({ words: [first = "", action, 
  * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
  * removed from group members.
  */
-export const clearMeta = (attribute: string): PcsCommandReader => ({ words }, { config }) =>
-  words.flatMap((id) => {
-    const clone = config.clones.find(({ name, of }) => name === id || of === id);
-    const ids = clone === undefined ? [id] : [clone.name, clone.of];
-    const members = attribute === "is-managed"
-      ? config.groups.flatMap(({ name, members }) => ids.includes(name) ? members : [])
-      : [];
-    return [...ids, ...members];
-  }).map((id) => ({ kind: "meta", id, values: new Map([[attribute, null]]) }));
+export const clearMetaCommandReader =
+  (attribute: string): PcsCommandReader => ({ words }, { config }) =>
+    words.flatMap((id) => {
+      const clone = config.clones.find(({ name, of }) => name === id || of === id);
+      const ids = clone === undefined ? [id] : [clone.name, clone.of];
+      const members = attribute === "is-managed"
+        ? config.groups.flatMap(({ name, members }) => ids.includes(name) ? members : [])
+        : [];
+      return [...ids, ...members];
+    }).map((id) => ({ kind: "meta", id, values: new Map([[attribute, null]]) }));

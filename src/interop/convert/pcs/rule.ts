@@ -1,6 +1,6 @@
 /** Reads pcs's rule expressions. As in pcs, `and` and `or` have equal precedence. */
 import type { Element } from "../../cib/mod.ts";
-import { requirePairs, throwPcsError } from "./command_line.ts";
+import { parseNameValueWords, throwPcsError } from "./command_line.ts";
 import { cibElement } from "./context.ts";
 
 const MAX_TOKENS = 400;
@@ -77,5 +77,5 @@ const DATE_PARTS =
 function dateParts(name: string, tokens: string[]): Element {
   const words = [take(tokens, "a value such as hours=9-16", /=/)];
   for (let word; (word = accept(tokens, /=/));) words.push(word);
-  return cibElement(name, Object.fromEntries(requirePairs(words, DATE_PARTS)));
+  return cibElement(name, Object.fromEntries(parseNameValueWords(words, DATE_PARTS)));
 }

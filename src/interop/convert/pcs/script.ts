@@ -1,6 +1,6 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
-import { baseNameOf, type OutcomeLedger, type SourceStatement } from "../statement.ts";
+import { baseNameOf, type ConversionOutcomes, type SourceStatement } from "../statement.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
 import type { PcsAgents } from "./agents.ts";
 import {
@@ -8,20 +8,20 @@ import {
   checkUsage,
   findSubcommand,
   parseCommandLine,
+  parseNameValueWords,
   type PcsCommandLine,
   type PcsSubcommand,
-  requirePairs,
   throwPcsError,
 } from "./command_line.ts";
 import { agentOfPcsCommand } from "./resources.ts";
-import { convertClusterSetup, guessNodes } from "./setup.ts";
-import { hasPcsCommands, shellCommands, ShellError } from "./shell.ts";
+import { convertClusterSetup, guessNodeNames } from "./setup.ts";
+import { hasPcsCommands, parseShellCommands, ShellError } from "./shell.ts";
 import {
-  applyPcs,
-  findListing,
-  PCS_EDITS,
-  type PcsEdit,
-  rejectUnsupported,
+  applyPcsCommand,
+  findListingSubcommand,
+  PCS_EDIT_SUBCOMMANDS,
+  type PcsEditSubcommand,
+  rejectUnsupportedPcsCommand,
 } from "./subcommands.ts";
 
 /** Files of other formats, which are never scripts even if a comment mentions a pcs command. */
@@ -45,7 +45,7 @@ type Report = (statement: SourceStatement, problem: string) => void;
 function readSteps({ name: file, text }: InputFile, report: Report): readonly Step[] {
   const steps: Step[] = [];
   try {
-    for (const { at, words, output } of shellCommands(text)) {
+    for (const { at, words, output } of parseShellCommands(text)) {
       const start = words[0] === "sudo"
         ? words.findIndex((word, at) => at > 0 && !word.startsWith("-"))
         : 0;
@@ -78,7 +78,7 @@ export function summarizePcsCommand(words: readonly string[]): string {
 /** The agents whose meta-data the conversion of these files needs. */
 export const agentsInScripts = (files: readonly InputFile[]): readonly string[] =>
   files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
-    const command = findSubcommand(PCS_EDITS, step);
+    const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     return (command && agentOfPcsCommand(command, null)) ?? [];
   });
 
@@ -109,7 +109,7 @@ export function convertPcsScripts(
         convertClusterSetup(task, { words: words.slice(2), options }, statement));}
   }
   if (!hasNodes()) {
-    const nodes = guessNodes(steps);
+    const nodes = guessNodeNames(steps);
     reporting(
       account,
       first.statement,
@@ -130,7 +130,7 @@ export function convertPcsScripts(
   return [...run.finish().trimEnd().split("\n"), ""];
 }
 
-function reporting(account: OutcomeLedger, statement: SourceStatement, act: () => void): void {
+function reporting(account: ConversionOutcomes, statement: SourceStatement, act: () => void): void {
   const result = catchPcsError(act);
   if (!result.ok) account.refused(statement, result.problem);
 }
@@ -140,7 +140,7 @@ const WITHOUT_EFFECT =
 
 interface PendingEdit {
   readonly statement: SourceStatement;
-  readonly command: PcsSubcommand<PcsEdit>;
+  readonly command: PcsSubcommand<PcsEditSubcommand>;
 }
 
 class ScriptRun {
@@ -154,7 +154,7 @@ class ScriptRun {
 
   constructor(
     private text: string,
-    private readonly account: OutcomeLedger,
+    private readonly account: ConversionOutcomes,
     private readonly agents: PcsAgents,
   ) {}
 
@@ -166,10 +166,10 @@ class ScriptRun {
     if (findSubcommand({ "cluster destroy": true }, step)) {
       return this.account.left(statement, "this command discards a cluster, so it was skipped");
     }
-    const supported = catchPcsError(() => rejectUnsupported(step));
+    const supported = catchPcsError(() => rejectUnsupportedPcsCommand(step));
     if (!supported.ok) return this.account.left(statement, supported.problem);
-    if (findListing(step) !== null) return this.#skip(statement);
-    const command = findSubcommand(PCS_EDITS, step);
+    if (findListingSubcommand(step) !== null) return this.#skip(statement);
+    const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     if (command === null) {
       return this.account.left(
         statement,
@@ -226,7 +226,7 @@ class ScriptRun {
 
   #batch({ statement, words: [, verb, ...rest], output }: Step): void {
     const file = rest.find((word) => !word.includes("=")) ?? output ?? "";
-    const pairs = requirePairs(rest.filter((word) => word.includes("=")), [
+    const pairs = parseNameValueWords(rest.filter((word) => word.includes("=")), [
       "scope",
       "diff-against",
     ]);
@@ -248,7 +248,7 @@ class ScriptRun {
   #apply(edits: readonly PendingEdit[]): void {
     this.#usesCluster = true;
     for (const { statement, command } of edits.filter((edit) => this.#pending.delete(edit))) {
-      const edited = applyPcs(command, this.agents, this.text);
+      const edited = applyPcsCommand(command, this.agents, this.text);
       if (edited.ok) {
         this.text = edited.value.text;
         edited.value.notes.forEach((note) => this.account.changed(statement, note));

@@ -8,12 +8,12 @@ import type { SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 import {
   checkUsage,
+  parseNameValueWords,
   type PcsClause,
   type PcsCommandLine,
-  requirePairs,
   splitClauses,
   throwPcsError,
-  wordsAfter,
+  wordsOfClause,
 } from "./command_line.ts";
 
 export const SETUP_USAGE =
@@ -31,7 +31,7 @@ export function readPcsNodes(words: readonly string[]): readonly PcsNode[] {
   if (stray?.words.length || nodes.length === 0) throwPcsError("expected a node name");
   return nodes.map(({ keyword, words }) => ({
     name: keyword,
-    addresses: words.map((word) => requirePairs([word], ["addr"]).get("addr") ?? ""),
+    addresses: words.map((word) => parseNameValueWords([word], ["addr"]).get("addr") ?? ""),
   }));
 }
 
@@ -51,7 +51,7 @@ export function readClusterSetup(line: PcsCommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
   checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
   const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
-  const [name = "", ...members] = wordsAfter(clauses, "");
+  const [name = "", ...members] = wordsOfClause(clauses, "");
   const nodes = readPcsNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
   return { name, nodes, clauses: clauses.slice(1) };
 }
@@ -78,7 +78,7 @@ export function convertClusterSetup(
       ...addresses.map((address, ring) => [`ring${ring}_addr`, address] as const),
     ])
   );
-  const quorum = requirePairs(wordsAfter(clauses, "quorum"));
+  const quorum = parseNameValueWords(wordsOfClause(clauses, "quorum"));
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
   const corosync = { root };
   task.draft.table("[cluster]")
@@ -101,7 +101,7 @@ export function convertClusterSetup(
 }
 
 /** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
-export function guessNodes(lines: readonly PcsCommandLine[]): readonly string[] {
+export function guessNodeNames(lines: readonly PcsCommandLine[]): readonly string[] {
   const names = new Set(lines.flatMap(({ words }) => {
     if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));
     if (/^(?:prefers|avoids)$/.test(words[3] ?? "")) {

@@ -1,7 +1,7 @@
 /**
  * Splits a shell script or a terminal transcript into commands, without running anything. It
- * evaluates quotes, continuations and variables that the script itself sets. Any other shell feature
- * is an error, because a guess would produce a different cluster.
+ * evaluates quotes, continuations and variables that the script itself sets. Any other shell
+ * feature is an error, because a guess would produce a different cluster.
  */
 import type { XmlPosition } from "../../cib/mod.ts";
 
@@ -47,7 +47,7 @@ const KEYWORDS = /^(?:if|for|while|until|case|select|function|eval|source|alias|
  *
  * @throws ShellError at unsupported syntax, after yielding the commands before it.
  */
-export function* shellCommands(text: string): Generator<ShellCommand> {
+export function* parseShellCommands(text: string): Generator<ShellCommand> {
   const scanner = new Scanner(text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n"));
   while (!scanner.isEnd) {
     const command = scanner.command();

@@ -11,45 +11,49 @@ import {
   throwPcsError,
 } from "./command_line.ts";
 import {
-  addColocation,
-  addLocation,
-  addOrder,
-  addSetConstraint,
-  banOrMove,
-  clearBans,
+  readBanOrMoveCommand,
+  readClearCommand,
+  readColocationAddCommand,
+  readColocationRemoveCommand,
+  readConstraintRemoveCommand,
+  readLocationAddCommand,
   readLocationCommand,
-  removeColocations,
-  removeConstraints,
-  removeOrders,
+  readOrderAddCommand,
+  readOrderRemoveCommand,
+  setConstraintCommandReader,
 } from "./constraints.ts";
 import type { PcsCommandReader } from "./context.ts";
-import { readLevelAdd, readLevelClear, readLevelRemove } from "./fencing_levels.ts";
-import { type IntermediateConfig, readIntermediateConfig } from "./intermediate.ts";
 import {
-  addOperation,
-  clearMeta,
-  cloneResource,
-  createResource,
-  deleteResources,
-  groupAdd,
+  readFencingLevelAddCommand,
+  readFencingLevelClearCommand,
+  readFencingLevelRemoveCommand,
+} from "./fencing_levels.ts";
+import { readUnfinishedConfig, type UnfinishedConfig } from "./intermediate.ts";
+import {
+  clearMetaCommandReader,
+  groupAddChange,
   readAssignments,
-  removeOperation,
-  updateResource,
+  readCloneCommand,
+  readCreateCommand,
+  readDeleteCommand,
+  readOperationAddCommand,
+  readOperationRemoveCommand,
+  readUpdateCommand,
 } from "./resources.ts";
 
-export interface PcsEdit extends PcsSyntax {
+export interface PcsEditSubcommand extends PcsSyntax {
   readonly read: PcsCommandReader;
 }
 
-const edit = (usage: string, read: PcsCommandReader): PcsEdit => ({
+const edit = (usage: string, read: PcsCommandReader): PcsEditSubcommand => ({
   usage: `${usage} [--wait]`,
   read,
 });
 
-const settings = (kind: "rsc_defaults" | "op_defaults" | "property"): PcsEdit =>
+const settings = (kind: "rsc_defaults" | "op_defaults" | "property"): PcsEditSubcommand =>
   edit("NAME=VALUE…", ({ words }) => [{ kind, values: readAssignments(words) }]);
 
-const setMeta = (name: string, value: string): PcsEdit =>
+const setMeta = (name: string, value: string): PcsEditSubcommand =>
   edit(
     "RESOURCE…",
     ({ words }) => words.map((id) => ({ kind: "meta", id, values: new Map([[name, value]]) })),
@@ -65,20 +69,20 @@ const POSITION = "[--before RESOURCE] [--after RESOURCE]";
 const SETS = "RESOURCE… [NAME=VALUE…] [set …] [setoptions NAME=VALUE…]";
 const LEVELS = "[target NODE] [stonith DEVICE…]";
 
-export const PCS_EDITS: Readonly<Record<string, PcsEdit>> = {
+export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> = {
   "resource create": edit(
     `ID AGENT ${CLAUSES} [clone|promotable …] [--group GROUP] ${POSITION} [--disabled] [--no-default-ops] [--future] [--force]`,
-    createResource,
+    readCreateCommand,
   ),
-  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, createResource),
-  "resource|stonith update": edit("ID NAME=VALUE|op|meta… [--force]", updateResource),
+  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, readCreateCommand),
+  "resource|stonith update": edit("ID NAME=VALUE|op|meta… [--force]", readUpdateCommand),
   "resource|stonith meta": edit(
     "ID NAME=VALUE…",
     ({ words: [id = "", ...rest] }) => [{ kind: "meta", id, values: readAssignments(rest) }],
   ),
-  "resource|stonith delete|remove": edit("ID…", deleteResources),
-  "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", addOperation),
-  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", removeOperation),
+  "resource|stonith delete|remove": edit("ID…", readDeleteCommand),
+  "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", readOperationAddCommand),
+  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", readOperationRemoveCommand),
   "resource utilization": edit(
     "ID NAME=VALUE…",
     ({ words: [id = "", ...rest] }) => [{ kind: "utilization", id, values: readAssignments(rest) }],
@@ -89,40 +93,40 @@ export const PCS_EDITS: Readonly<Record<string, PcsEdit>> = {
   "resource op defaults update": settings("op_defaults"),
   "resource group add": edit(
     `GROUP RESOURCE… ${POSITION}`,
-    ({ words: [id = "", ...members], options }) => [groupAdd(id, members, options)],
+    ({ words: [id = "", ...members], options }) => [groupAddChange(id, members, options)],
   ),
   "resource group delete|remove": groupRemove,
   "resource ungroup": groupRemove,
-  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", cloneResource),
+  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readCloneCommand),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
-  "resource enable": edit("RESOURCE…", clearMeta("target-role")),
+  "resource enable": edit("RESOURCE…", clearMetaCommandReader("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
-  "resource manage": edit("RESOURCE…", clearMeta("is-managed")),
+  "resource manage": edit("RESOURCE…", clearMetaCommandReader("is-managed")),
   "resource unmanage": setMeta("is-managed", "false"),
-  "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", banOrMove),
-  "resource clear": edit("RESOURCE [NODE] [--promoted]", clearBans),
+  "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", readBanOrMoveCommand),
+  "resource clear": edit("RESOURCE [NODE] [--promoted]", readClearCommand),
   "constraint location": edit(
     "RESOURCE prefers|avoids|rule NODE[=SCORE]|EXPRESSION…",
     readLocationCommand,
   ),
-  "constraint location add": edit("ID RESOURCE NODE SCORE [NAME=VALUE…]", addLocation),
-  "constraint location delete|remove": edit("ID…", removeConstraints),
+  "constraint location add": edit("ID RESOURCE NODE SCORE [NAME=VALUE…]", readLocationAddCommand),
+  "constraint location delete|remove": edit("ID…", readConstraintRemoveCommand),
   "constraint colocation add": edit(
     "[ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE…] [--force]",
-    addColocation,
+    readColocationAddCommand,
   ),
-  "constraint colocation set": edit(SETS, addSetConstraint("colocation")),
-  "constraint colocation delete|remove": edit("RESOURCE RESOURCE", removeColocations),
+  "constraint colocation set": edit(SETS, setConstraintCommandReader("colocation")),
+  "constraint colocation delete|remove": edit("RESOURCE RESOURCE", readColocationRemoveCommand),
   "constraint order": edit(
     "[ACTION] RESOURCE then [ACTION] RESOURCE [NAME=VALUE…] [--force]",
-    addOrder,
+    readOrderAddCommand,
   ),
-  "constraint order set": edit(SETS, addSetConstraint("order")),
-  "constraint order delete|remove": edit("RESOURCE…", removeOrders),
-  "constraint delete|remove": edit("ID…", removeConstraints),
-  "stonith level add": edit("LEVEL NODE DEVICE…", readLevelAdd),
-  "stonith level delete|remove": edit(`LEVEL ${LEVELS}`, readLevelRemove),
-  "stonith level clear": edit(LEVELS, readLevelClear),
+  "constraint order set": edit(SETS, setConstraintCommandReader("order")),
+  "constraint order delete|remove": edit("RESOURCE…", readOrderRemoveCommand),
+  "constraint delete|remove": edit("ID…", readConstraintRemoveCommand),
+  "stonith level add": edit("LEVEL NODE DEVICE…", readFencingLevelAddCommand),
+  "stonith level delete|remove": edit(`LEVEL ${LEVELS}`, readFencingLevelRemoveCommand),
+  "stonith level clear": edit(LEVELS, readFencingLevelClearCommand),
   "property set": settings("property"),
   "property unset": edit(
     "NAME…",
@@ -131,7 +135,7 @@ export const PCS_EDITS: Readonly<Record<string, PcsEdit>> = {
 };
 
 /** The parts of the configuration that `pcs PART [config|show|list]` prints. */
-export const PCS_LISTINGS = [
+export const PCS_LISTING_SUBCOMMANDS = [
   "config",
   "resource config",
   "stonith config",
@@ -146,16 +150,16 @@ export const PCS_LISTINGS = [
   "constraint order",
 ] as const;
 
-export type PcsListing = typeof PCS_LISTINGS[number];
+export type PcsListing = typeof PCS_LISTING_SUBCOMMANDS[number];
 
 /**
  * Finds a subcommand that prints part of the configuration. The `words` of the result select
  * objects by name.
  */
-export function findListing(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
+export function findListingSubcommand(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
   const found = findSubcommand(
     Object.fromEntries(
-      PCS_LISTINGS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
+      PCS_LISTING_SUBCOMMANDS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
     ),
     line,
   );
@@ -164,7 +168,7 @@ export function findListing(line: PcsCommandLine): PcsSubcommand<PcsListing> | n
     : null;
 }
 
-interface Applied extends Pick<IntermediateConfig, "incomplete"> {
+interface Applied extends Pick<UnfinishedConfig, "incomplete"> {
   readonly text: string;
   /**
    * Messages for the administrator about settings that behave differently in hb than in Pacemaker.
@@ -172,17 +176,17 @@ interface Applied extends Pick<IntermediateConfig, "incomplete"> {
   readonly notes: readonly string[];
 }
 
-export const applyPcs = (
-  command: PcsSubcommand<PcsEdit>,
+export const applyPcsCommand = (
+  command: PcsSubcommand<PcsEditSubcommand>,
   agents: PcsAgents,
   text: string,
   isLive = false,
 ): Result<Applied, string> =>
   catchPcsError(() => {
-    const { config } = readIntermediateConfig(text);
+    const { config } = readUnfinishedConfig(text);
     const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), isLive);
     if (!applied.ok) throwPcsError(applied.problem);
-    return { ...applied.value, incomplete: readIntermediateConfig(applied.value.text).incomplete };
+    return { ...applied.value, incomplete: readUnfinishedConfig(applied.value.text).incomplete };
   });
 
 const ALTERNATIVES: Readonly<Record<string, string>> = {
@@ -222,7 +226,7 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "tag": "hb config edit",
 };
 
-export function rejectUnsupported(line: PcsCommandLine): void {
+export function rejectUnsupportedPcsCommand(line: PcsCommandLine): void {
   const found = findSubcommand(ALTERNATIVES, line);
   if (found !== null) throwPcsError(`hb does not support pcs ${found.name}; use ${found.entry}`);
 }

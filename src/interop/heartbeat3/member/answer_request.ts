@@ -10,7 +10,7 @@ import type { HeartbeatMemberState } from "./member_view.ts";
 /**
  * Executes an operator's request. Returns null if it was accepted, or the reason for the refusal.
  */
-export function answerRequest(
+export function executeOperatorRequest(
   request: Request,
   sources: HeartbeatMemberState,
   now: Instant,

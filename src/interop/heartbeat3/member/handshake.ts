@@ -25,7 +25,7 @@ import {
   swapLocalAndForeign,
 } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
-import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
+import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
 
 /**
  * Two timeouts copied from Heartbeat: the wait before starting groups if both nodes start together,
@@ -88,7 +88,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
   #latest = { generation: 0, seq: 0 };
 
   constructor(
-    private readonly host: TakeoverHost,
+    private readonly host: TakeoverContext,
     private readonly groups: GroupRunner,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}

@@ -3,7 +3,11 @@
  * inputs and effects as hb's native engine, but uses none of hb's protocol or quorum logic and
  * gives none of hb's guarantees.
  */
-import { type AgentTraitsMap, Executor, executorRules } from "../../../engine/executor/mod.ts";
+import {
+  type AgentTraitsMap,
+  deriveExecutorSettings,
+  Executor,
+} from "../../../engine/executor/mod.ts";
 import {
   type AuthKeys,
   buildHeartbeatMessage,
@@ -38,13 +42,13 @@ import {
   RejectedDatagramLog,
   type Snapshot,
 } from "../../../engine/node/mod.ts";
-import { answerRequest } from "./answer_request.ts";
+import { executeOperatorRequest } from "./answer_request.ts";
 import { GroupRunner } from "./group_runner.ts";
 import { HandshakeTakeover } from "./handshake.ts";
 import { LegacyTakeover } from "./legacy.ts";
 import { type HaresourcesLine, haresourcesLinesOf } from "./haresources_lines.ts";
 import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
-import { HB_FIELD, Partner } from "./partner.ts";
+import { HeartbeatPeer, UPGRADE_FLAG_FIELD } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
 import { activeConfigEffect, ProtocolUpgrade } from "./upgrade.ts";
 
@@ -86,7 +90,7 @@ export class HeartbeatMember {
   #lines: readonly HaresourcesLine[];
   #agents: AgentTraitsMap | null = null;
   readonly #exchange: ReliableChannel;
-  readonly #partner: Partner;
+  readonly #partner: HeartbeatPeer;
   readonly #executor: Executor;
   readonly #groups: GroupRunner;
   readonly #takeover: TakeoverProtocol;
@@ -117,8 +121,8 @@ export class HeartbeatMember {
     const [partner] = config.nodes.filter(({ name }) => name !== self).map(({ name }) => name);
     assert(partner !== undefined, "a Heartbeat cluster has two nodes");
     this.#exchange = new ReliableChannel(self, [partner], init.heartbeatGeneration, init.authkeys);
-    this.#partner = new Partner(partner, config, now);
-    this.#executor = new Executor(executorRules(config, null, self), {}, () => "");
+    this.#partner = new HeartbeatPeer(partner, config, now);
+    this.#executor = new Executor(deriveExecutorSettings(config, null, self), {}, () => "");
     this.#groups = new GroupRunner(self, init.generation, this.#executor, this.#lines);
     this.#links = new OwnLinks(self, config.links);
     this.#upgrade = new ProtocolUpgrade(this.#partner, config, init.keys);
@@ -229,7 +233,7 @@ export class HeartbeatMember {
       case "reconfigure":
         return this.#reconfigure(input, now);
       case "request": {
-        const problem = answerRequest(input.request, this.#sources, now);
+        const problem = executeOperatorRequest(input.request, this.#sources, now);
         this.#out.push({ kind: "reply", id: input.id, problem });
         return;
       }
@@ -279,7 +283,7 @@ export class HeartbeatMember {
     this.#lines = haresourcesLinesOf(config, heartbeatOf(config), self);
     this.#partner.configure(config);
     this.#links.configure(config.links);
-    this.#executor.configure(executorRules(config, this.#agents, self), now);
+    this.#executor.configure(deriveExecutorSettings(config, this.#agents, self), now);
     this.#groups.configure(this.#lines);
   }
 
@@ -413,7 +417,7 @@ export class HeartbeatMember {
       st: this.#phase === "starting" ? "up" : "active",
       dt: Math.round(this.#config.deadtime).toString(16),
       protocol: "1",
-      [HB_FIELD]: this.#upgrade.flag(this.#takeover.isAtRest),
+      [UPGRADE_FLAG_FIELD]: this.#upgrade.flag(this.#takeover.isAtRest),
     }));
   }
 

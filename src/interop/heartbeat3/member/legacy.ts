@@ -16,7 +16,7 @@ import {
   swapLocalAndForeign,
 } from "./group_ownership.ts";
 import { findGroupByFirstResource, type HaresourcesLine } from "./haresources_lines.ts";
-import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
+import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
 
 const REQUEST_RETRY_INTERVAL: Millis = 30_000;
 
@@ -38,7 +38,7 @@ export class LegacyTakeover implements TakeoverProtocol {
   #taken: readonly UnitName[] = [];
 
   constructor(
-    private readonly host: TakeoverHost,
+    private readonly host: TakeoverContext,
     private readonly groups: GroupRunner,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}

@@ -10,18 +10,18 @@ import {
   STOPPED_REPORT,
 } from "../../../model/mod.ts";
 import {
+  buildUnitViews,
   type NodePhase,
   type NodeView,
   type OwnLinks,
   type Snapshot,
-  viewUnits,
 } from "../../../engine/node/mod.ts";
 import type { Executor } from "../../../engine/executor/mod.ts";
 import type { AuthKeys } from "../protocol/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import { swapLocalAndForeign } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
-import type { Partner } from "./partner.ts";
+import type { HeartbeatPeer } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
 
 /**
@@ -34,7 +34,7 @@ export interface HeartbeatMemberState {
   readonly heartbeatGeneration: number;
   readonly release: Release;
   readonly authkeys: AuthKeys;
-  readonly partner: Partner;
+  readonly partner: HeartbeatPeer;
   readonly lines: readonly HaresourcesLine[];
   readonly groups: GroupRunner;
   readonly executor: Executor;
@@ -78,10 +78,10 @@ export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Inst
     nodes: config.nodes.map(({ name }) =>
       name === self ? viewSelf(sources) : viewPartner(sources, now)
     ),
-    units: viewUnits({
+    units: buildUnitViews({
       config,
       units: lines.map(({ unit }) => unit),
-      wishes: NO_OVERRIDES,
+      overrides: NO_OVERRIDES,
       resources: new Map([[self, groups.reports], [partner.name, theirs]]),
       left: new Map(),
       blocked: blocked.map((one) => ({ ...one, unsureOf: null })),

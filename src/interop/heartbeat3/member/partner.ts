@@ -1,12 +1,12 @@
 /** Tracks the liveness of the other node in a two-node Heartbeat 3 cluster. */
-import { fieldValue, hexField, type ReceivedMessage } from "../protocol/mod.ts";
+import { fieldValue, parseHexField, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
  * The peer's liveness. `unseen`: no message since this node started. `silent`: declared dead.
  * `left`: shut down cleanly; further messages of that generation are ignored.
  */
-export type PartnerState = "unseen" | "alive" | "silent" | "left";
+export type HeartbeatPeerState = "unseen" | "alive" | "silent" | "left";
 
 /**
  * The change in the peer's liveness that a message reveals. `newLife`: the peer has a new
@@ -14,7 +14,7 @@ export type PartnerState = "unseen" | "alive" | "silent" | "left";
  */
 export type LivenessChange = "none" | "newLife" | "returned";
 
-export interface PartnerTimeouts {
+export interface HeartbeatPeerTimeouts {
   readonly deadtime: Millis;
   readonly initdead: Millis;
 }
@@ -23,7 +23,7 @@ export interface PartnerTimeouts {
  * The name of an extra field in `status` messages, by which nodes that run hb recognise each other.
  * Heartbeat ignores the field.
  */
-export const HB_FIELD = "hb";
+export const UPGRADE_FLAG_FIELD = "hb";
 
 /**
  * The value that hb adds to Heartbeat's `status` messages. `member`: the node stays in Heartbeat 3
@@ -37,8 +37,8 @@ export type UpgradeFlag = "member" | "leaves";
  */
 const MAX_DEADTIME: Millis = 3_600_000;
 
-export class Partner {
-  #state: PartnerState = "unseen";
+export class HeartbeatPeer {
+  #state: HeartbeatPeerState = "unseen";
   #lastMessageAt: Instant;
   #aliveSince: Instant | null = null;
   #generation = 0;
@@ -48,15 +48,15 @@ export class Partner {
   #isActive = false;
   #isLate = false;
 
-  constructor(readonly name: NodeName, private times: PartnerTimeouts, now: Instant) {
+  constructor(readonly name: NodeName, private times: HeartbeatPeerTimeouts, now: Instant) {
     this.#lastMessageAt = now;
   }
 
-  configure(times: PartnerTimeouts): void {
+  configure(times: HeartbeatPeerTimeouts): void {
     this.times = times;
   }
 
-  get state(): PartnerState {
+  get state(): HeartbeatPeerState {
     return this.#state;
   }
 
@@ -101,9 +101,9 @@ export class Partner {
     this.#generation = generation;
     if (isNew) this.#isActive = false;
     if (type === "status") {
-      this.#advertisedDeadtime = Math.min(hexField(message, "dt") ?? 0, MAX_DEADTIME);
+      this.#advertisedDeadtime = Math.min(parseHexField(message, "dt") ?? 0, MAX_DEADTIME);
       this.#isActive = fieldValue(message, "st") === "active";
-      const flag = fieldValue(message, HB_FIELD);
+      const flag = fieldValue(message, UPGRADE_FLAG_FIELD);
       this.#hb = flag === "member" || flag === "leaves" ? flag : null;
     }
     return isNew ? "newLife" : wasDead ? "returned" : "none";

@@ -39,7 +39,7 @@ export interface TakeoverProtocol {
  * The services that `HeartbeatMember` provides to a `TakeoverProtocol`: sending messages, and
  * querying the peer's state and the configuration.
  */
-export interface TakeoverHost {
+export interface TakeoverContext {
   readonly partner: NodeName;
   /** Sends the peer a Heartbeat message with these fields. */
   say(fields: Readonly<Record<string, string | null>>): void;

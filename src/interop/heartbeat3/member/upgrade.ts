@@ -20,7 +20,7 @@ import {
 } from "../../../model/mod.ts";
 import type { Effect } from "../../../engine/node/mod.ts";
 import { openEnvelope } from "../../../engine/wire/mod.ts";
-import type { Partner, UpgradeFlag } from "./partner.ts";
+import type { HeartbeatPeer, UpgradeFlag } from "./partner.ts";
 
 /**
  * After the protocol switch, a node keeps its resources under a lease of this fraction of initdead.
@@ -44,7 +44,7 @@ export class ProtocolUpgrade {
   #hasPartnerSwitched = false;
 
   constructor(
-    private readonly partner: Partner,
+    private readonly partner: HeartbeatPeer,
     private config: ClusterConfig,
     private keys: ClusterKeys,
   ) {}
@@ -147,7 +147,7 @@ export const activeConfigEffect = (config: ClusterConfig): Effect => ({
   kind: "config",
   serial: 0,
   working: config,
-  inForce: config,
+  active: config,
   number: 0,
   next: null,
 });

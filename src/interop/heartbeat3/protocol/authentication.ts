@@ -26,13 +26,13 @@ export function signWithAuthkeys(text: string, { signs, keys }: AuthKeys): strin
 }
 
 /** The result of a signature check. It never reveals the correct signature. */
-export type Authenticity = "good" | "unknownKey" | "badSignature";
+export type SignatureCheckResult = "good" | "unknownKey" | "badSignature";
 
 export function verifyWithAuthkeys(
   text: string,
   signature: string,
   { keys }: AuthKeys,
-): Authenticity {
+): SignatureCheckResult {
   const [, number, mac = ""] = /^(\d{1,3}) ([0-9a-f]{1,40})$/.exec(signature) ?? [];
   if (number === undefined) return "badSignature";
   const key = keys.get(Number(number));

@@ -11,8 +11,8 @@
 import { Buffer } from "node:buffer";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  type Authenticity,
   type AuthKeys,
+  type SignatureCheckResult,
   signWithAuthkeys,
   verifyWithAuthkeys,
 } from "./authentication.ts";
@@ -24,21 +24,21 @@ import {
 } from "./message.ts";
 import { MAX_FIELDS } from "./message.ts";
 
-export type MessageForm = "netstring" | "classic" | "text";
+export type DatagramFormat = "netstring" | "classic" | "text";
 
 export interface DecodedMessage {
   readonly message: HeartbeatMessage;
-  readonly form: MessageForm;
+  readonly form: DatagramFormat;
 }
 
 /** The reason for rejecting a datagram. Rejected datagrams are counted under this name. */
-export type RejectReason = "malformed" | Exclude<Authenticity, "good">;
+export type DatagramRejectReason = "malformed" | Exclude<SignatureCheckResult, "good">;
 
 const AUTH = "auth";
 
 export function writeDatagram(
   message: HeartbeatMessage,
-  form: MessageForm,
+  form: DatagramFormat,
   keys: AuthKeys,
 ): Uint8Array {
   const lines = message.map(lineOf).join("");
@@ -57,12 +57,15 @@ export function writeDatagram(
 export function readDatagram(
   bytes: Uint8Array,
   keys: AuthKeys,
-): Result<DecodedMessage, RejectReason> {
+): Result<DecodedMessage, DatagramRejectReason> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
 }
 
-function readNetstrings(text: string, keys: AuthKeys): Result<DecodedMessage, RejectReason> {
+function readNetstrings(
+  text: string,
+  keys: AuthKeys,
+): Result<DecodedMessage, DatagramRejectReason> {
   if (!text.startsWith("###\n")) return refuse("malformed");
   const fields: MessageField[] = [];
   let at = 4;
@@ -90,7 +93,7 @@ function readNetstrings(text: string, keys: AuthKeys): Result<DecodedMessage, Re
   });
 }
 
-function readText(text: string, keys: AuthKeys): Result<DecodedMessage, RejectReason> {
+function readText(text: string, keys: AuthKeys): Result<DecodedMessage, DatagramRejectReason> {
   const [, lines, signature] = /^>>>\n(.*\n)auth=([^\n]*)\n<<<\n\0?$/s.exec(text) ?? [];
   if (lines === undefined || signature === undefined) return refuse("malformed");
   const authenticity = verifyWithAuthkeys(lines, signature, keys);

@@ -35,7 +35,7 @@ export const fieldValue = (message: HeartbeatMessage, name: string): string | nu
  * Parses a hexadecimal field; Heartbeat sends most numbers in hexadecimal. Returns null if the
  * field is missing or invalid.
  */
-export function hexField(message: HeartbeatMessage, name: string): number | null {
+export function parseHexField(message: HeartbeatMessage, name: string): number | null {
   const text = fieldValue(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;
 }
@@ -44,7 +44,7 @@ export function hexField(message: HeartbeatMessage, name: string): number | null
  * Parses a decimal field, such as `firstseq` of a retransmission request. Null if missing or
  * invalid.
  */
-export function decimalField(message: HeartbeatMessage, name: string): number | null {
+export function parseDecimalField(message: HeartbeatMessage, name: string): number | null {
   const text = fieldValue(message, name);
   return text !== null && /^[0-9]{1,12}$/.test(text) ? Number(text) : null;
 }

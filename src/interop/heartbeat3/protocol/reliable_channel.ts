@@ -10,14 +10,14 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
-import { type MessageForm, readDatagram, type RejectReason } from "./datagram.ts";
+import { type DatagramFormat, type DatagramRejectReason, readDatagram } from "./datagram.ts";
 import { ReceiveWindow } from "./receive_window.ts";
 import {
   buildHeartbeatMessage,
-  decimalField,
   fieldValue,
   type HeartbeatMessage,
-  hexField,
+  parseDecimalField,
+  parseHexField,
 } from "./message.ts";
 import { SendBuffer } from "./send_buffer.ts";
 
@@ -44,7 +44,7 @@ export interface ReceiveResult {
    * The reason for rejecting the datagram, under which it is also counted. Null if it was not
    * rejected.
    */
-  readonly junk: RejectReason | "unknownNode" | "replay" | null;
+  readonly junk: DatagramRejectReason | "unknownNode" | "replay" | null;
 }
 
 const NOTHING: ReceiveResult = { heard: null, answers: [], junk: null };
@@ -61,7 +61,7 @@ export class ReliableChannel {
     others: readonly NodeName[],
     generation: number,
     private readonly keys: AuthKeys,
-    form: MessageForm = "classic",
+    form: DatagramFormat = "classic",
   ) {
     this.#outgoing = new SendBuffer(self, generation, keys, form);
     this.#incoming = new Map(others.map((name) => [name, new ReceiveWindow()]));
@@ -87,9 +87,9 @@ export class ReliableChannel {
       const answers = isForUs ? this.#serve(type, message, incoming, now, wall) : [];
       return { ...NOTHING, answers };
     }
-    const seq = hexField(message, "seq");
+    const seq = parseHexField(message, "seq");
     if (seq === null || seq === 0) return { ...NOTHING, junk: "malformed" };
-    const novelty = incoming.note(hexField(message, "hg"), seq, now);
+    const novelty = incoming.note(parseHexField(message, "hg"), seq, now);
     if (novelty === "replay") return { ...NOTHING, junk: "replay" };
     const answers = this.#acknowledge(from, incoming, wall);
     const { generation } = incoming;
@@ -127,10 +127,13 @@ export class ReliableChannel {
     wall: WallTime,
   ): readonly Uint8Array[] {
     if (type === "NS_nak_rexmit") {
-      incoming.giveUp(hexField(message, "firstseq") ?? 0);
+      incoming.giveUp(parseHexField(message, "firstseq") ?? 0);
       return [];
     }
-    const [first, last] = [decimalField(message, "firstseq"), decimalField(message, "lastseq")];
+    const [first, last] = [
+      parseDecimalField(message, "firstseq"),
+      parseDecimalField(message, "lastseq"),
+    ];
     if (type !== "NS_rexmit" || first === null || last === null) return [];
     const wanted = Array.from(
       { length: Math.max(0, Math.min(last - first + 1, MAX_RETRANSMISSIONS)) },

@@ -7,7 +7,7 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
-import { type MessageForm, writeDatagram } from "./datagram.ts";
+import { type DatagramFormat, writeDatagram } from "./datagram.ts";
 import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
 /**
@@ -33,7 +33,7 @@ export class SendBuffer {
     private readonly self: NodeName,
     private readonly generation: number,
     private readonly keys: AuthKeys,
-    private readonly form: MessageForm,
+    private readonly form: DatagramFormat,
   ) {}
 
   /** Encodes a message with a sequence number, and keeps it for retransmission. */

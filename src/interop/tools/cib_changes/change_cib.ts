@@ -11,14 +11,14 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "../tool.ts";
 import { printXml } from "../xml.ts";
 import {
   constraintsSectionOf,
   elementIdOf,
-  withConstraints,
+  replaceCibConstraints,
   withParsedXml,
   type XmlSource,
 } from "./cib_file.ts";
@@ -60,7 +60,7 @@ export async function changeCib(
     const change: Change = { command, options, constraint: patch.after, original: patch.before };
     const file = call.environment("CIB_file");
     if (file) return withParsedXml({ file }, call, (cib) => changeFile(file, cib, change, call));
-    return withConfig(
+    return withActiveConfig(
       call,
       ({ locations }) =>
         locations.some(({ id }) => id === elementIdOf(change.constraint))
@@ -116,7 +116,7 @@ async function changeFile(
   if (refused !== null) return refused;
   const ban = command === "delete" ? null : readBanConstraint(constraint);
   if (ban?.ok === false) return failTool(call, ToolExit.unimplemented, ban.problem);
-  const changed = withConstraints(cib, ban === null ? others : [...others, constraint]);
+  const changed = replaceCibConstraints(cib, ban === null ? others : [...others, constraint]);
   const problem = await call.host.writeFile(file, `${printXml(changed).join("\n")}\n`);
   return problem === null
     ? ToolExit.ok
@@ -125,7 +125,7 @@ async function changeFile(
 
 function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
   const { command, options, constraint, original } = change;
-  return withStatus(call, async ({ snapshot }): Promise<ToolOutcome> => {
+  return withClusterStatus(call, async ({ snapshot }): Promise<ToolOutcome> => {
     const bans = command === "delete" ? snapshot.bans : bansInCib(snapshot);
     const current = bans?.find(({ id }) => id === elementIdOf(constraint)) ?? null;
     const refused = checkExistence(current !== null, change, call);

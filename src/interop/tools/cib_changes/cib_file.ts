@@ -36,7 +36,7 @@ export const constraintsSectionOf = (cib: Element): Element | null =>
 
 export const elementIdOf = ({ attributes }: Element): string => attributes["id"] ?? "";
 
-export function withConstraints(cib: Element, children: readonly Element[]): Element {
+export function replaceCibConstraints(cib: Element, children: readonly Element[]): Element {
   const section = constraintsSectionOf(cib);
   const copy = (one: Element): Element => ({
     ...one,

@@ -5,16 +5,21 @@
  * contains the old constraint, and the patch applies only if that constraint is unchanged.
  */
 import { childrenOf, type Element } from "../../../base/xml/mod.ts";
-import { type OptionSpellings, optionValue, withOptions } from "../options.ts";
+import { type OptionSpellings, optionValue, toolWithOptions } from "../options.ts";
 import { failTool, failUnsupported, type ToolCall, ToolExit } from "../tool.ts";
 import { element, printXml } from "../xml.ts";
-import { constraintsSectionOf, elementIdOf, withConstraints, withParsedXml } from "./cib_file.ts";
+import {
+  constraintsSectionOf,
+  elementIdOf,
+  replaceCibConstraints,
+  withParsedXml,
+} from "./cib_file.ts";
 
 const SPELLINGS: OptionSpellings = { "old=": "o original", "new=": "n new", verbose: "V verbose" };
 const SECTION = "/cib/configuration/constraints";
 const DIFFERENT = 1;
 
-export const crmDiff = withOptions(SPELLINGS, (options, call) => {
+export const crmDiff = toolWithOptions(SPELLINGS, (options, call) => {
   const [from, to] = [optionValue(options, "old"), optionValue(options, "new")];
   if (from === undefined || to === undefined) {
     return failTool(call, ToolExit.usage, "Specify --original FILE and --new FILE");
@@ -34,7 +39,7 @@ function constraintsOnlyIn(cib: Element, other: Element): readonly Element[] {
 }
 
 function printPatch(before: Element, after: Element, call: ToolCall): number {
-  if (textOf(withConstraints(before, [])) !== textOf(withConstraints(after, []))) {
+  if (textOf(replaceCibConstraints(before, [])) !== textOf(replaceCibConstraints(after, []))) {
     return failUnsupported(call, "differences outside <constraints>", "hb check --against");
   }
   const changes = [

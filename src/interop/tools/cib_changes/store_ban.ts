@@ -4,7 +4,7 @@
  */
 import {
   type BanScope,
-  clearCommand,
+  formatClearBanCommand,
   type Millis,
   type ResourceBan,
   sameBanScope,
@@ -63,7 +63,7 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
     }
     if (!ban.promoted || !ban.except) return await clear() ?? ToolExit.ok;
     if (elapsed > LIFT_TIMEOUT) {
-      const remedy = `If all replicas are up to date, run: ${clearCommand(ban)}`;
+      const remedy = `If all replicas are up to date, run: ${formatClearBanCommand(ban)}`;
       return failTool(
         call,
         ToolExit.timeout,

@@ -13,7 +13,7 @@ import {
 } from "../../../model/mod.ts";
 import { capitalizeFirst } from "../pacemaker_format.ts";
 import { element, type XmlAttributeValues } from "../xml.ts";
-import { definedAttributes, unlessDefault } from "./elements.ts";
+import { definedXmlAttributes, nullIfDefault } from "./elements.ts";
 
 export const constraintElements = (config: ClusterConfig): readonly Element[] => [
   ...preferencesOf(config).map(({ owner, resource: rsc, node, score }) =>
@@ -24,7 +24,7 @@ export const constraintElements = (config: ClusterConfig): readonly Element[] =>
   ...config.colocationSets.map(({ id, score, influence, sets }) =>
     element(
       "rsc_colocation",
-      definedAttributes({ id, score: formatScore(score), influence }),
+      definedXmlAttributes({ id, score: formatScore(score), influence }),
       sets.map(set),
     )
   ),
@@ -39,14 +39,14 @@ const roleName = (role: Role | null): string | null => role && capitalizeFirst(r
 export function locationElement(constraint: LocationConstraint): Element {
   const { id, resource: rsc, where } = constraint;
   const role = roleName(constraint.role);
-  const common = { id, rsc, "resource-discovery": unlessDefault("always", constraint.discovery) };
+  const common = { id, rsc, "resource-discovery": nullIfDefault("always", constraint.discovery) };
   const score = typeof where.score === "number"
     ? { score: formatScore(where.score) }
     : { "score-attribute": where.score.attribute };
   return where.kind === "node"
-    ? element("rsc_location", definedAttributes({ ...common, role, node: where.node, ...score }))
-    : element("rsc_location", definedAttributes(common), [
-      rule(`${id}-rule`, where.rule, definedAttributes({ role, ...score })),
+    ? element("rsc_location", definedXmlAttributes({ ...common, role, node: where.node, ...score }))
+    : element("rsc_location", definedXmlAttributes(common), [
+      rule(`${id}-rule`, where.rule, definedXmlAttributes({ role, ...score })),
     ]);
 }
 
@@ -63,14 +63,14 @@ function expression(id: string, condition: Rule): Element {
   if (condition.kind === "attribute") {
     const { attribute, operation, value, type, valueSource: source } = condition;
     const attributes = { id, attribute, operation, value, type, "value-source": source };
-    return element("expression", definedAttributes(attributes));
+    return element("expression", definedXmlAttributes(attributes));
   }
   // The CIB schema requires a score on a nested rule, although Pacemaker ignores that score.
   if (condition.kind !== "date") return rule(id, condition, { score: 0 });
   const { operation, start, end, spec } = condition;
   return element(
     "date_expression",
-    definedAttributes({ id, operation, start: isoTime(start), end: isoTime(end) }),
+    definedXmlAttributes({ id, operation, start: isoTime(start), end: isoTime(end) }),
     spec === undefined ? [] : [element("date_spec", { id: `${id}-datespec`, ...spec })],
   );
 }
@@ -81,14 +81,14 @@ const isoTime = (seconds: number | undefined): string | null =>
 const colocation = (constraint: ColocationConstraint): Element =>
   element(
     "rsc_colocation",
-    definedAttributes({
+    definedXmlAttributes({
       id: constraint.id,
       rsc: constraint.resource,
       "rsc-role": roleName(constraint.resourceRole),
       "with-rsc": constraint.with,
       "with-rsc-role": roleName(constraint.withRole),
       score: formatScore(constraint.score),
-      "node-attribute": unlessDefault("#uname", constraint.nodeAttribute),
+      "node-attribute": nullIfDefault("#uname", constraint.nodeAttribute),
       influence: constraint.influence,
     }),
   );
@@ -96,32 +96,32 @@ const colocation = (constraint: ColocationConstraint): Element =>
 const order = (constraint: OrderConstraint): Element =>
   element(
     "rsc_order",
-    definedAttributes({
+    definedXmlAttributes({
       id: constraint.id,
       first: constraint.first,
       "first-action": constraint.firstAction,
       then: constraint.then,
       "then-action": constraint.thenAction,
       ...orderOptions(constraint),
-      "require-all": unlessDefault(true, constraint.requireAll),
+      "require-all": nullIfDefault(true, constraint.requireAll),
     }),
   );
 
 const orderOptions = (
   { kind, symmetrical }: Pick<OrderConstraint, "kind" | "symmetrical">,
 ): XmlAttributeValues =>
-  definedAttributes({
-    kind: unlessDefault("Mandatory", capitalizeFirst(kind)),
-    symmetrical: unlessDefault(kind !== "serialize", symmetrical),
+  definedXmlAttributes({
+    kind: nullIfDefault("Mandatory", capitalizeFirst(kind)),
+    symmetrical: nullIfDefault(kind !== "serialize", symmetrical),
   });
 
 const set = (members: ResourceSet): Element =>
   element(
     "resource_set",
-    definedAttributes({
+    definedXmlAttributes({
       id: members.id,
-      sequential: unlessDefault(true, members.sequential),
-      "require-all": unlessDefault(true, members.requireAll),
+      sequential: nullIfDefault(true, members.sequential),
+      "require-all": nullIfDefault(true, members.requireAll),
       action: members.action,
       role: roleName(members.role),
       score: members.score === null ? null : formatScore(members.score),

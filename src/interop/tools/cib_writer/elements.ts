@@ -1,29 +1,30 @@
 /** Builders for the elements that several sections of the CIB use. */
 import type { Element } from "../../../base/xml/mod.ts";
 import type { NameValuePairs } from "../pacemaker_format.ts";
-import { elementUnlessEmpty, nvpairs, type XmlAttributeValues } from "../xml.ts";
+import { elementIfHasChildren, nvpairs, type XmlAttributeValues } from "../xml.ts";
 
 /**
  * Builds a set of name-value pairs, such as `meta_attributes`. Returns no element if there are no
  * pairs.
  */
 export const nvpairSet = (kind: string, owner: string, pairs: NameValuePairs): readonly Element[] =>
-  elementUnlessEmpty(kind, { id: `${owner}-${kind}` }, nvpairs(`${owner}-${kind}`, pairs));
+  elementIfHasChildren(kind, { id: `${owner}-${kind}` }, nvpairs(`${owner}-${kind}`, pairs));
 
 /** Converts an object to name-value pairs, omitting the values that are null or undefined. */
-export const definedPairs = (
+export const toNameValuePairs = (
   values: Readonly<Record<string, string | number | boolean | null | undefined>>,
 ): NameValuePairs =>
   Object.entries(values).flatMap(([name, value]) =>
     value === null || value === undefined ? [] : [[name, String(value)] as const]
   );
 
-export const definedAttributes = (values: Parameters<typeof definedPairs>[0]): XmlAttributeValues =>
-  Object.fromEntries(definedPairs(values));
+export const definedXmlAttributes = (
+  values: Parameters<typeof toNameValuePairs>[0],
+): XmlAttributeValues => Object.fromEntries(toNameValuePairs(values));
 
 /**
  * Returns the value, or null if it equals the default, so that `toNameValuePairs` omits it from the
  * CIB.
  */
-export const unlessDefault = <Value>(defaultValue: Value, value: Value): Value | null =>
+export const nullIfDefault = <Value>(defaultValue: Value, value: Value): Value | null =>
   value === defaultValue ? null : value;

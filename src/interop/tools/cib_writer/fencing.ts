@@ -3,11 +3,11 @@
  * fencing levels.
  */
 import type { Element } from "../../../base/xml/mod.ts";
-import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
+import { type ClusterConfig, fenceDeviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
 import { formatPacemakerTime } from "../pacemaker_format.ts";
-import { element, elementUnlessEmpty } from "../xml.ts";
+import { element, elementIfHasChildren } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
-import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";
+import { nullIfDefault, nvpairSet, toNameValuePairs } from "./elements.ts";
 
 /**
  * The agent name exported for a fence device that runs a custom command. No such agent exists, so
@@ -63,22 +63,22 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   const delays = Object.entries(device.delay).map(([node, delay]) =>
     `${node}:${formatPacemakerTime(delay)}`
   );
-  const timeout = unlessDefault("60s", formatPacemakerTime(device.timeout));
-  const retries = unlessDefault(2, device.retries);
-  const params = definedPairs({
+  const timeout = nullIfDefault("60s", formatPacemakerTime(device.timeout));
+  const retries = nullIfDefault(2, device.retries);
+  const params = toNameValuePairs({
     ...device.params,
     ...targets.every(([node, plug]) => node === plug)
       ? { pcmk_host_list: targets.map(([node]) => node).join(",") }
       : { pcmk_host_map: targets.map(([node, plug]) => `${node}:${escaped(plug)}`).join(";") },
-    pcmk_delay_base: unlessDefault("", delays.join(";")),
-    pcmk_delay_max: unlessDefault("0s", formatPacemakerTime(device.randomDelay)),
+    pcmk_delay_base: nullIfDefault("", delays.join(";")),
+    pcmk_delay_max: nullIfDefault("0s", formatPacemakerTime(device.randomDelay)),
     pcmk_reboot_action: device.action,
     pcmk_reboot_timeout: timeout,
     pcmk_off_timeout: timeout,
     pcmk_reboot_retries: retries,
     pcmk_off_retries: retries,
   });
-  const meta = definedPairs({
+  const meta = toNameValuePairs({
     provides: device.unfencing ? "unfencing" : null,
     // Override a default target-role of Stopped, which would make Pacemaker disable the fence
     // device.
@@ -89,7 +89,7 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   return element("primitive", { id, class: "stonith", type }, [
     ...nvpairSet("instance_attributes", id, params),
     ...nvpairSet("meta_attributes", id, meta),
-    ...elementUnlessEmpty("operations", {}, monitor === 0 ? [] : [op]),
+    ...elementIfHasChildren("operations", {}, monitor === 0 ? [] : [op]),
   ]);
 }
 
@@ -97,9 +97,9 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
  * Returns the location constraints of the fence devices. In an opt-in cluster, a device also needs
  * a constraint for each node that may use it.
  */
-export function stonithLocations(config: ClusterConfig): readonly Element[] {
+export function stonithLocationElements(config: ClusterConfig): readonly Element[] {
   const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
-  const bans = deviceBans({ ...config, fencing: { ...config.fencing, devices } });
+  const bans = fenceDeviceBans({ ...config, fencing: { ...config.fencing, devices } });
   return [
     ...bans.map((ban) => locationElement({ ...ban, resource: deviceId(ban.resource, config) })),
     ...config.options.symmetric ? [] : devices.flatMap(({ name, from }) =>

@@ -13,8 +13,8 @@ import {
 import { isAgentCall } from "../shown_config.ts";
 import type { ToolCall } from "../tool.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "./fencing.ts";
-import { xmlName } from "./unique_ids.ts";
-import { IPADDR2_KEYS } from "./virtual_ips.ts";
+import { toValidXmlName } from "./unique_ids.ts";
+import { VIP_PARAMS_SUPPORTED_BY_IPADDR2 } from "./virtual_ips.ts";
 
 type Lines = readonly string[];
 
@@ -24,9 +24,9 @@ const when = (condition: unknown, text: string): Lines => condition ? [text] : [
  * Prints a warning for each setting that the exported CIB cannot represent exactly. Calls from
  * agents get no warnings, because DRBD's handlers poll the CIB and would log them each time.
  */
-export function warnOfOmissions(config: ClusterConfig, call: ToolCall): void {
+export function warnOfCibOmissions(config: ClusterConfig, call: ToolCall): void {
   if (isAgentCall(call)) return;
-  call.complain(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
+  call.printError(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
 }
 
 /**
@@ -78,7 +78,10 @@ function omissionsOf(config: ClusterConfig): Lines {
       deviceOmissions(device).map((text) => `fence device ${device.name}: ${text}`)
     ),
     ...names.flatMap((name) =>
-      when(xmlName(name) !== name, `${name} is not a valid XML id, and appears as ${xmlName(name)}`)
+      when(
+        toValidXmlName(name) !== name,
+        `${name} is not a valid XML id, and appears as ${toValidXmlName(name)}`,
+      )
     ),
   ];
 }
@@ -90,7 +93,10 @@ function resourceOmissions(resource: ResourceConfig): Lines {
       when(resource[key], `${key} is omitted`)
     ),
     ...Object.keys(isVirtualIp(agent) ? params : {}).flatMap((key) =>
-      when(!IPADDR2_KEYS.includes(key), `params.${key} is omitted; IPaddr2 has no such parameter`)
+      when(
+        !VIP_PARAMS_SUPPORTED_BY_IPADDR2.includes(key),
+        `params.${key} is omitted; IPaddr2 has no such parameter`,
+      )
     ),
     ...when(
       !isVirtualIp(agent) && (isBuiltIn(agent) || agent.class === "heartbeat"),

@@ -10,7 +10,7 @@ import {
   type ResourceMeta,
 } from "../../../model/mod.ts";
 import {
-  agentPairs,
+  agentXmlAttributes,
   formatPacemakerTime,
   metaPairs,
   pacemakerOperationsOf,
@@ -18,9 +18,9 @@ import {
   resourceTreesOf,
   utilizationPairs,
 } from "../pacemaker_format.ts";
-import { element, elementUnlessEmpty } from "../xml.ts";
-import { nvpairSet, unlessDefault } from "./elements.ts";
-import { withIpaddr2 } from "./virtual_ips.ts";
+import { element, elementIfHasChildren } from "../xml.ts";
+import { nullIfDefault, nvpairSet } from "./elements.ts";
+import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
 /**
  * The context of an element: its enclosing groups and clones (innermost first), and the meta
@@ -33,7 +33,7 @@ interface Context {
    * Pacemaker's default, which counts all nodes.
    */
   readonly cloneMax: number | null;
-  readonly wishes: Overrides;
+  readonly overrides: Overrides;
   readonly ancestors: readonly string[];
   readonly inherited: ResourceMeta;
 }
@@ -56,11 +56,11 @@ export function resourceElements(
 ): readonly Element[] {
   const context: Context = {
     autoFailback: config.autoFailback,
-    cloneMax: unlessDefault(
+    cloneMax: nullIfDefault(
       config.nodes.length,
       config.nodes.filter(({ witness }) => !witness).length,
     ),
-    wishes: { ...wishes, restarting: [] },
+    overrides: { ...wishes, restarting: [] },
     ancestors: [],
     inherited: { migrationThreshold: INFINITY, failureTimeout: 0, ...defaultResourceMeta(config) },
   };
@@ -70,8 +70,8 @@ export function resourceElements(
 }
 
 /** Returns the CIB element of the named resource, group or clone, or null if there is none. */
-export const resourceElement = (name: string, config: ClusterConfig): Element | null =>
-  findElement(name, resourceElements(withIpaddr2(config)));
+export const findResourceElement = (name: string, config: ClusterConfig): Element | null =>
+  findElement(name, resourceElements(replaceVipsWithIpaddr2(config)));
 
 function findElement(id: string, elements: readonly Element[]): Element | null {
   for (const one of elements) {
@@ -113,7 +113,7 @@ const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly Ele
   nvpairSet(
     "meta_attributes",
     id,
-    metaPairs(applyOverrides(meta, [id, ...context.ancestors], context.wishes)),
+    metaPairs(applyOverrides(meta, [id, ...context.ancestors], context.overrides)),
   );
 
 function primitive(resource: ResourceConfig, context: Context): Element {
@@ -127,14 +127,14 @@ function primitive(resource: ResourceConfig, context: Context): Element {
     ...stickiness === inherited.stickiness ? {} : { stickiness },
   };
   const args = agent.class === "heartbeat" ? agent.args : [];
-  return element("primitive", { id, ...agentPairs(agent) }, [
+  return element("primitive", { id, ...agentXmlAttributes(agent) }, [
     ...nvpairSet("instance_attributes", id, [
       ...args.map((value, index) => [String(index + 1), value] as const),
       ...Object.entries(params),
     ]),
     ...metaSet(id, meta, context),
     ...nvpairSet("utilization", id, utilizationPairs(utilization)),
-    ...elementUnlessEmpty("operations", {}, operations(resource)),
+    ...elementIfHasChildren("operations", {}, operations(resource)),
   ]);
 }
 

@@ -5,7 +5,7 @@
  * attribute's name may contain `#` or `:`.
  */
 import type { Element } from "../../../base/xml/mod.ts";
-export const xmlName = (name: string): string =>
+export const toValidXmlName = (name: string): string =>
   name.replace(/[^\w.-]/g, ".").replace(/^(?![A-Za-z_])/, "_");
 
 const RESOURCES = /^(?:primitive|group|clone)$/;
@@ -31,7 +31,7 @@ export function withUniqueIds(configuration: Element): Element {
   for (const kind of [RESOURCES, CONSTRAINTS, /./]) {
     for (const owner of owners.filter((one) => kind.test(one.name) && !ids.has(one))) {
       const name = String(owner.attributes["id"]);
-      const wanted = xmlName(name);
+      const wanted = toValidXmlName(name);
       let id = wanted;
       for (let count = 1; taken.has(id); count++) id = `${wanted}-${count}`;
       taken.add(id);

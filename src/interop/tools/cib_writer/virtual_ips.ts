@@ -1,5 +1,5 @@
 /** Replaces the built-in hb:vip with IPaddr2, which needs one resource for each address. */
-import { addressWords } from "../../../config/mod.ts";
+import { splitListParam } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   type ColocationConstraint,
@@ -8,16 +8,21 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../../model/mod.ts";
-import { definedPairs } from "./elements.ts";
+import { toNameValuePairs } from "./elements.ts";
 
 /** The parameters of hb:vip that IPaddr2 also has. */
-export const IPADDR2_KEYS: readonly string[] = ["address", "interface", "label", "preferred_lft"];
+export const VIP_PARAMS_SUPPORTED_BY_IPADDR2: readonly string[] = [
+  "address",
+  "interface",
+  "label",
+  "preferred_lft",
+];
 
 /**
  * Replaces each hb:vip by one IPaddr2 resource per address. In a group, the additional resources
  * follow the first. Outside a group, they are colocated with it.
  */
-export function withIpaddr2(config: ClusterConfig): ClusterConfig {
+export function replaceVipsWithIpaddr2(config: ClusterConfig): ClusterConfig {
   const parts = new Map(config.resources.map((one) => [one.id, split(one)]));
   const grouped = new Set(config.groups.flatMap(({ members }) => members));
   const colocations = [...parts].flatMap(([first, [, ...others]]) =>
@@ -46,7 +51,7 @@ export function withIpaddr2(config: ClusterConfig): ClusterConfig {
 function split(resource: ResourceConfig): readonly ResourceConfig[] {
   if (!isVirtualIp(resource.agent)) return [resource];
   const { address = "", interface: nic, label: iflabel, preferred_lft } = resource.params;
-  return addressWords(address).map((word, index) => {
+  return splitListParam(address).map((word, index) => {
     const [ip = "", cidr_netmask] = word.split("/");
     const params = { ip, cidr_netmask, nic, ...ip.includes(":") ? { preferred_lft } : { iflabel } };
     return {
@@ -55,7 +60,7 @@ function split(resource: ResourceConfig): readonly ResourceConfig[] {
         ? {}
         : { id: resourceId(`${resource.id}.address${index + 1}`), utilization: {} },
       agent: { class: "ocf", provider: "heartbeat", type: "IPaddr2" },
-      params: Object.fromEntries(definedPairs(params)),
+      params: Object.fromEntries(toNameValuePairs(params)),
     };
   });
 }

@@ -12,21 +12,21 @@ import {
   type NodeConfig,
 } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { banConstraint, bansInCib } from "../ban_xml.ts";
+import { banConstraintElement, bansInCib } from "../ban_xml.ts";
 import {
   formatPacemakerTime,
   metaPairs,
   type NameValuePairs,
   utilizationPairs,
 } from "../pacemaker_format.ts";
-import { element, elementUnlessEmpty, nvpairs } from "../xml.ts";
+import { element, elementIfHasChildren, nvpairs } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
-import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";
-import { fencingLevelElements, stonithElements, stonithLocations } from "./fencing.ts";
+import { nullIfDefault, nvpairSet, toNameValuePairs } from "./elements.ts";
+import { fencingLevelElements, stonithElements, stonithLocationElements } from "./fencing.ts";
 import { nodeStateElement } from "./node_state.ts";
 import { defaultResourceMeta, resourceElements } from "./resources.ts";
 import { withUniqueIds } from "./unique_ids.ts";
-import { withIpaddr2 } from "./virtual_ips.ts";
+import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
 /** The schema of Pacemaker 2.1.0, which introduced the role names Promoted and Unpromoted. */
 const SCHEMA = "pacemaker-3.7";
@@ -36,7 +36,7 @@ const SCHEMA = "pacemaker-3.7";
  * @param snapshot supplies the runtime settings and the status section. If null, both are omitted.
  */
 export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): Element {
-  const config = withIpaddr2(configured);
+  const config = replaceVipsWithIpaddr2(configured);
   const options = "cib-bootstrap-options";
   const properties = nvpairs(options, propertiesOf(config, snapshot));
   const configuration = element("configuration", {}, [
@@ -48,16 +48,16 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
     ]),
     element("constraints", {}, [
       ...constraintElements({ ...configured, colocations: config.colocations }),
-      ...stonithLocations(config),
-      ...snapshot === null ? [] : bansInCib(snapshot).map(banConstraint),
+      ...stonithLocationElements(config),
+      ...snapshot === null ? [] : bansInCib(snapshot).map(banConstraintElement),
     ]),
-    ...elementUnlessEmpty("fencing-topology", {}, fencingLevelElements(config)),
+    ...elementIfHasChildren("fencing-topology", {}, fencingLevelElements(config)),
     element(
       "rsc_defaults",
       {},
       nvpairSet("meta_attributes", "rsc_defaults", metaPairs(defaultResourceMeta(config))),
     ),
-    ...elementUnlessEmpty("alerts", {}, config.alerts.flatMap(alert)),
+    ...elementIfHasChildren("alerts", {}, config.alerts.flatMap(alert)),
   ]);
   const attributes = {
     "validate-with": SCHEMA,
@@ -85,7 +85,7 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameVal
   const scores = (["base", "red", "yellow", "green"] as const)
     .filter((name) => health[name] !== DEFAULT_OPTIONS.nodeHealth[name])
     .map((name) => [`node-health-${name}`, formatScore(health[name])]);
-  const configured = definedPairs({
+  const configured = toNameValuePairs({
     "cluster-name": config.name,
     "have-watchdog": watchdog !== null,
     "maintenance-mode": snapshot?.wishes.maintenance ?? options.maintenanceMode,
@@ -93,15 +93,15 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameVal
     "stonith-enabled": isFencing,
     "stop-all-resources": options.stopAllResources,
     "symmetric-cluster": options.symmetric,
-    "enable-startup-probes": unlessDefault(true, options.enableStartupProbes),
-    "start-failure-is-fatal": unlessDefault(true, options.startFailureIsFatal),
-    "placement-strategy": unlessDefault("default", options.placementStrategy),
-    "batch-limit": unlessDefault(0, options.batchLimit),
-    "node-action-limit": unlessDefault(0, options.nodeActionLimit),
-    "node-health-strategy": unlessDefault("none", health.strategy),
+    "enable-startup-probes": nullIfDefault(true, options.enableStartupProbes),
+    "start-failure-is-fatal": nullIfDefault(true, options.startFailureIsFatal),
+    "placement-strategy": nullIfDefault("default", options.placementStrategy),
+    "batch-limit": nullIfDefault(0, options.batchLimit),
+    "node-action-limit": nullIfDefault(0, options.nodeActionLimit),
+    "node-health-strategy": nullIfDefault("none", health.strategy),
     ...Object.fromEntries(scores),
-    "stonith-action": unlessDefault("reboot", fencing.action),
-    "startup-fencing": unlessDefault(true, fencing.startup),
+    "stonith-action": nullIfDefault("reboot", fencing.action),
+    "startup-fencing": nullIfDefault(true, fencing.startup),
     "priority-fencing-delay": fencing.devices.length > 0 || fencing.priorityDelay > 0
       ? formatPacemakerTime(fencing.priorityDelay)
       : null,

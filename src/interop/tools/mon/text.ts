@@ -2,7 +2,7 @@
 import {
   bulletLine,
   type CrmMonLayout,
-  inParentheses,
+  formatParenthesizedList,
   MAINTENANCE_BANNER,
   nodeLines,
   nodeStateLabel,
@@ -24,17 +24,17 @@ import {
 import { operationKey } from "../operation_lines.ts";
 import type { MonSection } from "./sections.ts";
 import {
-  CALL_ID,
-  ctime,
-  FEATURE_SET,
-  FENCE_CLIENT,
+  type CrmMonNode,
+  type CrmMonView,
+  FENCING_CLIENT_NAME,
+  formatCtime,
   isoTime,
-  lastChange,
-  type MonNode,
-  type MonView,
+  lastConfigChangeOf,
   nodeId,
   operationResultOf,
+  PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
+  PLACEHOLDER_OPERATION_CALL_ID,
   withStoppedInstances,
 } from "./view.ts";
 
@@ -52,7 +52,7 @@ export interface MonTextOptions {
 
 type Block = readonly string[];
 
-export function monText(view: MonView, options: MonTextOptions): readonly string[] {
+export function formatCrmMonText(view: CrmMonView, options: MonTextOptions): readonly string[] {
   const { snapshot, nodes, fenceHistory } = view;
   const when = (section: MonSection, block: () => Block): Block =>
     options.sections.has(section) ? block() : [];
@@ -96,7 +96,7 @@ const titled = (title: string, lines: Block): Block =>
 const nodeLabel = (name: string, id: number, { detail }: MonTextOptions): string =>
   detail ? `${name} (${id})` : name;
 
-function summary({ snapshot, madeAt, counts }: MonView, options: MonTextOptions): Block {
+function summary({ snapshot, madeAt, counts }: CrmMonView, options: MonTextOptions): Block {
   const { coordinator, quorum, nodes } = snapshot;
   const dc = coordinator === null
     ? "NONE"
@@ -106,15 +106,15 @@ function summary({ snapshot, madeAt, counts }: MonView, options: MonTextOptions)
       `${hasMixedVersions(snapshot) ? "MIXED-VERSION " : ""}partition ${
         quorum.held ? "with" : "WITHOUT"
       } quorum`;
-  const { time, user, client, origin } = lastChange(snapshot);
-  const remarks = inParentheses([
+  const { time, user, client, origin } = lastConfigChangeOf(snapshot);
+  const remarks = formatParenthesizedList([
     ...counts.disabled === 0 ? [] : [`${counts.disabled} DISABLED`],
     ...counts.blocked === 0 ? [] : [`${counts.blocked} BLOCKED from further action due to failure`],
   ]);
   const lines: readonly (readonly [MonSection, string])[] = [
     ["stack", "Stack: corosync"],
     ["dc", `Current DC: ${dc}`],
-    ["times", `Last updated: ${ctime(madeAt)}`],
+    ["times", `Last updated: ${formatCtime(madeAt)}`],
     ["times", `Last change:  ${time && `${time} by ${user} via ${client} on ${origin}`}`],
     ["counts", `${countWithNoun(nodes.length, "node")} configured`],
     ["counts", `${countWithNoun(counts.instances, "resource instance")} configured${remarks}`],
@@ -132,10 +132,10 @@ const layout = (depth: number, inactive = true): CrmMonLayout => ({
   columns: null,
 });
 
-function nodeList(nodes: readonly MonNode[], options: MonTextOptions): Block {
+function nodeList(nodes: readonly CrmMonNode[], options: MonTextOptions): Block {
   if (!options.byNode && !options.detail) return nodeLines(nodes, layout(1));
   return nodes.flatMap((node) => {
-    const features = options.detail && node.online ? `, feature set ${FEATURE_SET}` : "";
+    const features = options.detail && node.online ? `, feature set ${PACEMAKER_FEATURE_SET}` : "";
     const line = `Node ${nodeLabel(node.name, node.id, options)}: ${
       nodeStateLabel(node)
     }${features}`;
@@ -146,7 +146,7 @@ function nodeList(nodes: readonly MonNode[], options: MonTextOptions): Block {
   });
 }
 
-function resources(view: MonView, options: MonTextOptions): Block {
+function resources(view: CrmMonView, options: MonTextOptions): Block {
   const { byNode, inactive } = options;
   if (byNode && !inactive) return [];
   const [title, none] = byNode
@@ -154,19 +154,22 @@ function resources(view: MonView, options: MonTextOptions): Block {
     : inactive
     ? ["Full List of Resources", "No resources"]
     : ["Active Resources", "No active resources"];
-  const lines = monResourceLines(byNode ? { ...view, units: inactiveUnits(view) } : view, options);
+  const lines = formatCrmMonResources(
+    byNode ? { ...view, units: inactiveUnits(view) } : view,
+    options,
+  );
   return titled(title, lines.length > 0 ? lines : [bulletLine(1, none)]);
 }
 
 /** Returns the resources, groups and clones that have at least one inactive member or instance. */
-export const inactiveUnits = ({ units, snapshot }: MonView): readonly UnitRow[] =>
+export const inactiveUnits = ({ units, snapshot }: CrmMonView): readonly UnitRow[] =>
   units.filter((unit) =>
     (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
       .flatMap(resourceRowsIn).some(({ active }) => !active)
   );
 
-export const monResourceLines = (
-  { units, snapshot }: MonView,
+export const formatCrmMonResources = (
+  { units, snapshot }: CrmMonView,
   { inactive = false, detail }: Pick<MonTextOptions, "inactive" | "detail">,
 ): Block =>
   units.flatMap((unit) => {
@@ -177,7 +180,7 @@ export const monResourceLines = (
   });
 
 /** Formats the output of `crm_resource --list`, which shows node names only for clones. */
-export function resourceInventory(view: MonView): Block {
+export function formatCrmResourceList(view: CrmMonView): Block {
   const units = view.units.map((unit): UnitRow => {
     if (unit.kind === "clone") return unit;
     return unit.kind === "group"
@@ -191,18 +194,18 @@ export function resourceInventory(view: MonView): Block {
 const withoutNodes = (row: ResourceRow): ResourceRow => ({ ...row, nodes: [] });
 
 const perNode = (
-  nodes: readonly MonNode[],
+  nodes: readonly CrmMonNode[],
   options: MonTextOptions,
-  linesOf: (node: MonNode) => Block,
+  linesOf: (node: CrmMonNode) => Block,
 ): Block =>
   nodes.flatMap((node) =>
     titled(bulletLine(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
   );
 
-const attributeLines = ({ attributes }: MonNode): Block =>
+const attributeLines = ({ attributes }: CrmMonNode): Block =>
   attributes.map(([name, value]) => bulletLine(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`));
 
-const failcounts = ({ places }: MonNode): Block =>
+const failcounts = ({ places }: CrmMonNode): Block =>
   places.filter(({ here }) => here.failcount > 0).map((place) =>
     bulletLine(2, historyTitle(place))
   );
@@ -211,26 +214,29 @@ function historyTitle({ resource, here: { failcount, lastFailure } }: ReportedRe
   return [
     `${resource.id}: migration-threshold=${Math.min(resource.migrationThreshold, INFINITY)}`,
     ...failcount === 0 ? [] : [`fail-count=${Math.min(failcount, INFINITY)}`],
-    ...lastFailure === null ? [] : [`last-failure='${ctime(lastFailure.wall)}'`],
+    ...lastFailure === null ? [] : [`last-failure='${formatCtime(lastFailure.wall)}'`],
   ].join(" ");
 }
 
-const operationLines = ({ places }: MonNode, { timing }: MonTextOptions): Block =>
+const operationLines = ({ places }: CrmMonNode, { timing }: MonTextOptions): Block =>
   places.flatMap((place) => [
     bulletLine(2, `${historyTitle(place)}:`),
     ...place.here.history.map((entry) => {
       const { code, text } = operationResultOf(entry);
-      const times = `last-rc-change="${ctime(entry.wall)}" ` +
+      const times = `last-rc-change="${formatCtime(entry.wall)}" ` +
         `exec-time="${Math.round(entry.took)}ms" queue-time="0ms" rc=${code} (${text})`;
       const details = [
         ...entry.interval > 0 ? [`interval="${entry.interval}ms"`] : [],
         ...timing ? [times] : [],
       ].join(" ");
-      return bulletLine(3, `(${CALL_ID}) ${entry.action}${details && `: ${details}`}`);
+      return bulletLine(
+        3,
+        `(${PLACEHOLDER_OPERATION_CALL_ID}) ${entry.action}${details && `: ${details}`}`,
+      );
     }),
   ]);
 
-const failureLines = (nodes: readonly MonNode[], { detail }: MonTextOptions): Block =>
+const failureLines = (nodes: readonly CrmMonNode[], { detail }: MonTextOptions): Block =>
   nodes.flatMap(({ places }) => places).flatMap(({ resource, here: { node, lastFailure } }) =>
     lastFailure === null
       ? []
@@ -245,14 +251,16 @@ function failure(id: string, node: string, entry: HistoryEntry): string {
     ? `could not be executed (${execution}${reason && `: ${reason}`})`
     : `returned '${text}'${reason && ` (${reason})`}`;
   const took = duration(Math.round(entry.took));
-  return `${id} ${task} on ${node} ${result} at ${ctime(wall)}${took && ` after ${took}`}`;
+  return `${id} ${task} on ${node} ${result} at ${formatCtime(wall)}${took && ` after ${took}`}`;
 }
 
 function detailedFailure(id: string, node: string, entry: HistoryEntry): string {
   const { code, text, execution } = operationResultOf(entry);
-  return `${operationKey(id, entry)} on ${node} '${text}' (${code}): call=${CALL_ID}, ` +
+  return `${
+    operationKey(id, entry)
+  } on ${node} '${text}' (${code}): call=${PLACEHOLDER_OPERATION_CALL_ID}, ` +
     `status='${execution}', ${entry.reason && `exitreason='${entry.reason}', `}` +
-    `last-rc-change='${ctime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
+    `last-rc-change='${formatCtime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
 }
 
 /** Formats a duration as `1m30s`, `1.500s` or `20ms`. Returns an empty string for zero. */
@@ -271,7 +279,9 @@ const FENCE_ACTIONS: Readonly<Record<string, string>> = { on: "unfencing", off: 
 function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions): string {
   const { action, target, by, state, why, wall, took } = attempt;
   const subject = `${getOwn(FENCE_ACTIONS, action) ?? action} of ${target}`;
-  const client = detail ? `client=${FENCE_CLIENT}, origin=${by}` : `for ${FENCE_CLIENT}@${by}`;
+  const client = detail
+    ? `client=${FENCING_CLIENT_NAME}, origin=${by}`
+    : `for ${FENCING_CLIENT_NAME}@${by}`;
   if (state === "underWay") {
     return bulletLine(1, detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`);
   }
@@ -287,7 +297,7 @@ function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions):
   );
 }
 
-const banLines = ({ snapshot, nodes }: MonView, options: MonTextOptions): Block =>
+const banLines = ({ snapshot, nodes }: CrmMonView, options: MonTextOptions): Block =>
   bansByNode(snapshot).flatMap(({ id, resource, promoted, node: name }) =>
     nodes.filter((node) => node.name === name).map((node) =>
       bulletLine(

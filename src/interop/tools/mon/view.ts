@@ -31,15 +31,15 @@ import {
 
 /** The Pacemaker release that hb imitates, and its feature set. */
 export const PACEMAKER_VERSION = "2.1.5";
-export const FEATURE_SET = "3.16.1";
+export const PACEMAKER_FEATURE_SET = "3.16.1";
 
 /** The values of crm_mon's --node and --resource options. */
-export interface MonFilter {
+export interface CrmMonFilter {
   readonly node?: string | undefined;
   readonly resource?: string | undefined;
 }
 
-export interface MonNode extends NodeRow {
+export interface CrmMonNode extends NodeRow {
   readonly id: number;
   /** Pacemaker's `expected_up` flag: false if the node was shut down cleanly. */
   readonly expectedUp: boolean;
@@ -50,11 +50,11 @@ export interface MonNode extends NodeRow {
   readonly places: readonly ReportedResource[];
 }
 
-export interface MonView {
+export interface CrmMonView {
   readonly madeAt: WallTime;
   /** The complete cluster status, not filtered by --node and --resource. */
   readonly snapshot: Snapshot;
-  readonly nodes: readonly MonNode[];
+  readonly nodes: readonly CrmMonNode[];
   /**
    * The resources, groups and clones to show. Anonymous clones contain only their active instances;
    * `withStoppedInstances` adds the rest.
@@ -65,10 +65,10 @@ export interface MonView {
   readonly fenceHistory: readonly FenceAttempt[];
 }
 
-export function monView(
+export function buildCrmMonView(
   { snapshot: whole, madeAt }: StatusDocument,
-  filter: MonFilter = {},
-): MonView {
+  filter: CrmMonFilter = {},
+): CrmMonView {
   // Clear the `blocked` flag while there is no DC. hb sets it in that case too, but in Pacemaker
   // "blocked" implies a failure.
   const snapshot = whole.coordinator !== null
@@ -86,7 +86,7 @@ export function monView(
       isSelected(resource) &&
       (here.history.length > 0 || here.failcount > 0 || here.lastFailure !== null),
   );
-  const nodes = snapshot.nodes.flatMap((node, index): readonly MonNode[] => {
+  const nodes = snapshot.nodes.flatMap((node, index): readonly CrmMonNode[] => {
     const row = rows.nodes[index];
     if (row === undefined || !isSelectedNode(node.name, filter)) return [];
     const resources = [
@@ -121,9 +121,9 @@ export function monView(
 export const nodeId = (name: string, { nodes }: Snapshot): number =>
   nodes.findIndex((node) => node.name === name) + 1;
 
-const isSelectedNode = (name: string, { node = name }: MonFilter): boolean => name === node;
+const isSelectedNode = (name: string, { node = name }: CrmMonFilter): boolean => name === node;
 
-const attributesOf = (node: NodeView): MonNode["attributes"] =>
+const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
   isMember(node)
     ? Object.entries({ ...node.attributes.permanent, ...node.attributes.transient })
       .toSorted(([one], [other]) => one < other ? -1 : 1)
@@ -216,7 +216,7 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
  * Returns the parts of a resource, group or clone that match --node and --resource. As in
  * Pacemaker, --node does not hide inactive resources.
  */
-function selected<Unit extends UnitRow>(unit: Unit, filter: MonFilter): readonly Unit[] {
+function selected<Unit extends UnitRow>(unit: Unit, filter: CrmMonFilter): readonly Unit[] {
   const names = [unit.id, stripInstanceSuffix(unit.id), unit.kind === "clone" ? unit.of : unit.id];
   const isNamed = filter.resource === undefined || names.includes(filter.resource);
   const inner = isNamed ? { node: filter.node } : filter;
@@ -241,16 +241,17 @@ function selected<Unit extends UnitRow>(unit: Unit, filter: MonFilter): readonly
  * Returns crm_mon's "Last change" fields for the active configuration revision. They are empty in
  * Heartbeat 3 mode, which has no revisions.
  */
-export function lastChange(
+export function lastConfigChangeOf(
   { revisions }: Snapshot,
 ): Readonly<Record<"time" | "user" | "client" | "origin", string>> {
   if (revisions === undefined) return { time: "", user: "", client: "", origin: "" };
   const { when, who, node } = revisions.loaded;
-  return { time: ctime(when), user: who ?? "root", client: "cibadmin", origin: node };
+  return { time: formatCtime(when), user: who ?? "root", client: "cibadmin", origin: node };
 }
 
 /** Formats a time like ctime(3), which pads the day with a space. */
-export const ctime = (wall: WallTime): string => formatWallTime(wall).replace(/ 0(\d) /, "  $1 ");
+export const formatCtime = (wall: WallTime): string =>
+  formatWallTime(wall).replace(/ 0(\d) /, "  $1 ");
 
 export const isoTime = (wall: WallTime): string =>
   new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");
@@ -271,10 +272,10 @@ export const operationTaskOf = ({ action }: HistoryEntry): string =>
   action === "probe" ? "monitor" : action;
 
 /** The call ID printed for every operation, because hb does not number operations. */
-export const CALL_ID = 0;
+export const PLACEHOLDER_OPERATION_CALL_ID = 0;
 
 /**
  * The client name that crm_mon shows for fencing actions. In hb the daemon requests fencing, which
  * corresponds to Pacemaker's controller.
  */
-export const FENCE_CLIENT = "pacemaker-controld";
+export const FENCING_CLIENT_NAME = "pacemaker-controld";

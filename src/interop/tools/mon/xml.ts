@@ -8,24 +8,24 @@ import { getOwn } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { hasMixedVersions, type ReportedResource } from "../../../views/status/mod.ts";
-import { bansXml } from "../ban_xml.ts";
+import { crmMonBanElements } from "../ban_xml.ts";
 import { operationKey } from "../operation_lines.ts";
-import { element, elementUnlessEmpty } from "../xml.ts";
+import { element, elementIfHasChildren } from "../xml.ts";
 import type { MonSection } from "./sections.ts";
 import { inactiveUnits } from "./text.ts";
 import {
-  CALL_ID,
-  ctime,
-  FEATURE_SET,
-  FENCE_CLIENT,
+  type CrmMonNode,
+  type CrmMonView,
+  FENCING_CLIENT_NAME,
+  formatCtime,
   isoTime,
-  lastChange,
-  type MonNode,
-  type MonView,
+  lastConfigChangeOf,
   nodeId,
   operationResultOf,
   operationTaskOf,
+  PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
+  PLACEHOLDER_OPERATION_CALL_ID,
   withStoppedInstances,
 } from "./view.ts";
 
@@ -33,16 +33,16 @@ import {
  * Builds the elements of crm_mon's XML output.
  * @param byNode nests active resources inside their nodes (crm_mon -n).
  */
-export function monXml(
-  view: MonView,
+export function buildCrmMonXml(
+  view: CrmMonView,
   sections: ReadonlySet<MonSection>,
   byNode: boolean,
 ): readonly Element[] {
   const { snapshot, nodes, madeAt } = view;
   const when = (section: MonSection, ...elements: readonly Element[]): readonly Element[] =>
     sections.has(section) ? elements : [];
-  const perNode = (childrenOf: (node: MonNode) => readonly Element[]): readonly Element[] =>
-    nodes.flatMap((node) => elementUnlessEmpty("node", { name: node.name }, childrenOf(node)));
+  const perNode = (childrenOf: (node: CrmMonNode) => readonly Element[]): readonly Element[] =>
+    nodes.flatMap((node) => elementIfHasChildren("node", { name: node.name }, childrenOf(node)));
   const units = (byNode ? inactiveUnits(view) : view.units).map((unit) => unitXml(unit, snapshot));
   const attributes = perNode((node) =>
     node.attributes.map(([name, value]) => element("attribute", { name, value }))
@@ -59,25 +59,25 @@ export function monXml(
       state: "running",
       last_updated: isoTime(madeAt),
     }),
-    ...elementUnlessEmpty("summary", {}, [
+    ...elementIfHasChildren("summary", {}, [
       ...when("stack", element("stack", { type: "corosync" })),
       ...when("dc", currentDc(snapshot)),
-      ...when("times", element("last_update", { time: ctime(madeAt) })),
-      ...when("times", element("last_change", lastChange(snapshot))),
+      ...when("times", element("last_update", { time: formatCtime(madeAt) })),
+      ...when("times", element("last_change", lastConfigChangeOf(snapshot))),
       ...when("counts", element("nodes_configured", { number: snapshot.nodes.length })),
       ...when("counts", element("resources_configured", { number, disabled, blocked })),
       ...when("options", clusterOptions(snapshot)),
     ]),
     ...when("nodes", element("nodes", {}, nodes.map((node) => nodeXml(node, snapshot, byNode)))),
     ...when("resources", element("resources", {}, units)),
-    ...when("attributes", ...elementUnlessEmpty("node_attributes", {}, attributes)),
+    ...when("attributes", ...elementIfHasChildren("node_attributes", {}, attributes)),
     ...when(
       sections.has("operations") ? "operations" : "failcounts",
       element("node_history", {}, history),
     ),
-    ...when("failures", ...elementUnlessEmpty("failures", {}, failures)),
-    ...elementUnlessEmpty("fence_history", {}, fenceEvents),
-    ...when("bans", ...bansXml(snapshot)),
+    ...when("failures", ...elementIfHasChildren("failures", {}, failures)),
+    ...elementIfHasChildren("fence_history", {}, fenceEvents),
+    ...when("bans", ...crmMonBanElements(snapshot)),
   ];
 }
 
@@ -115,7 +115,7 @@ const OPTIONS = [
   "stop-all-resources",
 ] as const;
 
-const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): Element =>
+const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): Element =>
   element("node", {
     name: node.name,
     id: node.id,
@@ -126,7 +126,7 @@ const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): Element =>
     pending: node.pending,
     unclean: node.unclean,
     health: node.health ?? "green",
-    ...node.online ? { feature_set: FEATURE_SET } : {},
+    ...node.online ? { feature_set: PACEMAKER_FEATURE_SET } : {},
     shutdown: false,
     expected_up: node.expectedUp,
     is_dc: node.name === snapshot.coordinator,
@@ -188,7 +188,7 @@ const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt
   element("fence_event", {
     action,
     target,
-    client: FENCE_CLIENT,
+    client: FENCING_CLIENT_NAME,
     origin: by,
     status: FENCE_STATES[state].status,
     ...state === "failed" ? { "exit-reason": why } : {},
@@ -202,16 +202,16 @@ function resourceHistory({ resource, here }: ReportedResource): Element {
     orphan: false,
     "migration-threshold": Math.min(resource.migrationThreshold, INFINITY),
     ...failcount === 0 ? {} : { "fail-count": Math.min(failcount, INFINITY) },
-    ...lastFailure === null ? {} : { "last-failure": ctime(lastFailure.wall) },
+    ...lastFailure === null ? {} : { "last-failure": formatCtime(lastFailure.wall) },
   };
   const operations = history.map((entry) =>
     element("operation_history", {
-      call: CALL_ID,
+      call: PLACEHOLDER_OPERATION_CALL_ID,
       task: operationTaskOf(entry),
       rc: operationResultOf(entry).code,
       rc_text: operationResultOf(entry).text,
       ...entry.interval === 0 ? {} : { interval: `${entry.interval}ms` },
-      "last-rc-change": ctime(entry.wall),
+      "last-rc-change": formatCtime(entry.wall),
       "exec-time": `${Math.round(entry.took)}ms`,
       "queue-time": "0ms",
     })
@@ -230,7 +230,7 @@ function failure(
     exitstatus: text,
     exitreason: entry.reason,
     exitcode: code,
-    call: CALL_ID,
+    call: PLACEHOLDER_OPERATION_CALL_ID,
     status: execution,
     "last-rc-change": isoTime(entry.wall),
     queued: 0,

@@ -6,31 +6,31 @@
  * reads only edited values from the XML, so a push keeps the real value of a redacted password.
  */
 import {
+  type BatchConfigReference,
   batchDigest,
-  type BatchFile,
-  type BatchReference,
-  type BatchStamp,
-  formatBatch,
+  type BatchFileStamp,
+  formatBatchFile,
   formatTomlBatch,
-  parseBatch,
-  type XmlBatch,
+  parseBatchFile,
+  type PcsBatchFile,
+  type XmlBatchFile,
 } from "../../cib/mod.ts";
 import {
   applyBatchEdits,
   cibConfigurationDigest,
+  parseNameValueWords,
   type PcsCommandLine,
-  readIntermediateConfig,
-  requirePairs,
+  readUnfinishedConfig,
   throwPcsError,
 } from "../../convert/mod.ts";
 import { ok, printable, refuse } from "../../../base/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
-import { warnOfOmissions } from "../cib_writer/omissions.ts";
+import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { cibSectionOf, writeCib } from "../cib_writer/write_cib.ts";
 import { configForDisplay } from "../shown_config.ts";
-import { type ToolCall, ToolExit, type ToolOutcome, withConfig } from "../tool.ts";
+import { type ToolCall, ToolExit, type ToolOutcome, withActiveConfig } from "../tool.ts";
 import { printXml } from "../xml.ts";
-import { requirePcsHost, unwrapOrReject } from "./host.ts";
+import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => batchDigest(JSON.stringify(shown));
 
@@ -38,11 +38,11 @@ const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
   "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
 
-export async function readBatch(file: string, call: ToolCall): Promise<BatchFile> {
+export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBatchFile> {
   const content = await requirePcsHost(call).readFile(file);
   const remedy = `create it with: pcs cluster cib ${file}`;
   if (!content.ok) throwPcsError(`cannot read ${file}: ${content.problem}; ${remedy}`);
-  const batch = parseBatch(content.value) ?? throwPcsError(
+  const batch = parseBatchFile(content.value) ?? throwPcsError(
     /^\s*</.test(content.value)
       ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
@@ -55,7 +55,7 @@ export async function readBatch(file: string, call: ToolCall): Promise<BatchFile
     : await withActiveSource({ ...batch.value, stamp }, file, call);
   const applied = applyBatchEdits(complete);
   if (!applied.ok) throwPcsError(`${file}: ${applied.problem}`);
-  call.complain(applied.value.notes.map((note) => `Note: ${note}`));
+  call.printError(applied.value.notes.map((note) => `Note: ${note}`));
   return { base: complete.stamp.base, text: applied.value.text };
 }
 
@@ -65,21 +65,21 @@ export async function readBatch(file: string, call: ToolCall): Promise<BatchFile
  * can be identified.
  */
 async function withActiveSource(
-  { stamp, xml, source, appended }: XmlBatch<BatchReference>,
+  { stamp, xml, source, appended }: XmlBatchFile<BatchConfigReference>,
   file: string,
   call: ToolCall,
-): Promise<XmlBatch<BatchStamp>> {
+): Promise<XmlBatchFile<BatchFileStamp>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
   const shown = await configForDisplay(
     call,
-    readIntermediateConfig(active.value).config,
+    readUnfinishedConfig(active.value).config,
     stamp.hasSecrets,
   );
   if (digestOfShown(shown) !== stamp.shown) throwPcsError(outdated(file));
   const written = cibConfigurationDigest(xml) === stamp.view
     ? xml.trimEnd()
-    : printXml(writeCib(shown, unwrapOrReject(await call.status()).snapshot)).join("\n");
+    : printXml(writeCib(shown, unwrapOrThrowPcsError(await call.status()).snapshot)).join("\n");
   if (cibConfigurationDigest(written) !== stamp.view) throwPcsError(outdated(file));
   const base = batchDigest(active.value);
   return {
@@ -90,15 +90,15 @@ async function withActiveSource(
   };
 }
 
-export const batchConfigOf = (batch: BatchFile, file: string): ClusterConfig =>
-  readIntermediateConfig(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
+export const batchConfigOf = (batch: PcsBatchFile, file: string): ClusterConfig =>
+  readUnfinishedConfig(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
 
-const contentOf = (batch: BatchFile, file: string): string =>
+const contentOf = (batch: PcsBatchFile, file: string): string =>
   batch.isToml
     ? formatTomlBatch(batch)
-    : `${formatBatch(printXml(writeCib(batchConfigOf(batch, file), null)), batch)}\n`;
+    : `${formatBatchFile(printXml(writeCib(batchConfigOf(batch, file), null)), batch)}\n`;
 
-export const writeBatch = (file: string, batch: BatchFile, call: ToolCall): Promise<void> =>
+export const writeBatchFile = (file: string, batch: PcsBatchFile, call: ToolCall): Promise<void> =>
   writeFile(file, contentOf(batch, file), call);
 
 async function writeFile(file: string, content: string, call: ToolCall): Promise<void> {
@@ -112,7 +112,7 @@ function readOperands(
   words: readonly string[],
   allowed: readonly string[],
 ): { file: string | undefined; scope: string | undefined; original: string | undefined } {
-  const pairs = requirePairs(words.filter((word) => word.includes("=")), allowed);
+  const pairs = parseNameValueWords(words.filter((word) => word.includes("=")), allowed);
   const [file, second] = words.filter((word) => !word.includes("="));
   if (second !== undefined) throwPcsError("specify only one file");
   return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };
@@ -122,7 +122,7 @@ function readOperands(
  * Implements `pcs cluster cib [FILE]`. FILE is readable only by its owner and must be usable
  * without the cluster, so it always includes the secrets.
  */
-export function saveBatch(
+export function runPcsClusterCib(
   { words, options }: PcsCommandLine,
   call: ToolCall,
 ): Promise<ToolOutcome> {
@@ -130,9 +130,9 @@ export function saveBatch(
     "scope",
   ]);
   const hasSecrets = file !== undefined || options.has("--show-secrets");
-  return withConfig(call, async (active, text) => {
+  return withActiveConfig(call, async (active, text) => {
     const config = await configForDisplay(call, active, hasSecrets);
-    const cib = writeCib(config, unwrapOrReject(await call.status()).snapshot);
+    const cib = writeCib(config, unwrapOrThrowPcsError(await call.status()).snapshot);
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
@@ -147,23 +147,23 @@ export function saveBatch(
         hasSecrets,
       };
     const isWhole = ["cib", "configuration"].includes(scope);
-    const content = isWhole ? formatBatch(xml, batch) : xml.join("\n");
+    const content = isWhole ? formatBatchFile(xml, batch) : xml.join("\n");
     if (file === undefined) call.print(content.split("\n"));
     else await writeFile(file, `${content}\n`, call);
-    warnOfOmissions(config, call);
+    warnOfCibOmissions(config, call);
     return ToolExit.ok;
   });
 }
 
-export async function pushBatch({ words }: PcsCommandLine, call: ToolCall): Promise<number> {
+export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): Promise<number> {
   const { file = throwPcsError("specify the file to push"), scope = "configuration", original } =
     readOperands(words, ["scope", "diff-against"]);
   if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
-  const batch = await readBatch(file, call);
+  const batch = await readBatchFile(file, call);
   const digest = batchDigest(batch.text);
   const expected = original === undefined
     ? batch.base
-    : batchDigest((await readBatch(original, call)).text);
+    : batchDigest((await readBatchFile(original, call)).text);
   const status = await requirePcsHost(call).run({
     what: `push ${file}`,
     edit: (active) =>
@@ -179,7 +179,7 @@ export async function pushBatch({ words }: PcsCommandLine, call: ToolCall): Prom
     contentOf({ ...batch, base: digest }, file),
   );
   if (problem !== null) {
-    call.complain(`Warning: cannot update ${file} for another push: ${problem}`);
+    call.printError(`Warning: cannot update ${file} for another push: ${problem}`);
   }
   await warnOfOverrides(call);
   return ToolExit.ok;
@@ -200,7 +200,7 @@ async function warnOfOverrides(call: ToolCall): Promise<void> {
     ...Object.entries(managed).map(([id, is]) => `resource ${is ? "manage" : "unmanage"} ${id}`),
     ...maintenance === null ? [] : [`property set maintenance-mode=${maintenance}`],
   ];
-  call.complain(
+  call.printError(
     commands.map((command) =>
       `Note: a runtime setting takes precedence over the file: pcs ${command}`
     ),

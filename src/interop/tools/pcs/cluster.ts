@@ -1,14 +1,14 @@
 /** The pcs commands that create, start, stop and resize a cluster. hb uses SSH in place of pcsd. */
 import {
+  parseNameValueWords,
   type PcsCommandLine,
   readClusterSetup,
   readPcsNodes,
-  requirePairs,
   SETUP_USAGE,
   throwPcsError,
 } from "../../convert/mod.ts";
 import type { ToolCall } from "../tool.ts";
-import type { NodesRequest, SetupRequest } from "./cluster_request.ts";
+import type { ClusterSetupRequest, NodeAdminRequest } from "./cluster_request.ts";
 import { requirePcsHost } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
@@ -19,7 +19,7 @@ const DEFAULT_TOKEN = "3000";
 const validHost = (name: string): string =>
   /^\w[\w.-]*$/.test(name) ? name : throwPcsError(`invalid node name '${name}'`);
 
-const onNodes = (action: NodesRequest["action"], usage: string): PcsRuntimeCommand => ({
+const onNodes = (action: NodeAdminRequest["action"], usage: string): PcsRuntimeCommand => ({
   usage,
   waitsItself: true,
   run: ({ words, options }, call, timeout) => {
@@ -36,10 +36,10 @@ const onNodes = (action: NodesRequest["action"], usage: string): PcsRuntimeComma
 function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promise<number> {
   const nodes = words.length === 0 ? null : readPcsNodes(words);
   if (options.has("-u") || options.has("-p")) {
-    call.complain("Note: hb connects by SSH, so it ignores -u and -p");
+    call.printError("Note: hb connects by SSH, so it ignores -u and -p");
   }
   if (nodes?.some(({ addresses }) => addresses.length > 0)) {
-    call.complain(
+    call.printError(
       "Note: hb does not save addr=. SSH uses the node name; repeat addr= in the setup",
     );
   }
@@ -51,7 +51,7 @@ function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promi
   });
 }
 
-function setupRequest(line: PcsCommandLine): Omit<SetupRequest, "timeout"> {
+function setupRequest(line: PcsCommandLine): Omit<ClusterSetupRequest, "timeout"> {
   const { name, nodes, clauses } = readClusterSetup(line);
   nodes.forEach((node) => validHost(node.name));
   if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
@@ -67,7 +67,7 @@ function setupRequest(line: PcsCommandLine): Omit<SetupRequest, "timeout"> {
         );
     })
   );
-  const values = requirePairs(settings);
+  const values = parseNameValueWords(settings);
   return {
     action: "setup",
     name,
@@ -82,7 +82,7 @@ function setupRequest(line: PcsCommandLine): Omit<SetupRequest, "timeout"> {
 const SYNC: PcsRuntimeCommand = {
   usage: "",
   run: (_, call) => {
-    call.complain("Note: hb applies /etc/hb/cluster.toml; it does not read corosync.conf");
+    call.printError("Note: hb applies /etc/hb/cluster.toml; it does not read corosync.conf");
     return { hb: [["apply", "/etc/hb/cluster.toml"]] };
   },
 };
@@ -112,7 +112,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
         );
       }
       if (!options.has("--start") || !options.has("--enable")) {
-        call.complain("Note: hb always starts and enables a new node");
+        call.printError("Note: hb always starts and enables a new node");
       }
       const limit = timeout === null ? [] : ["--timeout", `${timeout}ms`];
       return { hb: [["node", "add", validHost(node), "--yes", ...limit]] };

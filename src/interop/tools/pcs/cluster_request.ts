@@ -5,7 +5,7 @@
 import type { PcsNode } from "../../convert/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 
-export interface NodesRequest {
+export interface NodeAdminRequest {
   readonly action: "auth" | "start" | "stop" | "enable" | "disable" | "destroy";
   /** The nodes to act on. An empty list selects this host. */
   readonly nodes: readonly string[] | "all";
@@ -14,7 +14,7 @@ export interface NodesRequest {
   readonly timeout: Millis | null;
 }
 
-export interface SetupRequest extends Pick<NodesRequest, "timeout"> {
+export interface ClusterSetupRequest extends Pick<NodeAdminRequest, "timeout"> {
   readonly action: "setup";
   readonly name: string;
   readonly nodes: readonly PcsNode[];

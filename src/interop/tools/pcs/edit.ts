@@ -1,23 +1,23 @@
 /** Applies a pcs configuration command to the running cluster or to a batch file. */
 import {
   agentOfPcsCommand,
-  applyPcs,
+  applyPcsCommand,
+  parseNameValueWords,
   type PcsAgents,
-  type PcsEdit,
+  type PcsEditSubcommand,
   type PcsSubcommand,
-  requirePairs,
   summarizePcsCommand,
   throwPcsError,
 } from "../../convert/mod.ts";
 import { ok, refuse } from "../../../base/mod.ts";
 import { type ClusterConfig, readBoolean } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { overrideSyncCommands } from "../request_changes.ts";
+import { commandsToSyncRuntimeSettings } from "../request_changes.ts";
 import { type ToolCall, ToolExit } from "../tool.ts";
-import { batchConfigOf, readBatch, writeBatch } from "./batch.ts";
-import { requirePcsHost, unwrapOrReject } from "./host.ts";
+import { batchConfigOf, readBatchFile, writeBatchFile } from "./batch.ts";
+import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 
-type Command = PcsSubcommand<PcsEdit>;
+type Command = PcsSubcommand<PcsEditSubcommand>;
 
 const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, pcs -f FILE … and " +
   "pcs cluster cib-push FILE";
@@ -25,30 +25,36 @@ const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, p
 const agentsFor = (command: Command, config: ClusterConfig, call: ToolCall): Promise<PcsAgents> =>
   requirePcsHost(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
 
-export async function editBatch(command: Command, file: string, call: ToolCall): Promise<number> {
-  const batch = await readBatch(file, call);
+export async function applyPcsEditToBatchFile(
+  command: Command,
+  file: string,
+  call: ToolCall,
+): Promise<number> {
+  const batch = await readBatchFile(file, call);
   const agents = await agentsFor(command, batchConfigOf(batch, file), call);
-  const { text, notes, incomplete } = unwrapOrReject(applyPcs(command, agents, batch.text));
-  await writeBatch(file, { ...batch, text }, call);
-  call.complain(notes.map((note) => `Note: ${note}`));
-  if (incomplete !== null) call.complain(`Note: ${file} cannot be pushed yet: ${incomplete}`);
+  const { text, notes, incomplete } = unwrapOrThrowPcsError(
+    applyPcsCommand(command, agents, batch.text),
+  );
+  await writeBatchFile(file, { ...batch, text }, call);
+  call.printError(notes.map((note) => `Note: ${note}`));
+  if (incomplete !== null) call.printError(`Note: ${file} cannot be pushed yet: ${incomplete}`);
   return ToolExit.ok;
 }
 
-export async function editCluster(
+export async function applyPcsEditToCluster(
   command: Command,
   config: ClusterConfig,
   call: ToolCall,
 ): Promise<number> {
   const agents = await agentsFor(command, config, call);
   const changes = command.entry.read(command, { config, agents });
-  const { snapshot } = unwrapOrReject(await call.status());
+  const { snapshot } = unwrapOrThrowPcsError(await call.status());
   let notes: readonly string[] = [];
   const status = await requirePcsHost(call).run({
     what: `run ${summarizePcsCommand([...command.name.split(" "), ...command.words])}`,
-    afterwards: overrideSyncCommands(changes, command.words, snapshot.wishes),
+    afterwards: commandsToSyncRuntimeSettings(changes, command.words, snapshot.wishes),
     edit: (text) => {
-      const applied = applyPcs(command, agents, text, true);
+      const applied = applyPcsCommand(command, agents, text, true);
       if (!applied.ok) return applied;
       if (applied.value.incomplete !== null) {
         return refuse(`${applied.value.incomplete}. ${USE_BATCH}`);
@@ -57,7 +63,7 @@ export async function editCluster(
       return ok(applied.value.text);
     },
   });
-  if (status === ToolExit.ok) call.complain(notes.map((note) => `Note: ${note}`));
+  if (status === ToolExit.ok) call.printError(notes.map((note) => `Note: ${note}`));
   return status;
 }
 
@@ -71,12 +77,12 @@ interface Split {
  * Splits off the operands that set maintenance mode or remove bans, and returns hb commands for
  * them. Pacemaker stores both in the CIB, but in hb they are runtime settings.
  */
-export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): Split {
+export function splitOffRuntimeSettings({ name, words }: Command, snapshot: Snapshot): Split {
   if (name.startsWith("property")) {
     const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));
     if (mode === undefined) return { words, hb: [] };
     if (second !== undefined) throwPcsError("maintenance-mode can be used only once");
-    const value = name === "property set" && requirePairs([mode]).get("maintenance-mode") ||
+    const value = name === "property set" && parseNameValueWords([mode]).get("maintenance-mode") ||
       "false";
     return {
       words: words.filter((word) => word !== mode),

@@ -6,5 +6,5 @@ import type { PcsHost, ToolCall } from "../tool.ts";
 export const requirePcsHost = ({ host }: ToolCall): PcsHost =>
   host ?? throwPcsError("the daemon cannot run this command; use hb tool pcs");
 
-export const unwrapOrReject = <Value>(result: Result<Value, string>): Value =>
+export const unwrapOrThrowPcsError = <Value>(result: Result<Value, string>): Value =>
   result.ok ? result.value : throwPcsError(result.problem);

@@ -4,7 +4,7 @@ import { configuredProperties, type PcsListing, throwPcsError } from "../../conv
 import {
   applyOverrides,
   type ClusterConfig,
-  deviceBans,
+  fenceDeviceBans,
   formatScore,
   type LocationConstraint,
   type ResourceConfig,
@@ -13,13 +13,13 @@ import {
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { bansByNode } from "../../../views/status/mod.ts";
 import {
-  agentPairs,
+  agentXmlAttributes,
   capitalizeFirst,
-  metaOfResource,
   metaPairs,
   type NameValuePairs,
-  pacemakerName,
+  pacemakerMetaAttributeName,
   pacemakerOperationsOf,
+  resourceMetaPairs,
   type ResourceTree,
   resourceTreesOf,
   utilizationPairs,
@@ -103,10 +103,10 @@ function resourceLines(resource: ResourceConfig): Lines {
     } (${id}-${name}-interval-${interval})`
   );
   return [
-    `Resource: ${id} (${inLine(Object.entries(agentPairs(agent)))})`,
+    `Resource: ${id} (${inLine(Object.entries(agentXmlAttributes(agent)))})`,
     ...indent([
       ...labeled("Attributes", Object.entries(params)),
-      ...labeled("Meta Attrs", metaOfResource(resource)),
+      ...labeled("Meta Attrs", resourceMetaPairs(resource)),
       ...labeled("Utilization", utilizationPairs(utilization)),
       ...section("Operations", operations),
     ]),
@@ -148,7 +148,7 @@ function locationLine({ id, where, role }: Omit<LocationConstraint, "discovery">
 
 const locations: Listing = ({ config, snapshot }, names) => {
   const entries = [
-    ...[...config.locations, ...deviceBans(config)].map((location) =>
+    ...[...config.locations, ...fenceDeviceBans(config)].map((location) =>
       [location.resource, locationLine(location)] as const
     ),
     ...(snapshot === null ? [] : bansByNode(snapshot)).map(({ id, resource, node, promoted }) =>
@@ -221,7 +221,9 @@ const constraints: Listing = (source, names) =>
 const defaults = (...path: readonly string[]): Listing => ({ text }, names) => {
   const pairs = Object.entries(readTomlValue(text, path) ?? {})
     .filter(([, value]) => typeof value !== "object")
-    .map(([key, value]) => [pacemakerName(key.replaceAll("_", "-")), String(value)] as const);
+    .map(([key, value]) =>
+      [pacemakerMetaAttributeName(key.replaceAll("_", "-")), String(value)] as const
+    );
   return pairs.length === 0
     ? ["No defaults set"]
     : select(pairs, names, ([name]) => name).map((pair) => inLine([pair]));
@@ -241,7 +243,7 @@ const properties: Listing = ({ text, snapshot }, names) =>
       .map((pair) => pair.join(": ")).toSorted(),
   );
 
-export const LISTINGS: Readonly<Record<PcsListing, Listing>> = {
+export const PCS_LISTING_FORMATTERS: Readonly<Record<PcsListing, Listing>> = {
   "config": (source, names) =>
     names.length > 0 ? resources(source, names) : [
       `Cluster Name: ${source.config.name}`,

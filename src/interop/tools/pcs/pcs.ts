@@ -2,18 +2,18 @@
 import { parseTime } from "../../../config/mod.ts";
 import {
   checkUsage,
-  findListing,
+  findListingSubcommand,
   findSubcommand,
   parseCommandLine,
-  PCS_EDITS,
-  PCS_LISTINGS,
+  PCS_EDIT_SUBCOMMANDS,
+  PCS_LISTING_SUBCOMMANDS,
   type PcsCommandLine,
-  type PcsEdit,
+  type PcsEditSubcommand,
   PcsError,
   type PcsListing,
   type PcsSubcommand,
   type PcsSyntax,
-  rejectUnsupported,
+  rejectUnsupportedPcsCommand,
   throwPcsError,
 } from "../../convert/mod.ts";
 import type { ClusterConfig, Millis } from "../../../model/mod.ts";
@@ -25,14 +25,14 @@ import {
   type ToolCall,
   ToolExit,
   type ToolOutcome,
-  withConfig,
-  withStatus,
+  withActiveConfig,
+  withClusterStatus,
 } from "../tool.ts";
-import { batchConfigOf, readBatch } from "./batch.ts";
+import { batchConfigOf, readBatchFile } from "./batch.ts";
 import { CLUSTER_COMMANDS } from "./cluster.ts";
-import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
-import { requirePcsHost, unwrapOrReject } from "./host.ts";
-import { LISTINGS } from "./listings.ts";
+import { applyPcsEditToBatchFile, applyPcsEditToCluster, splitOffRuntimeSettings } from "./edit.ts";
+import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
+import { PCS_LISTING_FORMATTERS } from "./listings.ts";
 import { PCS_QUERIES } from "./queries.ts";
 import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 
@@ -73,10 +73,10 @@ async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutco
     ]);
     return asksHelp ? ToolExit.ok : ToolExit.error;
   }
-  rejectUnsupported(line);
-  const listing = findListing(line);
+  rejectUnsupportedPcsCommand(line);
+  const listing = findListingSubcommand(line);
   if (listing !== null) return await list(listing, call);
-  const edit = findSubcommand(PCS_EDITS, line);
+  const edit = findSubcommand(PCS_EDIT_SUBCOMMANDS, line);
   const runtime = findSubcommand(COMMANDS, line);
   const file = options.get("-f");
   if (file !== undefined) {
@@ -84,7 +84,7 @@ async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutco
     if (runtime !== null && edit === null) {
       throwPcsError(`pcs ${runtime.name} needs the running cluster; run it without -f`);
     }
-    return await editBatch(checked(edit ?? rejectUnknown(line), call), file, call);
+    return await applyPcsEditToBatchFile(checked(edit ?? rejectUnknown(line), call), file, call);
   }
   const timeout = waitTimeOf(line);
   if (runtime !== null) {
@@ -104,7 +104,7 @@ function checked<Entry extends PcsSyntax>(
   command: PcsSubcommand<Entry>,
   call: ToolCall,
 ): PcsSubcommand<Entry> {
-  call.complain(checkUsage(command).map((warning) => `Warning: ${warning}`));
+  call.printError(checkUsage(command).map((warning) => `Warning: ${warning}`));
   return command;
 }
 
@@ -119,10 +119,10 @@ function rejectUnknown({ words }: PcsCommandLine): never {
 
 const usages = (noun: string | undefined): readonly string[] =>
   [
-    ...Object.entries({ ...PCS_EDITS, ...COMMANDS }).map(([name, { usage }]) =>
+    ...Object.entries({ ...PCS_EDIT_SUBCOMMANDS, ...COMMANDS }).map(([name, { usage }]) =>
       `${name} ${usage}`.trimEnd()
     ),
-    ...PCS_LISTINGS,
+    ...PCS_LISTING_SUBCOMMANDS,
   ].filter((usage) => noun === undefined || usage.split(" ")[0]?.split("|").includes(noun))
     .toSorted().map((usage) => `  pcs ${usage}`);
 
@@ -132,7 +132,7 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
   checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
   const { entry, words, options } = listing;
   if (entry === "property" && options.has("--all")) {
-    call.complain("Warning: hb lists default values in hb help config");
+    call.printError("Warning: hb lists default values in hb help config");
   }
   const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
     // Redact secrets only for the `config` listings. The others print no parameters, and redaction
@@ -140,26 +140,32 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
     const config = entry.endsWith("config")
       ? await configForDisplay(call, real, options.has("--show-secrets"))
       : real;
-    call.print(LISTINGS[entry]({ config, text, snapshot }, words));
+    call.print(PCS_LISTING_FORMATTERS[entry]({ config, text, snapshot }, words));
     return ToolExit.ok;
   };
   const file = options.get("-f");
   if (file !== undefined) {
-    const batch = await readBatch(file, call);
+    const batch = await readBatchFile(file, call);
     return await print(batchConfigOf(batch, file), batch.text, null);
   }
-  return await withConfig(
+  return await withActiveConfig(
     call,
-    (config, text) => withStatus(call, ({ snapshot }) => print(config, text, snapshot)),
+    (config, text) => withClusterStatus(call, ({ snapshot }) => print(config, text, snapshot)),
   );
 }
 
-async function change(command: PcsSubcommand<PcsEdit>, call: ToolCall): Promise<ToolOutcome> {
-  const { words, hb } = splitRuntimePart(command, unwrapOrReject(await call.status()).snapshot);
+async function change(
+  command: PcsSubcommand<PcsEditSubcommand>,
+  call: ToolCall,
+): Promise<ToolOutcome> {
+  const { words, hb } = splitOffRuntimeSettings(
+    command,
+    unwrapOrThrowPcsError(await call.status()).snapshot,
+  );
   if (words.length === 0 && hb.length > 0) return { hb };
-  const status = await withConfig(
+  const status = await withActiveConfig(
     call,
-    (config) => editCluster({ ...command, words }, config, call),
+    (config) => applyPcsEditToCluster({ ...command, words }, config, call),
   );
   return status === ToolExit.ok ? { hb } : status;
 }

@@ -9,8 +9,8 @@ import {
   listAgentTypes,
   listOcfProviders,
 } from "../agent_catalog.ts";
-import { type ToolCall, ToolExit, withConfig } from "../tool.ts";
-import { unwrapOrReject } from "./host.ts";
+import { type ToolCall, ToolExit, withActiveConfig } from "../tool.ts";
+import { unwrapOrThrowPcsError } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
 type Lines = readonly string[];
@@ -40,12 +40,12 @@ const description = (prefix: string): PcsRuntimeCommand =>
   );
 
 const snapshotQuery = (lines: (snapshot: Snapshot) => Lines): PcsRuntimeCommand =>
-  query("", async (_, call) => lines(unwrapOrReject(await call.status()).snapshot));
+  query("", async (_, call) => lines(unwrapOrThrowPcsError(await call.status()).snapshot));
 
 const configQuery = (lines: (config: ClusterConfig) => Lines): PcsRuntimeCommand => ({
   usage: "",
   run: (_, call) =>
-    withConfig(call, (config) => {
+    withActiveConfig(call, (config) => {
       call.print(lines(config));
       return ToolExit.ok;
     }),

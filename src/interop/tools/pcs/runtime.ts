@@ -1,16 +1,16 @@
 /** The pcs commands that act on the running cluster instead of editing its configuration. */
 import {
+  parseNameValueWords,
   type PcsCommandLine,
   type PcsSubcommand,
   type PcsSyntax,
-  requirePairs,
   throwPcsError,
 } from "../../convert/mod.ts";
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { clearMovesAndBans } from "../ban.ts";
-import { type ToolCall, ToolExit, type ToolOutcome, withStatus } from "../tool.ts";
-import { pushBatch, saveBatch } from "./batch.ts";
+import { type ToolCall, ToolExit, type ToolOutcome, withClusterStatus } from "../tool.ts";
+import { runPcsCibPush, runPcsClusterCib } from "./batch.ts";
 import { STATUS_COMMANDS } from "./status.ts";
 
 export interface PcsRuntimeCommand extends PcsSyntax {
@@ -38,7 +38,8 @@ const withSnapshot = (
   commands: (line: PcsCommandLine, snapshot: Snapshot) => Commands,
 ): PcsRuntimeCommand => ({
   usage,
-  run: (line, call) => withStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
+  run: (line, call) =>
+    withClusterStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
 });
 
 const unitOf = (id: string | undefined, { units }: Snapshot) =>
@@ -88,13 +89,13 @@ const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
 const nodeValues = (kind: "permanent" | "utilization"): PcsRuntimeCommand => ({
   usage: "[NODE] [NAME=VALUE…] [--name NAME]",
   run: ({ words: [node, ...rest], options }, call) =>
-    withStatus(call, ({ snapshot }) => {
+    withClusterStatus(call, ({ snapshot }) => {
       checkNodes(node === undefined ? [] : [node], snapshot);
       if (node !== undefined && rest.length > 0) {
         if (options.has("--name")) throwPcsError("--name applies only to the listing");
         const command = ["attribute", ...kind === "utilization" ? ["--utilization"] : []];
         return {
-          hb: [...requirePairs(rest)].map(([name, value]) =>
+          hb: [...parseNameValueWords(rest)].map(([name, value]) =>
             value === ""
               ? [...command, "--delete", "--", node, name]
               : [...command, "--", node, name, value]
@@ -118,7 +119,7 @@ function splitOperands(
   key: string,
 ): readonly [names: readonly string[], value: string | undefined] {
   const names = words.filter((word) => !word.includes("="));
-  return [names, requirePairs(words.filter((word) => word.includes("=")), [key]).get(key)];
+  return [names, parseNameValueWords(words.filter((word) => word.includes("=")), [key]).get(key)];
 }
 
 const onFailures = (verb: string): PcsRuntimeCommand =>
@@ -151,8 +152,11 @@ const forwardedFlags = (
 export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   ...STATUS_COMMANDS,
   "cluster verify": byHb("", () => [["check"]]),
-  "cluster cib": { usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]", run: saveBatch },
-  "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: pushBatch },
+  "cluster cib": {
+    usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]",
+    run: runPcsClusterCib,
+  },
+  "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: runPcsCibPush },
   "resource enable": forResources("start"),
   "resource disable": forResources("stop"),
   "resource restart": forResources("restart"),

@@ -1,15 +1,20 @@
 /** The status commands of pcs, as pcs 0.11.5 prints them. */
 import {
+  parseNameValueWords,
   type PcsSubcommand,
   type PcsSyntax,
-  requirePairs,
   throwPcsError,
 } from "../../convert/mod.ts";
 import { printableData } from "../../../base/mod.ts";
-import { connectionErrors, crmMon, NOT_RUNNING_ERROR } from "../crm_mon.ts";
+import { CLUSTER_NOT_RUNNING_MESSAGE, crmMon, formatConnectionErrors } from "../crm_mon.ts";
 import { DEFAULT_MON_SECTIONS, type MonSection } from "../mon/sections.ts";
-import { monResourceLines, monText } from "../mon/text.ts";
-import { type MonFilter, type MonNode, type MonView, monView } from "../mon/view.ts";
+import { formatCrmMonResources, formatCrmMonText } from "../mon/text.ts";
+import {
+  buildCrmMonView,
+  type CrmMonFilter,
+  type CrmMonNode,
+  type CrmMonView,
+} from "../mon/view.ts";
 import { type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts";
 import { requirePcsHost } from "./host.ts";
 
@@ -31,11 +36,11 @@ const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
 async function viewOf(
   call: ToolCall,
   failure: (errors: readonly string[]) => readonly string[],
-  filter: MonFilter = {},
-): Promise<MonView | null> {
-  const document = await call.status(NOT_RUNNING_ERROR);
-  if (document.ok) return monView(printableData(document.value), filter);
-  call.complain(failure(connectionErrors(document.problem)));
+  filter: CrmMonFilter = {},
+): Promise<CrmMonView | null> {
+  const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
+  if (document.ok) return buildCrmMonView(printableData(document.value), filter);
+  call.printError(failure(formatConnectionErrors(document.problem)));
   return null;
 }
 
@@ -52,7 +57,7 @@ async function fullStatus({ options }: Command, call: ToolCall): Promise<number>
   call.tabulate([
     `Cluster name: ${view.snapshot.cluster}`,
     ...warnings(view),
-    ...monText(view, { sections, detail, inactive: !options.has("--hide-inactive") }),
+    ...formatCrmMonText(view, { sections, detail, inactive: !options.has("--hide-inactive") }),
     ...detail ? ["", "Tickets:", ...pcsdStatus(view)] : [],
     "",
     "Daemon Status:",
@@ -64,7 +69,7 @@ async function fullStatus({ options }: Command, call: ToolCall): Promise<number>
 /** `systemctl enable hb` creates this link. */
 const ENABLED_UNIT = "/etc/systemd/system/multi-user.target.wants/hb.service";
 
-function warnings({ snapshot: { bans = [] } }: MonView): readonly string[] {
+function warnings({ snapshot: { bans = [] } }: CrmMonView): readonly string[] {
   const moved = new Set(bans.flatMap(({ id, resource }) => id.startsWith("cli-") ? resource : []));
   return moved.size === 0 ? [] : [
     "",
@@ -77,9 +82,9 @@ function warnings({ snapshot: { bans = [] } }: MonView): readonly string[] {
   ];
 }
 
-const isReachable = ({ online, pending }: MonNode): boolean => online || pending;
+const isReachable = ({ online, pending }: CrmMonNode): boolean => online || pending;
 
-const pcsdStatus = ({ nodes }: MonView): readonly string[] => [
+const pcsdStatus = ({ nodes }: CrmMonView): readonly string[] => [
   "",
   "PCSD Status:",
   ...nodes.map((node) => `  ${node.name}: ${isReachable(node) ? "Online" : "Offline"}`),
@@ -89,12 +94,12 @@ async function clusterStatus(_: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => ["Error: cluster is not currently running on this node"]);
   if (view === null) return ToolExit.error;
   const sections = new Set<MonSection>(["stack", "dc", "times", "counts", "nodes"]);
-  const lines = monText(view, { sections }).filter((line) => line !== "");
+  const lines = formatCrmMonText(view, { sections }).filter((line) => line !== "");
   call.print(["Cluster Status:", ...indented(lines, " "), ...pcsdStatus(view)]);
   return ToolExit.ok;
 }
 
-const NODE_LISTS: Readonly<Record<string, (node: MonNode) => boolean>> = {
+const NODE_LISTS: Readonly<Record<string, (node: CrmMonNode) => boolean>> = {
   "Online": (node) => node.online && !node.standby && !node.maintenance,
   "Standby": (node) => node.online && node.standby === true && node.resources.length === 0,
   "Standby with resource(s) running": (node) =>
@@ -106,7 +111,7 @@ const NODE_LISTS: Readonly<Record<string, (node: MonNode) => boolean>> = {
 async function nodeStatus({ words: [kind] }: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => [NOT_RUNNING]);
   if (view === null) return ToolExit.error;
-  const lists = (tests: typeof NODE_LISTS, nodes: readonly MonNode[]): readonly string[] =>
+  const lists = (tests: typeof NODE_LISTS, nodes: readonly CrmMonNode[]): readonly string[] =>
     Object.entries(tests).map(([title, test]) =>
       [` ${title}:`, ...nodes.filter(test).map(({ name }) => name)].join(" ")
     );
@@ -132,17 +137,19 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
   run: async ({ words, options }, call) => {
     const [resource, ...others] = words.filter((word) => !word.includes("="));
     if (others.length > 0) throwPcsError("specify only one resource");
-    const node = requirePairs(words.filter((word) => word.includes("=")), ["node"]).get("node");
+    const node = parseNameValueWords(words.filter((word) => word.includes("=")), ["node"]).get(
+      "node",
+    );
     const subject = resource === undefined ? "cluster status" : `status of '${resource}'`;
     const failure = `Error: unable to get ${subject} from crm_mon`;
     const view = await viewOf(call, (errors) => [failure, ...errors], { resource, node });
     if (view === null) return ToolExit.error;
     const inactive = !options.has("--hide-inactive");
     if (resource !== undefined && node === undefined && inactive && view.units.length === 0) {
-      call.complain(`Error: resource or tag id '${resource}' not found`);
+      call.printError(`Error: resource or tag id '${resource}' not found`);
       return ToolExit.error;
     }
-    const all = monResourceLines(view, { inactive });
+    const all = formatCrmMonResources(view, { inactive });
     const lines = all.filter((line) =>
       resource !== undefined || line.includes("(stonith:") === isStonith
     );
@@ -160,7 +167,7 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
  */
 async function xmlStatus(_: Command, call: ToolCall): Promise<ToolOutcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
-  return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.complain });
+  return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.printError });
 }
 
 export const STATUS_COMMANDS: Readonly<Record<string, StatusCommand>> = {

@@ -7,7 +7,7 @@ import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import { unknownStateText } from "../text/rows.ts";
-import { activeNodesOf, promotedOn } from "../queries.ts";
+import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
 /** The retention period of the activity history. */
 export const ACTIVITY_RETENTION: Millis = 86_400_000;
@@ -19,22 +19,25 @@ export const ACTIVITY_RETENTION: Millis = 86_400_000;
 const MAX_SPANS = 200;
 const MAX_UNITS = 1000;
 
-const SPAN = v.strictObject({
+const SPAN_SCHEMA = v.strictObject({
   from: v.number(),
   to: v.number(),
   /** The active nodes. Empty if the unit was stopped, and null if its state was unknown. */
   on: v.nullable(v.array(v.string())),
 });
 
-export const ACTIVITY = v.pipe(
+export const ACTIVITY_HISTORY_SCHEMA = v.pipe(
   v.array(
-    v.strictObject({ unit: v.string(), spans: v.pipe(v.array(SPAN), v.maxLength(MAX_SPANS)) }),
+    v.strictObject({
+      unit: v.string(),
+      spans: v.pipe(v.array(SPAN_SCHEMA), v.maxLength(MAX_SPANS)),
+    }),
   ),
   v.maxLength(MAX_UNITS),
 );
 
-export type ActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY>>;
-export type ActivitySpan = Readonly<v.InferOutput<typeof SPAN>>;
+export type ActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY_HISTORY_SCHEMA>>;
+export type ActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
 
 /**
  * Returns the activity history extended by this snapshot.
@@ -62,7 +65,7 @@ const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.pr
  */
 export function activeOrPromotedNodes(unit: UnitView, snapshot: Snapshot): ActivitySpan["on"] {
   const activeNodes = unit.clone?.promotable
-    ? promotedOn(unit, snapshot)
+    ? promotedNodesOf(unit, snapshot)
     : activeNodesOf(unit, snapshot);
   if (activeNodes.length > 0) return [...activeNodes];
   return unit.resources.some((resource) => unknownStateText(resource, snapshot) !== null)

@@ -7,7 +7,7 @@ import { printable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { describeEvent } from "./describe.ts";
-import { isUp, localNodeOf } from "../queries.ts";
+import { isNodeUp, localNodeOf } from "../queries.ts";
 
 export interface Alert {
   readonly kind: AlertConfig["on"][number];
@@ -141,6 +141,6 @@ const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => (
  * event, so to avoid duplicates only the first online node other than `subject` sends it.
  */
 function isAlertSender(subject: NodeName, snapshot: Snapshot): boolean {
-  const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);
+  const first = snapshot.nodes.find((node) => isNodeUp(node) && node.name !== subject);
   return first !== undefined && first === localNodeOf(snapshot);
 }

@@ -1,12 +1,12 @@
 /** Describes each event in one sentence, which the log, the status and the web page all use. */
 import { getOwn } from "../../../base/mod.ts";
-import { addressHoldText, formatMillis, formatScore } from "../../../model/mod.ts";
+import { formatHeldTakeoverWarning, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
-import { describeUnreachable } from "../warnings/external_checks.ts";
+import { describeUnreachableService } from "../warnings/external_checks.ts";
 import { countWithNoun, formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
-import { CHECK_PHRASES } from "../warnings/health_checks.ts";
+import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
 import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
-import { describeFork } from "../warnings/revisions.ts";
+import { describeDiscardedRevision } from "../warnings/revisions.ts";
 import { describeStray, describeStrayCleared } from "../warnings/strays.ts";
 
 /** The log message and log level of an event. */
@@ -118,7 +118,7 @@ const SENTENCES: Sentences = {
     ),
   revisionNotInstalled: ({ number, why }) =>
     error(`Configuration revision ${number} not installed: ${why}`),
-  revisionDiscarded: ({ number, backup }) => error(describeFork(number, backup)),
+  revisionDiscarded: ({ number, backup }) => error(describeDiscardedRevision(number, backup)),
   legacyFileInstalled: ({ backup }) =>
     warning(
       "Configuration replaced: an older hb applied a file while this node was offline. " +
@@ -208,7 +208,7 @@ const SENTENCES: Sentences = {
     ),
   addressHold: (hold) =>
     hold.held
-      ? error(addressHoldText(hold))
+      ? error(formatHeldTakeoverWarning(hold))
       : info(`Takeover no longer held back by virtual IP ${hold.address}`),
   sameName: ({ node, generation }) =>
     error(
@@ -251,7 +251,7 @@ const SENTENCES: Sentences = {
     ),
   healthCheck: ({ resource, check, state, detail }) =>
     (state === "passing" ? info : warning)(
-      `${CHECK_PHRASES[state]}: ${check} of ${resource}: ${detail}`,
+      `${HEALTH_CHECK_STATE_PHRASES[state]}: ${check} of ${resource}: ${detail}`,
     ),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
@@ -330,7 +330,7 @@ const SENTENCES: Sentences = {
       : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
   strayFound: (found) => warning(describeStray(found)),
   strayCleared: (cleared) => info(describeStrayCleared(cleared)),
-  externalCheckFailed: (service) => warning(describeUnreachable(service)),
+  externalCheckFailed: (service) => warning(describeUnreachableService(service)),
   externalCheckCleared: ({ resource, node }) =>
     info(`External health check warning cleared: ${resource} on ${node}`),
   readiness: ({ node, resource, problem }) =>

@@ -72,7 +72,7 @@ function parseLine(line: string): readonly StoredEvent[] {
  * Joins the lines of the history file with the recent lines that the daemon keeps in memory,
  * without duplicates. The file lacks some recent lines if the disk was full.
  */
-export function withRecentLines(
+export function mergeRecentHistoryLines(
   stored: readonly string[],
   recent: readonly string[],
 ): readonly string[] {

@@ -8,7 +8,7 @@ import type { Incident } from "../events/incident.ts";
 import { renderMetrics } from "../metrics/metrics.ts";
 import { nagiosResultOf } from "../text/nagios.ts";
 import { CONTENT_SECURITY_POLICY, renderHtml } from "../page/page.tsx";
-import { openApi, STATUS_FORMAT } from "./openapi.ts";
+import { openApiDocument, STATUS_FORMAT_VERSION } from "./openapi.ts";
 import {
   checkClusterActive,
   checkLiveness,
@@ -39,17 +39,17 @@ type StatusContext = Context<StatusEnv>;
 const READABLE = "GET, HEAD, OPTIONS";
 
 /** Opens the stream of server-sent events that updates an open status page. */
-export type OpenStream = () => ReadableStream<Uint8Array>;
+export type StatusStreamFactory = () => ReadableStream<Uint8Array>;
 
 /**
- * Creates the read-only routes. `controlApp` adds the `POST` routes of the control socket.
+ * Creates the read-only routes. `createControlApp` adds the `POST` routes of the control socket.
  * @param openStream if absent, the page reloads itself instead of receiving live updates.
  * @param incident if absent, the page has no summary of the latest incident.
  */
-export function statusApp(
+export function createStatusApp(
   source: StatusSource,
   writable: readonly string[] = [],
-  openStream?: OpenStream,
+  openStream?: StatusStreamFactory,
   incident?: () => Promise<Incident | null>,
 ): StatusApp {
   const app: StatusApp = new Hono();
@@ -108,7 +108,7 @@ function addViews(
   app.get("/api/v1/status", (context) => {
     const { document } = context.var;
     return answerJson(context, {
-      format: STATUS_FORMAT,
+      format: STATUS_FORMAT_VERSION,
       made: madeOf(document),
       nagios: nagiosResultOf(document),
       warnings: warningsOf(document),
@@ -130,7 +130,7 @@ function addViews(
   });
   app.get(
     "/api/v1/openapi.json",
-    (context) => answerJson(context, openApi(context.var.document.version)),
+    (context) => answerJson(context, openApiDocument(context.var.document.version)),
   );
   app.get(
     "/metrics",
@@ -236,7 +236,7 @@ function withCommonHeaders(response: Response, document: StatusDocument): Respon
  * @param host a Host header, such as `n1:7694` or `[::1]:7694`.
  * @param names the cluster's own host names, compared case-insensitively.
  */
-export function isOwnHost(host: string, names: readonly string[]): boolean {
+export function isAllowedHostHeader(host: string, names: readonly string[]): boolean {
   const [, address, name] = /^(?:\[([0-9A-Fa-f:.%a-z]+)\]|([^:[\]]+))(?::\d{1,5})?$/.exec(host) ??
     [];
   if (address !== undefined) return true;

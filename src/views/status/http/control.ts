@@ -4,17 +4,17 @@
  */
 import * as v from "valibot";
 import {
-  BAN_SCOPE,
+  BAN_SCOPE_SCHEMA,
   type ClusterState,
-  FENCE_ACTION,
-  NAME,
+  FENCE_ACTION_SCHEMA,
+  NAME_SCHEMA,
   type NodeName,
   nodeName,
   resourceId,
   unitName,
 } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { answerJson, type StatusApp, statusApp, type StatusSource } from "./app.ts";
+import { answerJson, createStatusApp, type StatusApp, type StatusSource } from "./app.ts";
 
 /**
  * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
@@ -25,8 +25,8 @@ export type ControlReply = string | null | { readonly warning: string };
 /** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
 export type SubmitRequest = (request: Request, by: string | null) => Promise<ControlReply>;
 
-export const CONFIG_PATH = "/control/config";
-export const CHANGE_PATH = "/control/change-config";
+export const CONFIG_URL_PATH = "/control/config";
+export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
 /**
  * The status URL that makes the daemon reassess whether resources could fail over before it
  * replies. Commands that poll the status do not use it.
@@ -50,7 +50,7 @@ export interface DaemonInternals {
 }
 
 /** True for root and for the daemon's own user. An unknown caller is not privileged. */
-export const isPrivileged = (caller: number | null, owner: number | null): boolean =>
+export const isPrivilegedCaller = (caller: number | null, owner: number | null): boolean =>
   caller !== null && (caller === 0 || caller === owner);
 
 /**
@@ -132,10 +132,10 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
       nodes: v.pipe(v.array(Node), v.minLength(1)),
       except: Flag,
       promoted: Flag,
-      legacyRole: BAN_SCOPE.entries.legacyRole,
+      legacyRole: BAN_SCOPE_SCHEMA.entries.legacyRole,
       id: BanId,
       lasts: Lasts,
-      replaces: v.optional(v.nullable(BAN_SCOPE)),
+      replaces: v.optional(v.nullable(BAN_SCOPE_SCHEMA)),
       force: Force,
       validateOnly: v.optional(v.boolean()),
     },
@@ -189,7 +189,7 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
   ),
   "/control/fence": controlRoute(
     '{"node": "NODE", "action": "off", "reboot" or "on"}',
-    { node: Node, action: FENCE_ACTION },
+    { node: Node, action: FENCE_ACTION_SCHEMA },
     (parsed) => ({ kind: "fence", ...parsed }),
   ),
   "/control/fence-confirm": nodeRoute((node) => ({ kind: "fenceConfirm", node })),
@@ -198,13 +198,13 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
     { nodes: v.pipe(v.array(Node), v.minLength(1)) },
     (parsed) => ({ kind: "overrideQuorum", ...parsed }),
   ),
-  [CHANGE_PATH]: {
+  [CHANGE_CONFIG_URL_PATH]: {
     ...controlRoute(
       '{"id": "UNIQUE ID", "text": "CONTENTS OF cluster.toml", "base": "HASH", "what": "SUMMARY"}',
       {
-        id: NAME,
+        id: NAME_SCHEMA,
         text: v.string(),
-        base: NAME,
+        base: NAME_SCHEMA,
         what: v.string(),
         login: v.optional(Value, null),
         force: v.optional(v.boolean(), false),
@@ -226,29 +226,29 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
 };
 
 /**
- * Creates the control socket's routes, which include those of `statusApp`. `GET /control/config`
- * returns the active configuration and `GET /control/picture` the planner's input, both with
- * secrets.
+ * Creates the control socket's routes, which include those of `createStatusApp`. `GET
+ * /control/config` returns the active configuration and `GET /control/picture` the planner's input,
+ * both with secrets.
  *
  * `POST /control/…` accepts a JSON request. The status is 200 if it was accepted (it takes effect
  * later), 400 for an invalid body, 403 for an unprivileged caller, and 409 if the engine refuses.
  * `problem` has the reason. An accepted request may have a `warning`.
  */
-export function controlApp(
+export function createControlApp(
   source: StatusSource,
   submit: SubmitRequest,
   inside: DaemonInternals,
 ): StatusApp {
-  const app = statusApp(source, Object.keys(CONTROL_ROUTES));
+  const app = createStatusApp(source, Object.keys(CONTROL_ROUTES));
   app.get(
-    CONFIG_PATH,
+    CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
   );
   app.get(CLUSTER_STATE_PATH, (context) => answerJson(context, { picture: inside.picture() }));
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};
-      if (isOwn && !isPrivileged(uid, inside.uid)) {
+      if (isOwn && !isPrivilegedCaller(uid, inside.uid)) {
         const problem =
           "only root may change the configuration, because it specifies commands that run as root";
         return answerJson(context, { problem }, 403);

@@ -1,7 +1,7 @@
 /**
  * The checks behind the health endpoints, which load balancers, orchestrators and monitors poll.
  */
-import { failsCheck, type UnitName } from "../../../model/mod.ts";
+import { isHealthCheckFailing, type UnitName } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import {
@@ -12,7 +12,7 @@ import {
   localNodeOf,
   upNodeNames,
 } from "../queries.ts";
-import { uncleanBecause } from "../fence_state.ts";
+import { uncleanReasonOf } from "../fence_state.ts";
 import { formatAge, formatVotes, joinWithAnd } from "../format.ts";
 
 export interface EndpointCheck {
@@ -51,7 +51,7 @@ export function checkNodeHealth({ snapshot }: StatusDocument): EndpointChecks {
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
   const self = localNodeOf(snapshot);
-  const unclean = self === undefined ? null : uncleanBecause(self, snapshot);
+  const unclean = self === undefined ? null : uncleanReasonOf(self, snapshot);
   return [
     joined(snapshot),
     { name: "fencing", problem: unclean === null ? null : `this node must be fenced: ${unclean}` },
@@ -63,7 +63,7 @@ export function checkNodeHealth({ snapshot }: StatusDocument): EndpointChecks {
 }
 
 const hasFailed = (here: ResourceOnNode): boolean =>
-  here.state === "failed" || here.state === "stopFailed" || failsCheck(here);
+  here.state === "failed" || here.state === "stopFailed" || isHealthCheckFailing(here);
 
 /** `/active`: the node runs the unit, or any unit if `unit` is null. */
 export function checkNodeActive(

@@ -2,7 +2,7 @@
 import type { Result } from "../../../base/mod.ts";
 import type { Revision } from "../../../model/mod.ts";
 import { answerJson, type StatusApp } from "./app.ts";
-import { isPrivileged } from "./control.ts";
+import { isPrivilegedCaller } from "./control.ts";
 
 export const REVISIONS_PATH = "/control/config/revisions";
 
@@ -40,7 +40,7 @@ export function addRevisionRoutes(
 ): void {
   app.get(REVISIONS_PATH, async (context) => answerJson(context, await history.list()));
   app.get(`${REVISIONS_PATH}/:id`, async (context) => {
-    if (!isPrivileged(context.env?.uid ?? null, owner)) {
+    if (!isPrivilegedCaller(context.env?.uid ?? null, owner)) {
       const problem = "only root may read stored revisions, because they contain secrets";
       return answerJson(context, { problem }, 403);
     }

@@ -12,7 +12,7 @@ import type { Warning } from "../document.ts";
  * The format version of the JSON status. Increment it when a documented field is removed or changes
  * its meaning.
  */
-export const STATUS_FORMAT = 1;
+export const STATUS_FORMAT_VERSION = 1;
 
 type Schema = Readonly<Record<string, unknown>>;
 
@@ -83,7 +83,7 @@ const UNIT = fields({
 });
 
 const STATUS = fields({
-  format: { const: STATUS_FORMAT, description: "Format version of the documented fields" },
+  format: { const: STATUS_FORMAT_VERSION, description: "Format version of the documented fields" },
   made: MADE,
   version: text("The version of hb"),
   nagios: fields({
@@ -218,7 +218,7 @@ const PATHS: Readonly<Record<string, Schema>> = {
 };
 
 /** Builds the OpenAPI document for this version of hb. */
-export const openApi = (version: string): Schema => ({
+export const openApiDocument = (version: string): Schema => ({
   openapi: "3.1.0",
   info: {
     title: "hb",

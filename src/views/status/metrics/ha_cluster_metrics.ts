@@ -8,12 +8,12 @@ import { formatAgentRef, INFINITY } from "../../../model/mod.ts";
 import type { NodeView, ResourceOnNode, ResourceView, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
-import { uncleanBecause } from "../fence_state.ts";
+import { uncleanReasonOf } from "../fence_state.ts";
 import {
   allReportedResources,
-  isActive,
   isMember,
-  isUp,
+  isNodeUp,
+  isReportedActive,
   unmanagedLabelOf,
   upNodeNames,
 } from "../queries.ts";
@@ -45,9 +45,9 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
     standby_onfail: false,
     maintenance: node.maintenance,
     pending: node.standing === "pending",
-    unclean: uncleanBecause(node, snapshot) !== null,
+    unclean: uncleanReasonOf(node, snapshot) !== null,
     shutdown: node.because === "left",
-    expected_up: isUp(node),
+    expected_up: isNodeUp(node),
     dc: node.name === snapshot.coordinator,
   });
   const figures: Readonly<Record<keyof typeof HELP, MetricValue | readonly MetricSample[]>> = {
@@ -63,7 +63,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
     ),
     ha_cluster_pacemaker_resources: units.flatMap((unit) =>
       unit.resources.flatMap((resource) => {
-        const active = resource.on.filter((here) => up.has(here.node) && isActive(here));
+        const active = resource.on.filter((here) => up.has(here.node) && isReportedActive(here));
         const managed = unmanagedLabelOf(
           resource,
           active.map(({ node }) => node),
@@ -92,7 +92,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
     ],
     ha_cluster_corosync_member_votes: nodes.flatMap((node, index): readonly MetricSample[] => {
       const local = String(node.name === snapshot.node);
-      return isUp(node)
+      return isNodeUp(node)
         ? [[{ node_id: String(index + 1), node: node.name, local }, node.votes]]
         : [];
     }),

@@ -5,13 +5,13 @@
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { unreachableServices } from "../warnings/external_checks.ts";
-import { failoverSamples, isReadyToTakeOver } from "../warnings/failover.ts";
-import { uncleanBecause } from "../fence_state.ts";
-import { activeChecks } from "../warnings/health_checks.ts";
+import { failoverMetricSamples, isReadyToTakeOver } from "../warnings/failover.ts";
+import { uncleanReasonOf } from "../fence_state.ts";
+import { currentHealthChecks } from "../warnings/health_checks.ts";
 import {
   allReportedResources,
   isDisabled,
-  isUp,
+  isNodeUp,
   type ReportedResource,
   splitBrainUnits,
   upNodeNames,
@@ -19,7 +19,7 @@ import {
 import { hasMixedVersions } from "../warnings/versions.ts";
 import { warningsOf } from "../warnings/warnings.ts";
 import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
-import { straysOf } from "../warnings/strays.ts";
+import { strayResourcesOf } from "../warnings/strays.ts";
 
 /**
  * All metrics in output order, with their help texts. Names that end in `_total` are counters since
@@ -102,7 +102,7 @@ function figuresOf(
   const { snapshot, madeAt, version, arbiterWriteCheck } = document;
   const { node, cluster, nodes, links, units, quorum, pace, config, arbiter, fencing } = snapshot;
   const { devices, history } = fencing;
-  const up = nodes.filter(isUp);
+  const up = nodes.filter(isNodeUp);
   const namesOfUp = upNodeNames(snapshot);
   const places = allReportedResources(snapshot);
   const ofClones = places.filter(({ unit }) => unit.clone?.promotable === true);
@@ -123,12 +123,12 @@ function figuresOf(
     hb_votes: quorum.votes,
     hb_votes_configured: quorum.of,
     hb_coordinator: byNode(nodes, ({ name }) => name === snapshot.coordinator),
-    hb_node_up: byNode(nodes, isUp),
+    hb_node_up: byNode(nodes, isNodeUp),
     hb_node_ready: nodes.flatMap((one): readonly MetricSample[] => {
       const ready = isReadyToTakeOver(one, document);
       return ready === null ? [] : [[{ node: one.name }, ready]];
     }),
-    hb_failover_ready: failoverSamples(document),
+    hb_failover_ready: failoverMetricSamples(document),
     hb_resource_unready: nodes.flatMap(({ name, readiness }) =>
       readiness?.failed.map(({ resource }): MetricSample => [{ resource, node: name }, 1]) ?? []
     ),
@@ -158,10 +158,10 @@ function figuresOf(
     hb_resource_disabled: resources.map((one) => [{ resource: one.id }, isDisabled(one)]),
     hb_resource_managed: resources.map(({ id, managed }) => [{ resource: id }, managed]),
     hb_resource_failcount: byPlace(places, ({ here }) => here.failcount),
-    hb_health_check_passing: activeChecks(snapshot).map((
+    hb_health_check_passing: currentHealthChecks(snapshot).map((
       { resource, node, name, state },
     ) => [{ resource, node, check: name }, state === "passing"]),
-    hb_certificate_expiry_timestamp_seconds: activeChecks(snapshot).flatMap((
+    hb_certificate_expiry_timestamp_seconds: currentHealthChecks(snapshot).flatMap((
       { resource, node, name, certificate },
     ) =>
       certificate ? [[{ resource, node, check: name }, certificate.notAfter / 1000] as const] : []
@@ -169,7 +169,7 @@ function figuresOf(
     hb_external_check_failed: unreachableServices(snapshot).map((
       { resource, node },
     ) => [{ resource, node }, 1]),
-    hb_resource_stray: straysOf(snapshot).map((
+    hb_resource_stray: strayResourcesOf(snapshot).map((
       { node, stray: { resource, kind, name, interface: device } },
     ) => [{ resource, node, kind, name: device === undefined ? name : `${name}%${device}` }, 1]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
@@ -177,7 +177,7 @@ function figuresOf(
     hb_split_brains_unacknowledged: snapshot.splitBrains?.length ?? 0,
     hb_node_votes: byNode(nodes, ({ votes }) => votes),
     hb_quorum_waits_for: byNode(nodes, ({ name }) => quorum.waitsFor.includes(name)),
-    hb_node_unclean: byNode(nodes, (one) => uncleanBecause(one, snapshot) !== null),
+    hb_node_unclean: byNode(nodes, (one) => uncleanReasonOf(one, snapshot) !== null),
     hb_fencing_enabled: fencing.enabled,
     hb_fence_device_up: devices.flatMap(({ name, on }) =>
       on.filter(({ state }) => state !== "unknown")

@@ -15,7 +15,7 @@ const STEP = 120_000;
 /** Limits the number of bars, to keep the section readable. */
 const MAX_STRIPS = 12;
 
-export function ActivityStrips({ screen: { document } }: { screen: StatusScreen }) {
+export function ActivityHistorySection({ screen: { document } }: { screen: StatusScreen }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;

@@ -5,7 +5,7 @@ import type { NodeView } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
 import { adviceOnDeadtime } from "../text/screen_links.ts";
 import type { StatusScreen } from "../text/section.ts";
-import { isUp, localNodeOf } from "../queries.ts";
+import { isNodeUp, localNodeOf } from "../queries.ts";
 import { StatusIcon } from "./marks.tsx";
 
 /** Limits the number of charts, to keep the page short. */
@@ -46,7 +46,7 @@ export function LinksSection({ screen: { document } }: { screen: StatusScreen })
           </li>
         ))}
         {shown.length < all.length && <li>and {all.length - shown.length} more, all up</li>}
-        {peers.filter(isUp).map((node) => <Advice node={node} deadtime={deadtime} />)}
+        {peers.filter(isNodeUp).map((node) => <Advice node={node} deadtime={deadtime} />)}
       </ul>
     </section>
   );

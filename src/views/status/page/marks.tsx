@@ -2,17 +2,17 @@
  * Status icons for the page and its favicon. Each state has its own shape, for colour-blind
  * readers.
  */
-import type { RowCondition } from "../../crm_mon/mod.ts";
+import type { RowSeverity } from "../../crm_mon/mod.ts";
 import type { Headline } from "../headline.ts";
 import type { Warning } from "../document.ts";
 
-export type StatusTone = RowCondition | "note";
+export type StatusIconKind = RowSeverity | "note";
 
 /**
  * The SVG path of each status icon, in a 16×16 box: a circle with a tick (good), a triangle
  * (moving), an octagon with a cross (bad), a ring (off) and two bars (note).
  */
-const SHAPES: Readonly<Record<StatusTone, string>> = {
+const SHAPES: Readonly<Record<StatusIconKind, string>> = {
   good: "M8 0a8 8 0 1 0 0 16A8 8 0 0 0 8 0M7 12 3 8l1.5-1.5L7 9l4.5-4.5L13 6z",
   moving: "M8 0 0 15h16zM7 5h2v5H7zM7 11.5h2v2H7z",
   bad:
@@ -21,7 +21,7 @@ const SHAPES: Readonly<Record<StatusTone, string>> = {
   note: "M2 1h12v14H2zM5 4v8h2V4zM9 4v8h2V4z",
 };
 
-export const StatusIcon = ({ tone }: { tone: StatusTone }) => (
+export const StatusIcon = ({ tone }: { tone: StatusIconKind }) => (
   <svg class={`mark ${tone}`} aria-hidden="true">
     <use href={`#${tone}`} />
   </svg>
@@ -38,20 +38,20 @@ export const StatusIconSymbols = () => (
   </svg>
 );
 
-export const HEADLINE_TONES: Readonly<Record<Headline["state"], StatusTone>> = {
+export const HEADLINE_ICON_KINDS: Readonly<Record<Headline["state"], StatusIconKind>> = {
   ok: "good",
   maintenance: "note",
   warning: "moving",
   critical: "bad",
 };
 
-export const SEVERITY_TONES: Readonly<Record<Warning["severity"], StatusTone>> = {
+export const SEVERITY_ICON_KINDS: Readonly<Record<Warning["severity"], StatusIconKind>> = {
   critical: "bad",
   warning: "moving",
   notice: "note",
 };
 
-const ICON_COLOURS: Readonly<Record<StatusTone, string>> = {
+const ICON_COLOURS: Readonly<Record<StatusIconKind, string>> = {
   good: "#1a8f5a",
   moving: "#d98e00",
   bad: "#d0342c",
@@ -60,7 +60,7 @@ const ICON_COLOURS: Readonly<Record<StatusTone, string>> = {
 };
 
 /** Returns the favicon as a data URL. */
-export const faviconOf = (tone: StatusTone): string =>
+export const faviconOf = (tone: StatusIconKind): string =>
   `data:image/svg+xml,${
     encodeURIComponent(
       `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">` +

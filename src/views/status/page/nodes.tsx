@@ -1,6 +1,11 @@
 /** A card for each node, with its state, its resources and its roles. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
-import { nodeCondition, type NodeRow, nodeStateLabel, resourceRowsIn } from "../../crm_mon/mod.ts";
+import {
+  type NodeRow,
+  nodeRowSeverity,
+  nodeStateLabel,
+  resourceRowsIn,
+} from "../../crm_mon/mod.ts";
 import { isReadyToTakeOver } from "../warnings/failover.ts";
 import { isMember } from "../queries.ts";
 import type { StatusScreen } from "../text/section.ts";
@@ -38,7 +43,7 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
     ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
-  const condition = nodeCondition(row);
+  const condition = nodeRowSeverity(row);
   return (
     <li id={`node-${row.name}`} class={`card ${condition}`}>
       <h3>

@@ -25,20 +25,20 @@ import {
 import { eventsSection, recentEvents } from "../text/screen_history.ts";
 import { linksSection } from "../text/screen_links.ts";
 import {
-  screenOf,
+  buildStatusScreen,
   type SectionRenderer,
   type StatusScreen,
   type StatusSection,
 } from "../text/section.ts";
 import { mixedVersionPrefix } from "../warnings/versions.ts";
 import { warningsOf } from "../warnings/warnings.ts";
-import { ActivityStrips } from "./activity.tsx";
+import { ActivityHistorySection } from "./activity.tsx";
 import { LatestIncident } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
 import {
   faviconOf,
-  HEADLINE_TONES,
-  SEVERITY_TONES,
+  HEADLINE_ICON_KINDS,
+  SEVERITY_ICON_KINDS,
   StatusIcon,
   StatusIconSymbols,
 } from "./marks.tsx";
@@ -86,7 +86,7 @@ export function renderHtml(
   isLive = false,
   incident: Incident | null = null,
 ): string {
-  const screen = screenOf(whole, FLAGS, zone === undefined ? {} : { zone });
+  const screen = buildStatusScreen(whole, FLAGS, zone === undefined ? {} : { zone });
   const { document } = screen;
   const headline = headlineOf(document);
   const { state, title, icon } = tabAppearance(headline, document);
@@ -133,8 +133,8 @@ export interface LiveUpdate {
   readonly main: string;
 }
 
-export function liveUpdate(whole: StatusDocument, incident: Incident | null): LiveUpdate {
-  const screen = screenOf(whole, FLAGS, {});
+export function renderLiveUpdate(whole: StatusDocument, incident: Incident | null): LiveUpdate {
+  const screen = buildStatusScreen(whole, FLAGS, {});
   const { document } = screen;
   const headline = headlineOf(document);
   return {
@@ -153,7 +153,7 @@ function tabAppearance(
   return {
     state,
     title: printable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
-    icon: faviconOf(HEADLINE_TONES[state]),
+    icon: faviconOf(HEADLINE_ICON_KINDS[state]),
   };
 }
 
@@ -176,7 +176,7 @@ const Main = (
         <Events screen={screen} />
       </div>
       <div>
-        <ActivityStrips screen={screen} />
+        <ActivityHistorySection screen={screen} />
         <LinksSection screen={screen} />
         {sectionsFor(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
           <Lines section={draw(screen)} />
@@ -197,7 +197,7 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
   const { quorum, coordinator, epoch } = snapshot;
   return (
     <header>
-      <StatusIcon tone={HEADLINE_TONES[state]} />
+      <StatusIcon tone={HEADLINE_ICON_KINDS[state]} />
       <div>
         <p class="word">
           {state.toUpperCase()} <span>{snapshot.cluster}</span>
@@ -234,7 +234,7 @@ function Warnings({ screen: { document } }: { screen: StatusScreen }) {
       <ul class="rows">
         {warnings.map(({ severity, text }) => (
           <li class={severity}>
-            <StatusIcon tone={SEVERITY_TONES[severity]} /> <span>{withCommands(text)}</span>
+            <StatusIcon tone={SEVERITY_ICON_KINDS[severity]} /> <span>{withCommands(text)}</span>
           </li>
         ))}
       </ul>

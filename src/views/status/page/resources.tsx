@@ -1,12 +1,12 @@
 /** The tree of groups, clones and resources, with crm_mon's labels. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import {
-  cloneItems,
   type NodeList,
-  resourceCondition,
   type ResourceRow,
+  resourceRowSeverity,
   resourceRowsIn,
   resourceStateLabel,
+  summarizeCloneInstances,
   unitTitle,
 } from "../../crm_mon/mod.ts";
 import type { StatusScreen } from "../text/section.ts";
@@ -22,7 +22,7 @@ export function ResourcesSection({ screen: { rows } }: { screen: StatusScreen })
             <li>
               <h3>{unitTitle(unit)}</h3>
               <ul>
-                {(unit.kind === "clone" ? cloneItems(unit) : [unit]).map((item) =>
+                {(unit.kind === "clone" ? summarizeCloneInstances(unit) : [unit]).map((item) =>
                   item.kind === "nodes"
                     ? <NodesRow list={item} />
                     : resourceRowsIn(item).map((row) => <Resource row={row} />)
@@ -43,7 +43,7 @@ const NodesRow = ({ list: { word, names, condition } }: { list: NodeList }) => (
 );
 
 function Resource({ row }: { row: ResourceRow }) {
-  const condition = row.blocked ? "bad" : resourceCondition(row);
+  const condition = row.blocked ? "bad" : resourceRowSeverity(row);
   return (
     <li class="row">
       <StatusIcon tone={condition} /> <b>{row.id}</b>{" "}

@@ -2,7 +2,7 @@
 import { printable } from "../../../base/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, Warning } from "../document.ts";
-import { countInstances, firstActiveNodeOf, isDisabled, isUp } from "../queries.ts";
+import { countInstances, firstActiveNodeOf, isDisabled, isNodeUp } from "../queries.ts";
 import { warningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
 
@@ -28,7 +28,7 @@ export function nagiosResultOf(document: StatusDocument): NagiosResult {
 }
 
 /** The CRITICAL result for a status that could not be obtained. */
-export const nagiosUnavailable = (why: string): NagiosResult => ({
+export const nagiosUnavailableResult = (why: string): NagiosResult => ({
   code: 2,
   line: lineOf("CRIT", [why], ""),
 });
@@ -61,7 +61,7 @@ function okSummary({ nodes, units }: Snapshot): string {
   const at = (standing: string) => nodes.filter((node) => node.standing === standing).length;
   const standby = at("standby");
   const maintenance = at("maintenance");
-  const online = nodes.filter(isUp).length - standby - maintenance;
+  const online = nodes.filter(isNodeUp).length - standby - maintenance;
   const instances = countInstances({ units }).instances;
   return [
     `${countWithNoun(online, "node")} online`,
@@ -73,7 +73,7 @@ function okSummary({ nodes, units }: Snapshot): string {
 
 /** Formats Nagios performance data: `label=value` pairs after a `|`. */
 function performanceData(snapshot: Snapshot): string {
-  const up = snapshot.nodes.filter(isUp).length;
+  const up = snapshot.nodes.filter(isNodeUp).length;
   const held = snapshot.units.length - inactiveUnits(snapshot, snapshot.units).length;
   return ` | nodes_up=${up};;;0;${snapshot.nodes.length}` +
     ` units_held=${held};;;0;${snapshot.units.length}`;

@@ -20,10 +20,17 @@ import type {
   Snapshot,
   UnitView,
 } from "../../../engine/node/mod.ts";
-import { uncleanBecause } from "../fence_state.ts";
+import { uncleanReasonOf } from "../fence_state.ts";
 import { joinWithAnd } from "../format.ts";
-import { instancesOf, isActive, isDisabled, isMember, isUp, unmanagedLabelOf } from "../queries.ts";
-import { cannotBeRunning } from "../unknown_state.ts";
+import {
+  isDisabled,
+  isMember,
+  isNodeUp,
+  isReportedActive,
+  resourcesByCloneInstance,
+  unmanagedLabelOf,
+} from "../queries.ts";
+import { isKnownToRunNoResources } from "../unknown_state.ts";
 
 export interface ClusterRows {
   readonly nodes: readonly NodeRow[];
@@ -37,7 +44,7 @@ export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
     name: node.name,
     online: isMember(node),
     pending: node.standing === "pending",
-    unclean: uncleanBecause(node, snapshot) !== null,
+    unclean: uncleanReasonOf(node, snapshot) !== null,
     standby: node.standby,
     maintenance: node.maintenance,
     active: busy.has(node.name),
@@ -89,7 +96,7 @@ function rowsAnywhere(
   snapshot: Snapshot,
 ): readonly ResourceRow[] {
   const reporting = new Set(snapshot.nodes.filter(hasUsableReport).map(({ name }) => name));
-  const places = resource.on.filter((here) => reporting.has(here.node) && isActive(here));
+  const places = resource.on.filter((here) => reporting.has(here.node) && isReportedActive(here));
   if (resource.overlaps && places.length > 1) {
     return places.map((place) => resourceRow(resource, [place], unit, snapshot));
   }
@@ -102,7 +109,7 @@ function rowsAnywhere(
  * A node's report is usable if it is up, or if it shut down cleanly and reported what it left
  * running.
  */
-const hasUsableReport = (node: NodeView): boolean => isUp(node) || node.because === "left";
+const hasUsableReport = (node: NodeView): boolean => isNodeUp(node) || node.because === "left";
 
 /**
  * For a resource that no node reports as active, describes why it may still run. Null if it is
@@ -115,7 +122,7 @@ export function unknownStateText(
   // If this partition has quorum, unreachable nodes have stopped their resources, unless they are
   // unclean.
   const silent = nodes.filter((node) =>
-    !node.witness && !cannotBeRunning(node) &&
+    !node.witness && !isKnownToRunNoResources(node) &&
     (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
   );
   if (silent.length > 0 && phase !== "starting") {
@@ -131,7 +138,7 @@ export function unknownStateText(
  * a different cluster.toml and so may not know the resource at all.
  */
 const hasReported = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
-  !isUp(node) || node.sameConfig === false ||
+  !isNodeUp(node) || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
 /** Builds a resource's row. `places` are the reports that show it as active. */
@@ -188,12 +195,14 @@ type Instances = Pick<CloneRow, "instances" | "without">;
 
 const uniqueInstances = (unit: UnitView, of: string, snapshot: Snapshot): Instances => ({
   without: [],
-  instances: instancesOf(unit).flatMap((resources): readonly (ResourceRow | GroupRow)[] => {
-    const rows = resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
-    const number = instanceNumber(resources[0]?.id ?? "");
-    const name = number === undefined ? of : `${of}:${number}`;
-    return unit.isGroup ? [groupRow(name, rows, unit, snapshot)] : rows;
-  }),
+  instances: resourcesByCloneInstance(unit).flatMap(
+    (resources): readonly (ResourceRow | GroupRow)[] => {
+      const rows = resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
+      const number = instanceNumber(resources[0]?.id ?? "");
+      const name = number === undefined ? of : `${of}:${number}`;
+      return unit.isGroup ? [groupRow(name, rows, unit, snapshot)] : rows;
+    },
+  ),
 });
 
 function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instances {
@@ -201,7 +210,9 @@ function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instan
   const idle: NodeName[] = [];
   const instances = snapshot.nodes.flatMap((node): readonly (ResourceRow | GroupRow)[] => {
     const places = unit.resources.map(({ on }) =>
-      on.filter((here) => here.node === node.name && hasUsableReport(node) && isActive(here))
+      on.filter((here) =>
+        here.node === node.name && hasUsableReport(node) && isReportedActive(here)
+      )
     );
     if (places.every((here) => here.length === 0)) {
       const isReported = unit.resources.every(({ on }) => hasReported(node, on));

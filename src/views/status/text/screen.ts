@@ -30,9 +30,9 @@ import { healthChecksSection } from "../warnings/health_checks.ts";
 import { programsSection } from "../warnings/programs.ts";
 import { safeguardsSection } from "./screen_safeguards.ts";
 import {
+  buildStatusScreen,
   renderSections,
   type ScreenFlags,
-  screenOf,
   type ScreenOptions,
   type SectionRenderer,
 } from "./section.ts";
@@ -42,7 +42,8 @@ export const renderStatusText = (
   document: StatusDocument,
   flags: ScreenFlags = {},
   options: ScreenOptions = {},
-): readonly string[] => renderSections(screenOf(document, flags, options), sectionsFor(flags));
+): readonly string[] =>
+  renderSections(buildStatusScreen(document, flags, options), sectionsFor(flags));
 
 /**
  * Returns the status sections that these options select, in display order. Both the text status and

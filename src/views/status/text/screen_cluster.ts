@@ -5,11 +5,11 @@
 import {
   columnWidthsOf,
   type CrmMonLayout,
+  formatParenthesizedList,
   inactiveUnitRows,
-  inParentheses,
   MAINTENANCE_BANNER,
   nodeLines,
-  nodesWithResources,
+  nodeLinesWithResources,
   resourceLines,
 } from "../../crm_mon/mod.ts";
 import { countWithNoun, formatVotes, formatWallTime } from "../format.ts";
@@ -49,8 +49,10 @@ export function summarySection({ document, paint, zone }: StatusScreen): StatusS
       `  * Current DC: ${coordinator === null ? "NONE" : `${coordinator}${term}`} - ` +
       `${mixed}${votes} (${formatVotes(quorum)})`,
       `  * Last updated: ${formatWallTime(madeAt, zone)} on ${madeBy} (hb ${version})`,
-      `  * ${countWithNoun(nodes.length, "node")} configured${inParentheses(unequal)}`,
-      `  * ${countWithNoun(instances, "resource instance")} configured${inParentheses(remarks)}`,
+      `  * ${countWithNoun(nodes.length, "node")} configured${formatParenthesizedList(unequal)}`,
+      `  * ${countWithNoun(instances, "resource instance")} configured${
+        formatParenthesizedList(remarks)
+      }`,
     ],
   };
 }
@@ -73,7 +75,7 @@ export function nodeListSection(screen: StatusScreen): StatusSection {
   return {
     title: "Node List",
     lines: flags.byNode
-      ? nodesWithResources(nodes, (node) => resourceRowsOnNode(node, snapshot), layout)
+      ? nodeLinesWithResources(nodes, (node) => resourceRowsOnNode(node, snapshot), layout)
       : nodeLines(nodes, layout),
   };
 }

@@ -2,15 +2,15 @@
  * The fencing sections: devices, pending actions and history. As in crm_mon, pending and failed
  * attempts are always shown, and the others only with `-m`.
  */
-import type { Paint } from "../../../base/mod.ts";
+import type { Colourizer } from "../../../base/mod.ts";
 import type { FenceAgentRef, FenceAttempt, FencePending, NodeName } from "../../../model/mod.ts";
 import type { FenceDeviceView, FencingView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { deviceFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
 import { formatAge, formatWallTime, joinWithAnd } from "../format.ts";
 import {
+  buildStatusScreen,
   renderSections,
-  screenOf,
   type ScreenOptions,
   type StatusScreen,
   type StatusSection,
@@ -24,7 +24,11 @@ export function renderFencing(
 ): readonly string[] {
   const { snapshot } = document;
   const fencing = filterFencingByNode(node, snapshot.fencing);
-  const screen = screenOf({ ...document, snapshot: { ...snapshot, fencing } }, {}, options);
+  const screen = buildStatusScreen(
+    { ...document, snapshot: { ...snapshot, fencing } },
+    {},
+    options,
+  );
   const devices = (of: StatusScreen) => fenceDevicesSection(of, node);
   return renderSections(screen, [devices, pendingFencingSection, fencingHistorySection]);
 }
@@ -74,7 +78,7 @@ export const fencingHistorySection = (screen: StatusScreen): StatusSection => ({
 /**
  * Formats a device, such as `ipmi-n2 (fence_ipmilan, level 1) for n2: OK on n1; FAILED on n3 (…)`.
  */
-function deviceLine(device: FenceDeviceView, paint: Paint): string {
+function deviceLine(device: FenceDeviceView, paint: Colourizer): string {
   const { name, agent, level, targets, on, conflicts = [] } = device;
   const head = `  * ${name} (${agentLabel(agent)}, level ${level}) for ${joinWithAnd(targets)}`;
   const works = on.filter(({ state }) => state === "works").map(({ node }) => node);
@@ -103,7 +107,7 @@ function agentLabel(agent: FenceAgentRef): string {
   }
 }
 
-function pendingLine({ node, action, because, problem }: FencePending, paint: Paint): string {
+function pendingLine({ node, action, because, problem }: FencePending, paint: Colourizer): string {
   const line = `  * ${action} of ${node}, because ${because}`;
   return problem === null ? line : `${line}: ${paint(problem, "red")}`;
 }

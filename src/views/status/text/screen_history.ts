@@ -8,7 +8,7 @@ import { pingReachabilityOf } from "./screen_safeguards.ts";
 import type { StatusScreen, StatusSection } from "./section.ts";
 import {
   allReportedResources,
-  isUp,
+  isNodeUp,
   type ReportedResource,
   reportedResourcesByNode,
 } from "../queries.ts";
@@ -46,7 +46,7 @@ export function attributesSection({ document }: StatusScreen): StatusSection {
         : []),
       ...(node.witness ? [row("witness", "yes")] : []),
       ...(node.votes === 1 ? [] : [row("votes", String(node.votes))]),
-      ...(isUp(node) ? [...watchdogRow(node), ...pingRow(node)] : []),
+      ...(isNodeUp(node) ? [...watchdogRow(node), ...pingRow(node)] : []),
       ...Object.entries({ ...node.attributes.permanent, ...node.attributes.transient })
         .toSorted(([one], [other]) => one < other ? -1 : 1)
         .map(([name, value]) => row(name, value)),

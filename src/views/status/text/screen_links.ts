@@ -3,7 +3,7 @@ import type { Millis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
 import type { StatusScreen, StatusSection } from "./section.ts";
-import { isUp, localNodeOf } from "../queries.ts";
+import { isNodeUp, localNodeOf } from "../queries.ts";
 
 /** Lists each peer with its links and its longest heartbeat gap. */
 export function linksSection(screen: StatusScreen): StatusSection {
@@ -49,7 +49,7 @@ function describeLastHeartbeat({ heardAgo, because, hearsUs }: NodeView): string
 
 function describeLongestGap(node: NodeView, deadtime: Millis): string {
   const { worstSilence } = node;
-  if (!isUp(node) || worstSilence <= 0) return "";
+  if (!isNodeUp(node) || worstSilence <= 0) return "";
   const advice = adviceOnDeadtime(node, deadtime);
   return `, longest gap ${formatAge(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
 }

@@ -1,11 +1,11 @@
 /** The Safeguards section: one line for each configured protection against split brain. */
-import type { Paint } from "../../../base/mod.ts";
+import type { Colourizer } from "../../../base/mod.ts";
 import { formatMillis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { deviceFailuresOf } from "../fence_state.ts";
 import type { StatusScreen, StatusSection } from "./section.ts";
-import { isUp } from "../queries.ts";
+import { isNodeUp } from "../queries.ts";
 import { countWithNoun, joinWithAnd } from "../format.ts";
 
 export function safeguardsSection(
@@ -30,7 +30,7 @@ export function safeguardsSection(
 }
 
 /** Summarizes fencing, such as `Fencing: 2 devices, ipmi-n2 FAILED on n3`. */
-function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
+function fencingLine({ fencing }: Snapshot, paint: Colourizer): readonly string[] {
   const { devices, enabled } = fencing;
   if (devices.length === 0) return [];
   const failing = devices.flatMap((device) => {
@@ -48,7 +48,7 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
  */
 function arbiterLine(
   { snapshot: { arbiter, node }, arbiterWriteCheck }: StatusDocument,
-  paint: Paint,
+  paint: Colourizer,
 ): readonly string[] {
   if (arbiter === null) return [];
   const { kind, key, held, holder, problem } = arbiter;
@@ -66,8 +66,8 @@ function arbiterLine(
  * Formats the watchdog state of the nodes that are up, such as `Watchdog: armed on n1 and n2 (10s),
  * NOT armed on n3`. The details of a failure are left to the warnings section.
  */
-function watchdogLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
-  const up = nodes.filter(isUp);
+function watchdogLine({ nodes }: Snapshot, paint: Colourizer): readonly string[] {
+  const up = nodes.filter(isNodeUp);
   const armed = Map.groupBy(
     up.flatMap(({ name, watchdog }) => watchdog?.armed ? [{ name, ...watchdog }] : []),
     ({ timeout }) => formatMillis(timeout),
@@ -97,9 +97,9 @@ export function unarmedWatchdogs(
  * Formats how many ping nodes each online node reaches, such as `Ping nodes: n1 and n3 reach 2/2,
  * n2 reaches 1/2 (not gateway)`.
  */
-function pingLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
+function pingLine({ nodes }: Snapshot, paint: Colourizer): readonly string[] {
   const alike = Map.groupBy(
-    nodes.filter((node) => isUp(node) && pingReachabilityOf(node).of > 0),
+    nodes.filter((node) => isNodeUp(node) && pingReachabilityOf(node).of > 0),
     (node) => formatReachability(pingReachabilityOf(node), paint),
   );
   const parts = [...alike].map(([reach, those]) =>
@@ -110,7 +110,7 @@ function pingLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   return parts.length === 0 ? [] : [`Ping nodes: ${parts.join(", ")}`];
 }
 
-function formatReachability({ reached, of, missed }: ReachView, paint: Paint): string {
+function formatReachability({ reached, of, missed }: ReachView, paint: Colourizer): string {
   const colour = missed.length === 0 ? "green" : reached === 0 ? "red" : "yellow";
   const figure = paint(`${reached}/${of}`, colour);
   return missed.length === 0 ? figure : `${figure} (not ${joinWithAnd(missed)})`;

@@ -1,5 +1,5 @@
 /** The types and helpers that all sections of the text status share. */
-import { coloured, type Paint, plain, printableData } from "../../../base/mod.ts";
+import { coloured, type Colourizer, plain, printableData } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type ClusterRows, clusterRowsOf } from "./rows.ts";
 
@@ -11,7 +11,7 @@ export interface StatusScreen {
   readonly document: StatusDocument;
   readonly rows: ClusterRows;
   readonly flags: ScreenFlags;
-  readonly paint: Paint;
+  readonly paint: Colourizer;
   readonly zone: string | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface ScreenOptions {
   readonly zone?: string;
 }
 
-export function screenOf(
+export function buildStatusScreen(
   whole: StatusDocument,
   flags: ScreenFlags,
   { colour, zone }: ScreenOptions,

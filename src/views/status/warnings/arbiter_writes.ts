@@ -1,5 +1,5 @@
 /** Formats the warning for an etcd arbiter that serves reads but refuses writes. */
-import { type StatusDocument, type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
 
 export const describeUnwritableArbiter = (problem: string): string =>
   `Arbiter not writable: ${problem}. A failover that needs its vote will fail. Check ` +
@@ -7,5 +7,5 @@ export const describeUnwritableArbiter = (problem: string): string =>
 
 export function warnOfUnwritableArbiter({ arbiterWriteCheck }: StatusDocument): readonly Warning[] {
   const problem = arbiterWriteCheck?.problem ?? null;
-  return problem === null ? [] : [warning(describeUnwritableArbiter(problem))];
+  return problem === null ? [] : [ordinaryWarning(describeUnwritableArbiter(problem))];
 }

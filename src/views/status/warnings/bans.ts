@@ -2,16 +2,16 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansNode,
-  clearCommand,
   describeBan,
+  formatClearBanCommand,
   type NodeName,
-  nodesLacking,
+  nodesLackingFeature,
 } from "../../../model/mod.ts";
 import type { BanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import { notice, type Warning, warning } from "../document.ts";
+import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { formatTimeLeft, joinWithAnd } from "../format.ts";
 import type { SectionRenderer } from "../text/section.ts";
-import { partlyActiveOn, promotedOn, resourceNames } from "../queries.ts";
+import { partlyActiveNodesOf, promotedNodesOf, resourceNames } from "../queries.ts";
 
 /** The bans of a unit and of its members. */
 export const bansOf = (unit: UnitView, { bans = [] }: Snapshot): readonly BanView[] =>
@@ -19,7 +19,7 @@ export const bansOf = (unit: UnitView, { bans = [] }: Snapshot): readonly BanVie
 
 /** Describes a ban, with the command that lifts it. */
 export const banText = (ban: BanView): string =>
-  `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${clearCommand(ban)})`;
+  `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${formatClearBanCommand(ban)})`;
 
 /** One entry for each ban and each node that it applies to. */
 export const bansByNode = (
@@ -34,8 +34,8 @@ export const bansByNode = (
  * node, or else its only promoted node.
  */
 export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
-  const active = partlyActiveOn(unit, snapshot);
-  const [node, ...others] = active.length > 1 ? promotedOn(unit, snapshot) : active;
+  const active = partlyActiveNodesOf(unit, snapshot);
+  const [node, ...others] = active.length > 1 ? promotedNodesOf(unit, snapshot) : active;
   if (node !== undefined && others.length === 0) return ok(node);
   const places = active.length === 0 ? "no reachable node" : joinWithAnd(active);
   return refuse(`${unit.name} runs on ${places}; specify the node`);
@@ -52,21 +52,21 @@ export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): stri
   if (available.length === 0 || !excludesAll(bans)) return null;
   const action = excludesAll(bans.filter(({ promoted }) => !promoted)) ? "run" : "be promoted";
   return `No node left: ${unit.name} cannot ${action} because bans exclude every online node. ` +
-    `Lift a ban: ${bans.map(clearCommand).join(", or ")}`;
+    `Lift a ban: ${bans.map(formatClearBanCommand).join(", or ")}`;
 }
 
 export function warnOfBans(snapshot: Snapshot): readonly Warning[] {
   const { bans = [], nodes, units, coordinator } = snapshot;
   if (bans.length === 0) return [];
   return [
-    ...nodesLacking("bans", nodes).map((node) =>
-      warning(
+    ...nodesLackingFeature("bans", nodes).map((node) =>
+      ordinaryWarning(
         `Bans need all nodes upgraded: ${node} runs an older hb, which ignores bans ` +
           `${node === coordinator ? "and is the DC" : "if it becomes the DC"}. Upgrade ${node}`,
       )
     ),
-    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(warning),
-    ...bans.map((ban) => notice(`Resource banned: ${banText(ban)}`)),
+    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(ordinaryWarning),
+    ...bans.map((ban) => noticeWarning(`Resource banned: ${banText(ban)}`)),
   ];
 }
 

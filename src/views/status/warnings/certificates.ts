@@ -1,8 +1,8 @@
 /** Warns before the certificate of an HTTPS health check expires and fails the check. */
 import type { CertificateValidity, Millis, WallTime } from "../../../model/mod.ts";
-import { type StatusDocument, type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
 import { formatAge } from "../format.ts";
-import { activeChecks } from "./health_checks.ts";
+import { currentHealthChecks } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
 /**
@@ -15,10 +15,12 @@ const WARNING_PART = 0.25;
 const expiresSoon = ({ notBefore, notAfter }: CertificateValidity, now: WallTime): boolean =>
   notAfter - now < Math.min(WARNING_PERIOD, (notAfter - notBefore) * WARNING_PART);
 
-export const warnOfCertificates = ({ snapshot, madeAt }: StatusDocument): readonly Warning[] =>
-  activeChecks(snapshot).flatMap(({ resource, node, name, certificate }) =>
+export const warnOfExpiringCertificates = (
+  { snapshot, madeAt }: StatusDocument,
+): readonly Warning[] =>
+  currentHealthChecks(snapshot).flatMap(({ resource, node, name, certificate }) =>
     certificate !== undefined && expiresSoon(certificate, madeAt)
-      ? [warning(
+      ? [ordinaryWarning(
         `Certificate expires soon: ${name} of ${resource} on ${node} has ${
           formatAge(Math.max(0, certificate.notAfter - madeAt))
         } left, and then fails its health check. Renew it on every node and reload the service`,

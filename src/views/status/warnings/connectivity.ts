@@ -2,20 +2,20 @@
  * Warns if a virtual IP is started but its interface has lost connectivity to clients. This does
  * not count as a resource failure.
  */
-import { CONNECTIVITY_LOSSES, connectivityOf } from "../../../model/mod.ts";
+import { CONNECTIVITY_LOSS_TEXTS, connectivityOf } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { critical, type Warning, warning } from "../document.ts";
+import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
-import { allReportedResources, isUp } from "../queries.ts";
+import { allReportedResources, isNodeUp } from "../queries.ts";
 
 const CONDITIONS = [
-  ["none", critical, "Virtual IP unreachable"],
-  ["subnet", warning, "Virtual IP unreachable from other subnets"],
+  ["none", criticalWarning, "Virtual IP unreachable"],
+  ["subnet", ordinaryWarning, "Virtual IP unreachable from other subnets"],
 ] as const;
 
-export function warnOfConnectivity(snapshot: Snapshot): readonly Warning[] {
+export function warnOfUnreachableVirtualIps(snapshot: Snapshot): readonly Warning[] {
   const started = allReportedResources(snapshot).filter(({ here }) => here.state === "started");
-  return snapshot.nodes.filter(isUp).flatMap(({ name, attributes }) =>
+  return snapshot.nodes.filter(isNodeUp).flatMap(({ name, attributes }) =>
     CONDITIONS.flatMap(([connectivity, warn, condition]) => {
       const ids = started.flatMap(({ resource: { id }, here }) =>
         here.node === name && connectivityOf(id, attributes.transient) === connectivity ? [id] : []
@@ -24,7 +24,9 @@ export function warnOfConnectivity(snapshot: Snapshot): readonly Warning[] {
       const some = ids.length > 3 ? [...ids.slice(0, 2), `${ids.length - 2} more`] : ids;
       return warn(
         `${condition}: the interface of ${joinWithAnd(some)} on ${name} ` +
-          `${CONNECTIVITY_LOSSES[connectivity]}. Check the network of ${name}. If you removed an ` +
+          `${
+            CONNECTIVITY_LOSS_TEXTS[connectivity]
+          }. Check the network of ${name}. If you removed an ` +
           "address or route on purpose, run there: systemctl restart hb",
       );
     })

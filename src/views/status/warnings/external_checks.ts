@@ -1,8 +1,8 @@
 /** Services that pass their health check on the active node but fail it from a standby node. */
 import type { NodeName, UnreachableService } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
-import { isUp } from "../queries.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
+import { isNodeUp } from "../queries.ts";
 
 type ServiceOnNode = UnreachableService & { readonly node: NodeName };
 
@@ -11,7 +11,7 @@ type ServiceOnNode = UnreachableService & { readonly node: NodeName };
  * service that has stopped since that check is omitted.
  */
 export const unreachableServices = ({ nodes, units }: Snapshot): readonly ServiceOnNode[] =>
-  nodes.filter(isUp)
+  nodes.filter(isNodeUp)
     .flatMap(({ name, externalChecks }) =>
       externalChecks?.unreachable.map((service) => ({ ...service, node: name })) ?? []
     )
@@ -20,11 +20,13 @@ export const unreachableServices = ({ nodes, units }: Snapshot): readonly Servic
         .some(({ node, state }) => node === service.node && state === "started")
     );
 
-export const describeUnreachable = (
+export const describeUnreachableService = (
   { resource, check, node, from, detail, advice }: ServiceOnNode,
 ): string =>
   `External health check failed: ${resource} (${check}) passes on ${node} but fails from ` +
   `${from} (${detail}), so clients may be unable to reach it. ${advice}`;
 
-export const warnOfExternalChecks = (snapshot: Snapshot): readonly Warning[] =>
-  unreachableServices(snapshot).map((service) => warning(describeUnreachable(service)));
+export const warnOfFailedExternalChecks = (snapshot: Snapshot): readonly Warning[] =>
+  unreachableServices(snapshot).map((service) =>
+    ordinaryWarning(describeUnreachableService(service))
+  );

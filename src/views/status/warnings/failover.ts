@@ -5,15 +5,21 @@
 import type { NodeName } from "../../../model/mod.ts";
 import {
   cannotFailOver,
-  describeObstacles,
+  describeFailoverObstacles,
   type NodeView,
   type UnitFailover,
 } from "../../../engine/node/mod.ts";
-import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
+import {
+  criticalWarning,
+  noticeWarning,
+  ordinaryWarning,
+  type StatusDocument,
+  type Warning,
+} from "../document.ts";
 import type { MetricSample } from "../metrics/exposition.ts";
 import { countWithNoun, joinAbbreviated } from "../format.ts";
-import { isVerified } from "./readiness.ts";
-import { isUp } from "../queries.ts";
+import { hasPassedReadinessVerification } from "./readiness.ts";
+import { isNodeUp } from "../queries.ts";
 
 /**
  * The maximum number of separate "Failover not possible" warnings. One more warning counts the
@@ -36,12 +42,12 @@ function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailove
 
 export function warnOfFailover(document: StatusDocument): readonly Warning[] {
   if (document.failover === null && document.snapshot.coordinator !== null) {
-    return [notice("Failover readiness unknown: this node has not finished its assessment")];
+    return [noticeWarning("Failover readiness unknown: this node has not finished its assessment")];
   }
   const groups = [
     ...Map.groupBy(
       entriesOf(document).filter(cannotFailOver),
-      (entry) => `if ${entry.from} failed, because ${describeObstacles(entry)}`,
+      (entry) => `if ${entry.from} failed, because ${describeFailoverObstacles(entry)}`,
     ),
   ];
   const rest = groups.slice(MAX_WARNINGS).flatMap(([, entries]) => entries);
@@ -68,7 +74,7 @@ function warnOf(entries: readonly UnitFailover[], text: string): Warning {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
   );
-  return isBlockedByConfig ? critical(text) : warning(text);
+  return isBlockedByConfig ? criticalWarning(text) : ordinaryWarning(text);
 }
 
 const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [
@@ -79,7 +85,7 @@ const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [
  * Returns the parts of the status page's headline that describe which nodes are ready to take over,
  * the worst first.
  */
-export function failoverClauses(document: StatusDocument): readonly string[] {
+export function failoverHeadlineClauses(document: StatusDocument): readonly string[] {
   const { quorum, phase, maintenance } = document.snapshot;
   if (!quorum.held || phase !== "joined" || maintenance) return [];
   if (document.failover === null) return ["failover readiness is not known yet"];
@@ -107,12 +113,12 @@ export function failoverClauses(document: StatusDocument): readonly string[] {
 
 /** Whether the node could take over every resource that it is allowed to run; null if unknown. */
 export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boolean | null {
-  if (!isUp(node) || node.witness) return null;
+  if (!isNodeUp(node) || node.witness) return null;
   const hasObstacle = entriesOf(document).some(({ from, obstacles }) =>
     from !== node.name && obstacles.some((one) => one.node === null || one.node === node.name)
   );
   if (hasObstacle) return false;
-  const verified = isVerified(node);
+  const verified = hasPassedReadinessVerification(node);
   return verified && document.failover === null ? null : verified;
 }
 
@@ -120,6 +126,6 @@ export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boo
  * Returns the samples of the `hb_failover_ready` metric, one for each unit that is expected to fail
  * over.
  */
-export const failoverSamples = (document: StatusDocument): readonly MetricSample[] =>
+export const failoverMetricSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
     .map(([unit, entries]) => [{ unit }, !entries.some(cannotFailOver)]);

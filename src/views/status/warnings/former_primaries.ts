@@ -5,8 +5,8 @@
  */
 import { formatAgentRef } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
-import { allReportedResources, promotedOn } from "../queries.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
+import { allReportedResources, promotedNodesOf } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
 const GUIDE = "docs/operate/postgresql.md";
@@ -15,9 +15,9 @@ export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
   return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
     if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
     const { node } = here;
-    const [primary] = promotedOn(unit, snapshot);
+    const [primary] = promotedNodesOf(unit, snapshot);
     const cleanup = `hb cleanup ${id} --node ${node}`;
-    return warning(
+    return ordinaryWarning(
       primary === undefined
         ? `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. Delete ` +
           `${LOCK_FILE} only if hb status -A shows ${id}-data-status LATEST for ${node} and ` +

@@ -1,13 +1,13 @@
 /** Health checks in the status: a line for each, and a warning for each problem. */
 import {
   type CheckStatus,
-  failsCheck,
   formatUtcTime,
+  isHealthCheckFailing,
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { critical, type Warning, warning } from "../document.ts";
+import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
 import type { StatusScreen, StatusSection } from "../text/section.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
@@ -20,14 +20,14 @@ interface ActiveCheck extends CheckStatus {
  * Returns the health checks that online nodes report. Offline nodes are skipped, because their last
  * report is out of date.
  */
-export function activeChecks(snapshot: Snapshot): readonly ActiveCheck[] {
+export function currentHealthChecks(snapshot: Snapshot): readonly ActiveCheck[] {
   const online = upNodeNames(snapshot);
   return allReportedResources(snapshot).flatMap(({ resource, here: { node, check } }) =>
     check !== undefined && online.has(node) ? [{ ...check, resource: resource.id, node }] : []
   );
 }
 
-export const CHECK_PHRASES = {
+export const HEALTH_CHECK_STATE_PHRASES = {
   passing: "Health check passed",
   failing: "Health check failed",
   unknown: "Cannot run health check",
@@ -39,12 +39,12 @@ export const healthChecksSection = (
   { document, paint }: Pick<StatusScreen, "document" | "paint">,
 ): StatusSection => ({
   title: "Health Checks",
-  lines: activeChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>
+  lines: currentHealthChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>
     `  * ${resource} on ${node}: ${name} ${paint(state, COLORS[state])} (${detail})`
   ),
 });
 
-export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
+export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly Warning[] {
   const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
     resources.flatMap(({ id, on }) => {
@@ -66,11 +66,11 @@ function warnOfCheck(
   const { node, check, promoted } = here;
   if (check?.state === "failing" || check?.state === "unknown") {
     const text = `${
-      CHECK_PHRASES[check.state]
+      HEALTH_CHECK_STATE_PHRASES[check.state]
     }: ${check.name} of ${id} on ${node}: ${check.detail}`;
     const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
-    if (!failsCheck(here) || isServed) return warning(text);
-    return critical(
+    if (!isHealthCheckFailing(here) || isServed) return ordinaryWarning(text);
+    return criticalWarning(
       `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
         `To try the other nodes now, run: hb cleanup ${id}`,
     );

@@ -4,21 +4,25 @@
  */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
-export const warnOfExemptions = (snapshot: Snapshot): readonly Warning[] => [
-  ...warnOfUnknownState(snapshot),
-  ...[unacknowledgedMaintenance(snapshot)].flatMap((text) => text === null ? [] : warning(text)),
+export const warnOfLeaseExemptions = (snapshot: Snapshot): readonly Warning[] => [
+  ...warnOfUnknownResourceState(snapshot),
+  ...[describeUnacknowledgedMaintenance(snapshot)].flatMap((text) =>
+    text === null ? [] : ordinaryWarning(text)
+  ),
 ];
 
 /**
  * Returns a warning if a majority has not yet acknowledged maintenance mode, because until then
  * this node still stops its resources if it loses quorum. Null otherwise.
  */
-export const unacknowledgedMaintenance = ({ unacknowledged = [], node }: Snapshot): string | null =>
+export const describeUnacknowledgedMaintenance = (
+  { unacknowledged = [], node }: Snapshot,
+): string | null =>
   unacknowledged.length === 0
     ? null
     : `Maintenance not acknowledged by a majority of nodes: ${node} still stops ` +
@@ -28,12 +32,12 @@ export const unacknowledgedMaintenance = ({ unacknowledged = [], node }: Snapsho
  * Warns of resources that may still run on an offline node, which can block their failover.
  * Unmanaged resources and nodes in maintenance are skipped.
  */
-export function warnOfUnknownState({ nodes, units }: Snapshot): readonly Warning[] {
+export function warnOfUnknownResourceState({ nodes, units }: Snapshot): readonly Warning[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
     if (maintenance || mayRun.length === 0) return [];
     const managed = units.flatMap(({ resources }) => resources)
       .flatMap(({ id, managed }) => managed && mayRun.includes(id) ? id : []);
-    return managed.length === 0 ? [] : warning(
+    return managed.length === 0 ? [] : ordinaryWarning(
       `Unknown resource state on ${name}: ${named(managed)} may still run there, which can block ` +
         `a failover. Bring ${name} online or, if it is powered off, run: hb fence confirm ${name}`,
     );

@@ -1,5 +1,5 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
-import { type StatusDocument, type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
 import { countWithNoun, formatAge } from "../format.ts";
 import type { StatusScreen, StatusSection } from "../text/section.ts";
 
@@ -20,10 +20,10 @@ export const programsSection = (
 /** The number of consecutive early exits that counts as a crash loop. */
 const CRASH_LOOP_EXITS = 3;
 
-export const warnOfPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
+export const warnOfCrashingPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
   programs.filter(({ state, ends }) => state !== "over" && ends >= CRASH_LOOP_EXITS)
     .map(({ name, ends, why }) =>
-      warning(
+      ordinaryWarning(
         `Program keeps exiting: ${name} ([[run]]) exited ${
           countWithNoun(ends, "time")
         } in a row: ${why}`,

@@ -4,23 +4,23 @@
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
-import { isUp } from "../queries.ts";
+import { isNodeUp } from "../queries.ts";
 
 export const quorumOverrideCommand = (nodes: readonly NodeName[]): string =>
   `hb fence confirm ${nodes.join(" ")} --override-quorum`;
 
-export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
-  nodes.filter((node) => !isUp(node) || node.because === "unseen").map(({ name }) => name);
+export const unreachableNodeNames = ({ nodes }: Snapshot): readonly NodeName[] =>
+  nodes.filter((node) => !isNodeUp(node) || node.because === "unseen").map(({ name }) => name);
 
 /**
  * Returns a sentence that suggests overriding quorum, to append to the no-quorum warning. It is
  * empty if an override cannot help or the other nodes are probably running.
  */
-export function offerOverride(snapshot: Snapshot): string {
+export function quorumOverrideSuggestion(snapshot: Snapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;
-  const missing = missingNodes(snapshot);
+  const missing = unreachableNodeNames(snapshot);
   const isPeerRunning = arbiter?.problem === null && missing.some((one) => one === arbiter.holder);
   const isDisconnected = links.every(({ up }) => !up);
   const isUseless = missing.length === 0 || quorum.votes * 2 > quorum.of || isDisconnected ||
@@ -34,10 +34,10 @@ export function offerOverride(snapshot: Snapshot): string {
 const areOff = (nodes: readonly NodeName[]): string =>
   `${joinWithAnd(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
 
-export function warnOfOverride({ quorum: { override } }: Snapshot): readonly Warning[] {
+export function warnOfQuorumOverride({ quorum: { override } }: Snapshot): readonly Warning[] {
   if (override === undefined) return [];
   const { proxy, nodes } = override;
-  return [warning(
+  return [ordinaryWarning(
     `Quorum overridden: an administrator confirmed that ${areOff(nodes)}. Start such a node only ` +
       `if it can reach ${proxy}, or resources can run twice. The override ends when a majority ` +
       `is online, or when ${proxy} reboots`,

@@ -3,7 +3,7 @@
  * start the resources.
  */
 import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
-import { notice, type Warning, warning } from "../document.ts";
+import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
 
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
@@ -13,20 +13,22 @@ const LISTED = 5;
  * Whether the node has verified that it could start its resources. Null if the result is unknown or
  * inconclusive.
  */
-export function isVerified({ readiness }: NodeView): boolean | null {
+export function hasPassedReadinessVerification({ readiness }: NodeView): boolean | null {
   if (readiness === undefined) return null;
   if (readiness.failed.length > 0) return false;
   return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
 }
 
-export const warnOfReadiness = ({ nodes, units }: Snapshot): readonly Warning[] =>
+export const warnOfUnreadyNodes = ({ nodes, units }: Snapshot): readonly Warning[] =>
   nodes.flatMap(({ name, readiness }) => {
     if (readiness === undefined) return [];
     const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
     const inconclusive = readiness.inconclusive.filter(({ unit }) => !active.has(unit));
     return [
-      ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(warning),
-      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(notice),
+      ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(
+        ordinaryWarning,
+      ),
+      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(noticeWarning),
     ];
   });
 
@@ -41,12 +43,15 @@ const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly stri
  * Whether the daemon supports readiness verification. An older daemon does not, and rejects
  * requests that refer to it.
  */
-export const verifiesReadiness = (snapshot: Snapshot): boolean =>
+export const supportsReadinessVerification = (snapshot: Snapshot): boolean =>
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
 /**
  * Returns the `force` field for a request, which allows a move to a node that failed its readiness
  * verification. The field is omitted for an older daemon, which would reject it.
  */
-export const forceField = (isForced: boolean, snapshot: Snapshot): { readonly force?: true } =>
-  isForced && verifiesReadiness(snapshot) ? { force: true } : {};
+export const forceRequestField = (
+  isForced: boolean,
+  snapshot: Snapshot,
+): { readonly force?: true } =>
+  isForced && supportsReadinessVerification(snapshot) ? { force: true } : {};

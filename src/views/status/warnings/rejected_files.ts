@@ -2,7 +2,12 @@
  * Warnings about a changed cluster.toml or hb executable that the daemon has not loaded. They omit
  * the error messages, which may quote secrets from the configuration.
  */
-import { type RejectedFile, type StatusDocument, type Warning, warning } from "../document.ts";
+import {
+  ordinaryWarning,
+  type RejectedFile,
+  type StatusDocument,
+  type Warning,
+} from "../document.ts";
 
 const TEXTS: Readonly<Record<RejectedFile, (node: string) => string>> = {
   configuration: (node) =>
@@ -23,4 +28,4 @@ export const warnOfRejectedFiles = (
   [
     ...rejected.map((file) => TEXTS[file](madeBy)),
     ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],
-  ].map(warning);
+  ].map(ordinaryWarning);

@@ -1,25 +1,25 @@
 /** Warnings about configuration revisions that have not reached all nodes. */
-import { describeTwoNodePeer, type Snapshot } from "../../../engine/node/mod.ts";
-import { notice, type Warning, warning } from "../document.ts";
-import { isUp } from "../queries.ts";
+import { outdatedTwoNodePeerWarning, type Snapshot } from "../../../engine/node/mod.ts";
+import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { isNodeUp } from "../queries.ts";
 
-export const describeFork = (number: number, backup: string): string =>
+export const describeDiscardedRevision = (number: number, backup: string): string =>
   `Configuration change discarded: revision ${number} conflicts with a change that was made in ` +
   `another partition. This node saved it as cluster.toml${backup}. Compare the files and repeat ` +
   "the change if you need it";
 
-export function warnOfRevisions({ revisions, nodes }: Snapshot): readonly Warning[] {
+export function warnOfRevisionProblems({ revisions, nodes }: Snapshot): readonly Warning[] {
   if (revisions === undefined) return [];
   const { loaded, installs, discarded, uncommitted, twoNodePeer } = revisions;
   const warnings = [
-    ...twoNodePeer === undefined ? [] : [describeTwoNodePeer(twoNodePeer)],
+    ...twoNodePeer === undefined ? [] : [outdatedTwoNodePeerWarning(twoNodePeer)],
     ...installs.filter(({ state }) => state === "failed").map(({ node, number, why }) =>
       `Configuration revision ${number} not installed on ${node}: ${why}`
     ),
-    ...discarded === null ? [] : [describeFork(discarded.number, discarded.backup)],
-  ].map(warning);
+    ...discarded === null ? [] : [describeDiscardedRevision(discarded.number, discarded.backup)],
+  ].map(ordinaryWarning);
   if (uncommitted === undefined) return warnings;
   const text = `Configuration not committed: offline nodes will not receive revision ` +
     `${loaded.number}, because ${uncommitted}`;
-  return [...warnings, nodes.every(isUp) ? notice(text) : warning(text)];
+  return [...warnings, nodes.every(isNodeUp) ? noticeWarning(text) : ordinaryWarning(text)];
 }

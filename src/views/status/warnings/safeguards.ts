@@ -1,14 +1,14 @@
 /** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
 import { describeFenceConflict } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
-import { deviceFailuresOf, lastFenceProblem, uncleanBecause } from "../fence_state.ts";
+import { deviceFailuresOf, lastFenceProblem, uncleanReasonOf } from "../fence_state.ts";
 import { pingReachabilityOf, unarmedWatchdogs } from "../text/screen_safeguards.ts";
-import { isUp } from "../queries.ts";
-import { critical, notice, type Warning, warning } from "../document.ts";
+import { isNodeUp } from "../queries.ts";
+import { criticalWarning, noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
-export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
-  const up = snapshot.nodes.filter(isUp);
+export function warnOfSafeguardProblems(snapshot: Snapshot): readonly Warning[] {
+  const up = snapshot.nodes.filter(isNodeUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
     ...warnOfConflicts(snapshot),
@@ -28,20 +28,22 @@ export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
  * remedy.
  */
 function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
-  const because = uncleanBecause(node, snapshot);
+  const because = uncleanReasonOf(node, snapshot);
   if (because === null) return [];
   const { name } = node;
   const problem = lastFenceProblem(name, snapshot);
   const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
-  const remedy = isUp(node)
+  const remedy = isNodeUp(node)
     ? ""
     : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
-  return [critical(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`)];
+  return [
+    criticalWarning(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`),
+  ];
 }
 
 const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
   fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
-    critical,
+    criticalWarning,
   );
 
 /**
@@ -54,7 +56,7 @@ function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): reado
     !automatic.includes(node)
   );
   return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
-    notice(
+    noticeWarning(
       `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb fence add)`,
     )
   );
@@ -63,7 +65,7 @@ function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): reado
 const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readonly Warning[] =>
   (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
     .map(({ node, why }) =>
-      warning(`Node not unfenced: ${node} cannot start resources because ${why}`)
+      ordinaryWarning(`Node not unfenced: ${node} cannot start resources because ${why}`)
     );
 
 /** Returns one warning per device and failure reason, which names all affected nodes. */
@@ -71,7 +73,7 @@ const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
   fencing.devices.flatMap((device) =>
     [...Map.groupBy(deviceFailuresOf(device), ({ why }) => why)].map(([why, failures]) => {
       const nodes = joinWithAnd(failures.map(({ node }) => node));
-      return warning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
+      return ordinaryWarning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
     })
   );
 
@@ -81,14 +83,16 @@ const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
  */
 function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
   if (arbiter === null || arbiter.problem === null) return [];
-  return [warning(`Arbiter unreachable: ${arbiter.problem}`)];
+  return [ordinaryWarning(`Arbiter unreachable: ${arbiter.problem}`)];
 }
 
 const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
-  unarmedWatchdogs(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
+  unarmedWatchdogs(up).map(({ nodes, why }) =>
+    ordinaryWarning(`Watchdog not armed on ${nodes}${why}`)
+  );
 
 const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
-  watchdog?.requested === undefined ? [] : [warning(
+  watchdog?.requested === undefined ? [] : [ordinaryWarning(
     `Watchdog timeout too long: the driver on ${name} set ${
       watchdog.timeout / 1000
     } s instead of ` +
@@ -97,7 +101,7 @@ const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
 
 const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
   sbdProblems.map(({ device, problem }) =>
-    warning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
+    ordinaryWarning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
   );
 
 /**
@@ -112,13 +116,15 @@ function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
     .flatMap((node) => pingReachabilityOf(node).missed.map((ping) => ({ ping, node: node.name })));
   return [
     ...lost.map((node) =>
-      warning(
+      ordinaryWarning(
         `Connectivity lost: ${node.name} cannot reach any ping node ` +
           `(${joinWithAnd(pingReachabilityOf(node).missed)}). Check its network connection`,
       )
     ),
     ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
-      warning(`Ping node unreachable: ${ping} from ${joinWithAnd(all.map(({ node }) => node))}`)
+      ordinaryWarning(
+        `Ping node unreachable: ${ping} from ${joinWithAnd(all.map(({ node }) => node))}`,
+      )
     ),
   ];
 }

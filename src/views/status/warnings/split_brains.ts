@@ -1,6 +1,6 @@
 /** Warns of past split brains until an administrator acknowledges them. */
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
 import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
 
@@ -18,7 +18,7 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   return splitBrains.filter(({ unit }) => !ongoing.has(unit)).map((
     { unit, nodes, began, duration, count },
   ) =>
-    warning(
+    ordinaryWarning(
       `Split brain occurred: ${unit ?? "further resources"} ` +
         `${promotable.has(unit) ? "was promoted" : "ran"} on ${
           joinWithAnd(nodes)

@@ -1,22 +1,22 @@
 /** Warnings of resources that run, or would start, outside of hb's control. */
-import { shellWord } from "../../../base/mod.ts";
+import { quoteShellArgument } from "../../../base/mod.ts";
 import type { NodeName, Stray } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { type Warning, warning } from "../document.ts";
-import { isUp } from "../queries.ts";
+import { ordinaryWarning, type Warning } from "../document.ts";
+import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
   readonly node: NodeName;
   readonly stray: Stray;
 }
 
-export const straysOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
-  nodes.filter(isUp).flatMap(({ name: node, strays = [] }) =>
+export const strayResourcesOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
+  nodes.filter(isNodeUp).flatMap(({ name: node, strays = [] }) =>
     strays.map((stray) => ({ node, stray }))
   );
 
-export const warnOfStrays = (snapshot: Snapshot): readonly Warning[] =>
-  straysOf(snapshot).map((found) => warning(describeStray(found)));
+export const warnOfStrayResources = (snapshot: Snapshot): readonly Warning[] =>
+  strayResourcesOf(snapshot).map((found) => ordinaryWarning(describeStray(found)));
 
 export function describeStray({ node, stray }: StrayOnNode): string {
   const { resource, kind, name } = stray;
@@ -24,19 +24,21 @@ export function describeStray({ node, stray }: StrayOnNode): string {
   switch (kind) {
     case "unit":
       return `Unit active outside of hb: ${name} is active on ${node}, but hb has not started ` +
-        `${resource} there, so it may run twice. ${run} systemctl stop ${shellWord(name)}`;
+        `${resource} there, so it may run twice. ${run} systemctl stop ${quoteShellArgument(name)}`;
     case "address":
       return `Virtual IP active outside of hb: ${node} has ${name}, but hb has not started ` +
         `${resource} there, so clients may reach the wrong node. Remove the address from that ` +
-        `node's network configuration. ${run} ip address del ${shellWord(name)} dev ` +
-        shellWord(stray.interface ?? "");
+        `node's network configuration. ${run} ip address del ${quoteShellArgument(name)} dev ` +
+        quoteShellArgument(stray.interface ?? "");
     case "trigger":
       return `Activation unit active: ${name} can start ${resource} on ${node}, where hb keeps ` +
-        `it stopped. ${run} systemctl stop ${shellWord(name)}. To let hb stop it at each move, ` +
+        `it stopped. ${run} systemctl stop ${
+          quoteShellArgument(name)
+        }. To let hb stop it at each move, ` +
         `add systemd:${name} as a resource before ${resource}`;
     case "enabled":
       return `Unit enabled: ${name} is enabled on ${node}, so systemd can start ${resource} ` +
-        `outside of hb after a boot. ${run} systemctl disable ${shellWord(name)}`;
+        `outside of hb after a boot. ${run} systemctl disable ${quoteShellArgument(name)}`;
     case "fstab":
       return `Unit enabled: /etc/fstab on ${node} starts ${name} at boot, outside of hb. Add ` +
         `the option noauto to its entry. ${run} systemctl daemon-reload`;

@@ -1,15 +1,15 @@
 /** Warnings about mixed and incompatible hb versions. */
 import type { NodeName, Release } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { isUp } from "../queries.ts";
-import { critical, type Warning, warning } from "../document.ts";
+import { isNodeUp } from "../queries.ts";
+import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
 
 /** Groups the nodes that are up by version. An older daemon's status may not include versions. */
 const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[]> => {
-  const known = nodes.filter(isUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
+  const known = nodes.filter(isNodeUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
   const groups = Map.groupBy(known, ({ hb }) => formatHbVersion(hb));
   return new Map([...groups].map(([version, group]) => [version, group.map(({ name }) => name)]));
 };
@@ -23,16 +23,16 @@ export const hasMixedVersions = (snapshot: Snapshot): boolean => versionsIn(snap
 export const mixedVersionPrefix = (snapshot: Snapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
-export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
+export function warnOfVersionMismatch(snapshot: Snapshot): readonly Warning[] {
   const versions = [...versionsIn(snapshot)].map(([version, on]) =>
     `${version} on ${joinWithAnd(on)}`
   );
   const mixed = hasMixedVersions(snapshot)
-    ? [warning(`${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`)]
+    ? [ordinaryWarning(`${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`)]
     : [];
   const apart = snapshot.nodes.flatMap(({ name, hb }) =>
     hb?.understood === false
-      ? critical(
+      ? criticalWarning(
         `Incompatible versions: ${name} runs ${formatHbVersion(hb)} (protocol ${
           formatProtocolLevels(hb)
         }) ` +

@@ -12,39 +12,45 @@ import type {
 } from "../../../engine/node/mod.ts";
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
-import { warnOfConnectivity } from "./connectivity.ts";
+import { warnOfUnreachableVirtualIps } from "./connectivity.ts";
 import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
-import { warnOfExternalChecks } from "./external_checks.ts";
+import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
-import { isUnreachable, uncleanBecause } from "../fence_state.ts";
+import { isUnreachable, uncleanReasonOf } from "../fence_state.ts";
 import { warnOfFormerPrimaries } from "./former_primaries.ts";
-import { warnOfCertificates } from "./certificates.ts";
-import { warnOfHealthChecks } from "./health_checks.ts";
-import { warnOfPrograms } from "./programs.ts";
+import { warnOfExpiringCertificates } from "./certificates.ts";
+import { warnOfFailingHealthChecks } from "./health_checks.ts";
+import { warnOfCrashingPrograms } from "./programs.ts";
 import {
-  missingNodes,
-  offerOverride,
   quorumOverrideCommand,
-  warnOfOverride,
+  quorumOverrideSuggestion,
+  unreachableNodeNames,
+  warnOfQuorumOverride,
 } from "./quorum_override.ts";
-import { warnOfReadiness } from "./readiness.ts";
-import { warnOfHostName } from "./host_name.ts";
+import { warnOfUnreadyNodes } from "./readiness.ts";
+import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "../text/screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
 import {
   allReportedResources,
-  isUp,
+  isNodeUp,
   localNodeOf,
   resourceNames,
   splitBrainUnits,
 } from "../queries.ts";
-import { warnOfStrays } from "./strays.ts";
-import { warnOfVersions } from "./versions.ts";
-import { warnOfExemptions } from "./lease_exemptions.ts";
-import { warnOfRevisions } from "./revisions.ts";
-import { warnOfSafeguards } from "./safeguards.ts";
-import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
+import { warnOfStrayResources } from "./strays.ts";
+import { warnOfVersionMismatch } from "./versions.ts";
+import { warnOfLeaseExemptions } from "./lease_exemptions.ts";
+import { warnOfRevisionProblems } from "./revisions.ts";
+import { warnOfSafeguardProblems } from "./safeguards.ts";
+import {
+  criticalWarning,
+  noticeWarning,
+  ordinaryWarning,
+  type StatusDocument,
+  type Warning,
+} from "../document.ts";
 import { formatAge, formatTimeLeft, formatVotes, joinWithAnd } from "../format.ts";
 
 export function warningsOf(document: StatusDocument): readonly Warning[] {
@@ -54,28 +60,28 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfSplitBrain(snapshot),
     ...warnOfPastSplitBrains(snapshot),
     ...warnOfPartition(snapshot),
-    ...warnOfOverride(snapshot),
+    ...warnOfQuorumOverride(snapshot),
     ...warnOfConfig(snapshot),
-    ...warnOfRevisions(snapshot),
+    ...warnOfRevisionProblems(snapshot),
     ...warnOfRejectedFiles(document),
-    ...warnOfHostName(document),
-    ...warnOfSafeguards(snapshot),
+    ...warnOfChangedHostName(document),
+    ...warnOfSafeguardProblems(snapshot),
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
-    ...warnOfConnectivity(snapshot),
-    ...warnOfHealthChecks(snapshot),
-    ...warnOfCertificates(document),
-    ...warnOfStrays(snapshot),
-    ...warnOfExternalChecks(snapshot),
-    ...warnOfExemptions(snapshot),
-    ...snapshot.warnings.map(warning),
+    ...warnOfUnreachableVirtualIps(snapshot),
+    ...warnOfFailingHealthChecks(snapshot),
+    ...warnOfExpiringCertificates(document),
+    ...warnOfStrayResources(snapshot),
+    ...warnOfFailedExternalChecks(snapshot),
+    ...warnOfLeaseExemptions(snapshot),
+    ...snapshot.warnings.map(ordinaryWarning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
-    ...warnOfVersions(snapshot),
+    ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
-    ...warnOfReadiness(snapshot),
+    ...warnOfUnreadyNodes(snapshot),
     ...warnOfFormerPrimaries(snapshot),
     ...warnOfFailover(document),
-    ...warnOfPrograms(document),
+    ...warnOfCrashingPrograms(document),
     ...warnOfBans(snapshot),
     ...overrideNotices(snapshot),
   ];
@@ -85,14 +91,14 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
 
 function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Warning[] {
   if (loopTurnedAgo < deadtime) return [];
-  return [critical(
+  return [criticalWarning(
     `Daemon stalled: the main loop on this node last ran ${formatAge(loopTurnedAgo)} ago`,
   )];
 }
 
 function warnOfSplitBrain(snapshot: Snapshot): readonly Warning[] {
   return splitBrainUnits(snapshot).map(({ unit, holders }) =>
-    critical(
+    criticalWarning(
       `Split brain detected: ${unit.name} ` +
         `${unit.clone?.promotable ? "is promoted" : "runs"} on ${joinWithAnd(holders)} at the ` +
         "same time",
@@ -106,21 +112,21 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
     case "starting":
       return [warnOfWait(snapshot)];
     case "releasing":
-      return [critical("Stopping resources: this node is stopping all its resources")];
+      return [criticalWarning("Stopping resources: this node is stopping all its resources")];
     case "leaving":
-      return [warning("hb is stopping: moving resources off this node")];
+      return [ordinaryWarning("hb is stopping: moving resources off this node")];
     case "apart":
     case "joined": {
       const without = quorum.held ? [] : [
-        critical(
+        criticalWarning(
           `No quorum: this partition has ${formatVotes(quorum)}${missedVote(snapshot)}` +
-            offerOverride(snapshot),
+            quorumOverrideSuggestion(snapshot),
         ),
       ];
       const because = apart === null ? "" : ` (${apart})`;
       const leaderless = coordinator === null && nodes.length > 1
         ? [
-          warning(
+          ordinaryWarning(
             `No DC${because}: resources cannot start or move until a DC is elected`,
           ),
         ]
@@ -146,14 +152,14 @@ function missedVote({ arbiter }: Snapshot): string {
  */
 function warnOfWait(snapshot: Snapshot): Warning {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
-  const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isUp(node))
+  const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isNodeUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
-  if (missing.length === 0) return warning("Waiting for peers: this node has just started");
-  const absentVotes = nodes.reduce((sum, node) => sum + (isUp(node) ? 0 : node.votes), 0);
+  if (missing.length === 0) return ordinaryWarning("Waiting for peers: this node has just started");
+  const absentVotes = nodes.reduce((sum, node) => sum + (isNodeUp(node) ? 0 : node.votes), 0);
   const remedy = of > 2 && absentVotes * 2 >= of
-    ? quorumOverrideCommand(missingNodes(snapshot))
+    ? quorumOverrideCommand(unreachableNodeNames(snapshot))
     : `hb fence confirm ${missing.join(" ")}`;
-  return critical(
+  return criticalWarning(
     "Waiting for all nodes (wait_for_all): resources cannot start without " +
       `${joinWithAnd(missing)}. Start hb there. If you are sure that a missing node is powered ` +
       `off, run: ${remedy}`,
@@ -165,20 +171,20 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
   const { config: { outdated, keyless }, nodes } = snapshot;
   return [
     ...outdated
-      ? [critical(
+      ? [criticalWarning(
         "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
           "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
       )]
       : [],
     ...warnOfPendingConfig(snapshot),
     ...keyless.map((node) =>
-      warning(
+      ordinaryWarning(
         `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
           `still signed with the old key. Copy the keys file to ${node} and run there: ` +
           "systemctl reload hb",
       )
     ),
-    ...nodes.filter(isUp).flatMap(warnOfOtherConfig),
+    ...nodes.filter(isNodeUp).flatMap(warnOfOtherConfig),
   ];
 }
 
@@ -189,10 +195,10 @@ function warnOfPendingConfig(
   const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
     return next.awaited.map((each) =>
-      warning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
+      ordinaryWarning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
     );
   }
-  return [warning(
+  return [ordinaryWarning(
     coordinator === null || coordinator === node
       ? `${what}: it is about to take effect`
       : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
@@ -202,11 +208,11 @@ function warnOfPendingConfig(
 
 function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Warning[] {
   if (sameTerms === false) {
-    return [warning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`)];
+    return [ordinaryWarning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`)];
   }
   return sameConfig === false
     ? [
-      warning(
+      ordinaryWarning(
         `Configuration mismatch: cluster.toml on ${name} differs from this node's. Make the ` +
           "files identical",
       ),
@@ -218,10 +224,10 @@ function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
   const failedStops = allReportedResources(snapshot).filter(({ here }) =>
     here.state === "stopFailed"
   )
-    .map(({ resource, here }) => critical(failedStopWarningText(resource.id, here)));
+    .map(({ resource, here }) => criticalWarning(failedStopWarningText(resource.id, here)));
   const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
     blocked === null ? [] : [
-      critical(
+      criticalWarning(
         `Resource blocked: ${name}: ${blocked}${remedyForUnknownState(unsureOf, snapshot)}`,
       ),
     ]
@@ -244,7 +250,7 @@ function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): 
   const node = nodes.find(({ name }) => name === unsureOf);
   if (node === undefined) return "";
   const { name } = node;
-  return isUp(node)
+  return isNodeUp(node)
     ? `; ${name} sends heartbeats but has not joined. Check hb status on that node, or run ` +
       "there: systemctl restart hb"
     : `; restore the links to ${name} or start hb there. If you are sure that the node is ` +
@@ -253,41 +259,41 @@ function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): 
 
 function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): readonly Warning[] {
   const { name, heardAgo } = node;
-  const isUnclean = uncleanBecause(node, snapshot) !== null;
+  const isUnclean = uncleanReasonOf(node, snapshot) !== null;
   const silence = formatAge(heardAgo ?? 0);
   const texts: string[] = [];
-  if (node.because === "silent" && !isUp(node) && !isUnclean) {
+  if (node.because === "silent" && !isNodeUp(node) && !isUnclean) {
     texts.push(
       `${isUnreachable(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
         `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
         "Check its power and network, and run there: systemctl status hb",
     );
   }
-  if (node.because === "unseen" && !isUp(node) && !isUnclean) {
+  if (node.because === "unseen" && !isNodeUp(node) && !isUnclean) {
     texts.push(
       `Node never seen: no heartbeat from ${name} yet. Check hb, the network and the ` +
         "firewall on that node",
     );
   }
   const advice = adviceOnDeadtime(node, deadtime);
-  if (isUp(node) && node.worstSilence >= deadtime && advice !== null) {
+  if (isNodeUp(node) && node.worstSilence >= deadtime && advice !== null) {
     texts.push(
       `Deadtime exceeded: ${name} was declared dead but was only unreachable for ` +
         `${formatAge(node.worstSilence)}. Reduce its load or ${advice}`,
     );
   }
-  if (isUp(node) && node.late) {
+  if (isNodeUp(node) && node.late) {
     texts.push(
       `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${formatAge(deadtime)})`,
     );
   }
-  if (isUp(node) && node.hearsUs === false) {
+  if (isNodeUp(node) && node.hearsUs === false) {
     texts.push(
       `One-way connectivity: ${name} is not receiving heartbeats from this node. Check the ` +
         `network and the firewall on ${name}`,
     );
   }
-  return texts.map(warning);
+  return texts.map(ordinaryWarning);
 }
 
 /**
@@ -297,12 +303,12 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
 function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
-    warning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
+    ordinaryWarning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
   );
-  const silent = snapshot.nodes.filter((node) => isUp(node) && node !== localNodeOf(snapshot))
+  const silent = snapshot.nodes.filter((node) => isNodeUp(node) && node !== localNodeOf(snapshot))
     .flatMap((node) =>
       node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
-        .map(({ link }) => warning(`Link down: ${link} to ${node.name}`))
+        .map(({ link }) => ordinaryWarning(`Link down: ${link} to ${node.name}`))
     );
   return [...ownDown, ...silent];
 }
@@ -350,7 +356,7 @@ function overrideNotices(snapshot: Snapshot): readonly Warning[] {
       `Resource restarting: an administrator requested a restart of ${name}`
     ),
   ];
-  return texts.map(notice);
+  return texts.map(noticeWarning);
 }
 
 const namesOf = <Value>(all: Readonly<Record<string, Value>>, wanted: Value): readonly string[] =>

@@ -3,8 +3,8 @@ import { type Guest, POWER_SCRIPT } from "./guest.ts";
 import type { VmLab } from "./vm_lab.ts";
 
 /**
- * Starts a BMC at 192.168.9.N with user "hb" and password "secret". Give fence_ipmilan `cipher = 3`,
- * because ipmitool otherwise waits 10 s for a cipher list that the simulator does not send.
+ * Starts a BMC at 192.168.9.N with user "hb" and password "secret". Give fence_ipmilan `cipher =
+ * 3`, because ipmitool otherwise waits 10 s for a cipher list that the simulator does not send.
  */
 export async function startBmc(lab: VmLab, { directory, number }: Guest): Promise<void> {
   const lan = `name "guest${number}"

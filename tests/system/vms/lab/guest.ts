@@ -10,7 +10,7 @@ import type { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
 
 export const POWER_SCRIPT = new URL("power.sh", import.meta.url).pathname;
 /** The deadline for anything that must happen eventually. Emulated guests are slow. */
-export const EVENTUALLY = 420_000;
+export const VM_EVENTUAL_TIMEOUT_MS = 420_000;
 
 export interface VmHost {
   readonly space: Namespace;
@@ -80,7 +80,7 @@ export class Guest {
   }
 
   /** Repeats a script until it succeeds, and returns its output. */
-  async until(script: string, bound = EVENTUALLY): Promise<string> {
+  async until(script: string, bound = VM_EVENTUAL_TIMEOUT_MS): Promise<string> {
     let last = { code: 1, output: "" };
     const succeeds = async () => (last = await this.try(script)).code === 0;
     await until(`${this.name} passes: ${script}`, bound, succeeds, () => last.output, 2000);
@@ -102,7 +102,7 @@ export class Guest {
   }
 
   /** Boots the guest, or resumes a saved memory image, and waits for SSH. */
-  async powerOn(memory?: string, bound = EVENTUALLY): Promise<void> {
+  async powerOn(memory?: string, bound = VM_EVENTUAL_TIMEOUT_MS): Promise<void> {
     await this.powerOff();
     await Deno.remove(`${this.directory}/stay-down`);
     await this.#power("1", ...memory === undefined ? [] : ["-incoming", `exec:cat '${memory}'`]);

@@ -1,14 +1,14 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
 import { LabProblem, runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY, type Guest } from "./guest.ts";
+import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
 
 const RECIPE = new URL("build_image.sh", import.meta.url).pathname;
 export const VM_IMAGE_DIRECTORY = Deno.env.get("HB_VM_IMAGE") ??
   new URL("../../../../.cache/vms", import.meta.url).pathname;
 
-export const savedGuest = (number: number) => ({
+export const savedGuestPaths = (number: number) => ({
   disk: `${VM_IMAGE_DIRECTORY}/guest${number}.qcow2`,
   memory: `${VM_IMAGE_DIRECTORY}/guest${number}.memory`,
 });
@@ -66,19 +66,19 @@ async function withGuest(number: number, use: (guest: Guest) => Promise<void>): 
 }
 
 async function save(guest: Guest): Promise<void> {
-  const { disk, memory } = savedGuest(guest.number);
+  const { disk, memory } = savedGuestPaths(guest.number);
   await guest.create(`${VM_IMAGE_DIRECTORY}/root.raw`, "");
   await guest.powerOn();
   await guest.sh("systemctl is-system-running --wait || true; sync");
   await guest.monitor(`migrate -d "exec:cat > '${memory}'"`);
   const isSaved = async () => (await guest.monitor("info migrate")).includes("completed");
-  await until(`${guest.name} is saved`, EVENTUALLY, isSaved, () => "", 500);
+  await until(`${guest.name} is saved`, VM_EVENTUAL_TIMEOUT_MS, isSaved, () => "", 500);
   await guest.powerOff();
   await Deno.copyFile(`${guest.directory}/root.qcow2`, disk);
 }
 
 async function resume(guest: Guest): Promise<void> {
-  const { disk, memory } = savedGuest(guest.number);
+  const { disk, memory } = savedGuestPaths(guest.number);
   await guest.create(disk, "");
   await guest.powerOn(memory, RESUME_WITHIN);
 }

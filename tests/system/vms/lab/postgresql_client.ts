@@ -1,7 +1,7 @@
 /** A PostgreSQL client on the gateway that records each acknowledged commit. */
 import { assertEquals } from "@std/assert";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
-import { EVENTUALLY } from "./guest.ts";
+import { VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
 import type { VmLab } from "./vm_lab.ts";
 
 /** The line of pg_hba.conf that admits this client. */
@@ -24,11 +24,13 @@ export class PostgresqlClient {
       last = await this.lab.try(`${this.#psql} -v ON_ERROR_STOP=1`, sql);
       return last.code === 0 && last.output.trim() !== "";
     };
-    await until(`rows from ${sql}`, EVENTUALLY, hasRows, () => last.output, 3000);
+    await until(`rows from ${sql}`, VM_EVENTUAL_TIMEOUT_MS, hasRows, () => last.output, 3000);
     return last.output.trim().split("\n");
   }
 
-  /** Commits rows until the lab closes. Random keys ensure that no later row replaces a lost one. */
+  /**
+   * Commits rows until the lab closes. Random keys ensure that no later row replaces a lost one.
+   */
   async startWriting(): Promise<void> {
     await this.awaitRows("create table if not exists written (id uuid); select 1");
     const insert = "insert into written values (gen_random_uuid()) returning id \\watch 0.3";
@@ -42,7 +44,13 @@ export class PostgresqlClient {
   async awaitCommits(): Promise<void> {
     const wanted = (await this.#acknowledged()).length + 20;
     const isReached = async () => (await this.#acknowledged()).length >= wanted;
-    await until(`${wanted} commits are acknowledged`, EVENTUALLY, isReached, () => "", 1000);
+    await until(
+      `${wanted} commits are acknowledged`,
+      VM_EVENTUAL_TIMEOUT_MS,
+      isReached,
+      () => "",
+      1000,
+    );
   }
 
   async assertNothingLost(): Promise<void> {

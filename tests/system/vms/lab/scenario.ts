@@ -1,10 +1,12 @@
-/** Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples. */
+/**
+ * Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples.
+ */
 import { assert } from "@std/assert";
 import { runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { startBmc } from "./bmc.ts";
-import { EVENTUALLY, type Guest } from "./guest.ts";
-import { savedGuest, VM_IMAGE_DIRECTORY } from "./image.ts";
+import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
+import { savedGuestPaths, VM_IMAGE_DIRECTORY } from "./image.ts";
 import { VmLab } from "./vm_lab.ts";
 
 const HB = new URL("../../../../dist/hb", import.meta.url).pathname;
@@ -33,7 +35,7 @@ export function scenario(
     const lab = await VmLab.open(VM_IMAGE_DIRECTORY, guests, HB);
     try {
       await Promise.all(lab.guests.map(async (guest) => {
-        const { disk, memory } = savedGuest(guest.number);
+        const { disk, memory } = savedGuestPaths(guest.number);
         await guest.create(disk, kernelOptions);
         await guest.powerOn(kernelOptions === "" ? memory : undefined);
         await guest.sh(
@@ -103,7 +105,7 @@ export async function startHb(guests: readonly Guest[]): Promise<void> {
 }
 
 /** Makes the default web page show each guest's name. */
-export async function nameWebPages(guests: readonly Guest[]): Promise<void> {
+export async function writeHostNameWebPages(guests: readonly Guest[]): Promise<void> {
   await Promise.all(guests.map((guest) => guest.write("/var/www/html/index.html", guest.name)));
 }
 
@@ -118,5 +120,5 @@ export function awaitServingGuest(
     return guests.find(({ name }) => name === output) ?? null;
   };
   const names = guests.map(({ name }) => name).join(" or ");
-  return until(`${names} serves ${address}`, EVENTUALLY, server, () => "", 1000);
+  return until(`${names} serves ${address}`, VM_EVENTUAL_TIMEOUT_MS, server, () => "", 1000);
 }

@@ -3,8 +3,8 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { PeerReports } from "../../../../src/engine/coordinator/mod.ts";
 import {
+  EMPTY_FENCING_REPORT,
   fenceDeviceName,
-  NO_FENCING_REPORT,
   nodeName,
   resourceId,
   type ResourceReport,
@@ -33,7 +33,7 @@ const message = (
     cutOffFor: null,
     attributes: {},
     written: {},
-    fencing: NO_FENCING_REPORT,
+    fencing: EMPTY_FENCING_REPORT,
     fenced: {},
     watchdog: null,
     pings: {},

@@ -3,7 +3,10 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type ActiveCopy, chooseSplitBrainWinner } from "../../../../src/engine/coordinator/mod.ts";
+import {
+  chooseSplitBrainWinner,
+  type SplitBrainCandidate,
+} from "../../../../src/engine/coordinator/mod.ts";
 import { nodeName, unitName } from "../../../../src/model/mod.ts";
 import { aResourceConfig, STOPPED } from "../scheduler/story.ts";
 
@@ -20,7 +23,7 @@ const copyOn = (
   name: string,
   runs: Readonly<Record<string, number>>,
   cutOffFor: number | null = null,
-): ActiveCopy => ({
+): SplitBrainCandidate => ({
   node: nodeName(name),
   inStandby: false,
   resources: Object.fromEntries(

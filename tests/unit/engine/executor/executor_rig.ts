@@ -17,7 +17,7 @@ import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
 import {
   type CloneTraits,
   Executor,
-  type ExecutorRules,
+  type ExecutorSettings,
   type Operation,
   type Outcome,
   type SavedResources,
@@ -52,7 +52,7 @@ export const epoch = (counter: number): Epoch => ({ counter, node: nodeName("n1"
  * The agent meta-data for these tests: the Dummy agent can reload the parameter named `reloadable`,
  * and `pin` is private.
  */
-const AGENTS: ExecutorRules["agents"] = new Map([
+const AGENTS: ExecutorSettings["agents"] = new Map([
   ["ocf:heartbeat:Dummy", {
     timeouts: {},
     reload: { action: "reload-agent", parameters: new Set(["reloadable"]) },
@@ -104,7 +104,7 @@ export class ExecutorRig {
     return rig.clear();
   }
 
-  #rules(resources: readonly ResourceConfig[]): ExecutorRules {
+  #rules(resources: readonly ResourceConfig[]): ExecutorSettings {
     const instances = resources.map((each) => [each, this.clone] as const);
     const { startFailureIsFatal } = this;
     return {

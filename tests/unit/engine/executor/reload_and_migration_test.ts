@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
   agentTraitsOf,
-  isReloadable,
+  canReloadDefinition,
   parseMetadata,
   resourceInstancesOf,
 } from "../../../../src/engine/executor/mod.ts";
@@ -59,8 +59,8 @@ Deno.test("a change of agent is never reloadable", () => {
       reload: { action: "reload" as const, parameters: new Set<string>() },
     }],
   ]);
-  assertEquals(isReloadable(resource("lsb:x"), resource("lsb:x"), agents), true);
-  assertEquals(isReloadable(resource("lsb:y"), resource("lsb:x"), agents), false);
+  assertEquals(canReloadDefinition(resource("lsb:x"), resource("lsb:x"), agents), true);
+  assertEquals(canReloadDefinition(resource("lsb:y"), resource("lsb:x"), agents), false);
 });
 
 Deno.test("the source and the target both report a live migration until it completes", () => {

@@ -7,6 +7,7 @@ import {
 } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  DEFAULT_FENCING_CONFIG,
   type Epoch,
   type Event,
   type FenceAttempt,
@@ -14,7 +15,6 @@ import {
   fenceDeviceName,
   type FenceOrder,
   instant,
-  NO_FENCING,
   type OrderId,
 } from "../../../../src/model/mod.ts";
 import { device, n1, n2, n3 } from "./fencing_simulation.ts";
@@ -46,7 +46,7 @@ class ExecutorHarness {
   now = 0;
 
   constructor(devices: readonly FenceDeviceConfig[], saved: readonly FenceAttempt[] = []) {
-    const fencing = { ...NO_FENCING, devices };
+    const fencing = { ...DEFAULT_FENCING_CONFIG, devices };
     this.fenceExecutor = new FenceExecutor(n1, fencing, saved, new Random(1), instant(0));
   }
 
@@ -76,7 +76,7 @@ class ExecutorHarness {
   }
 
   configure(devices: readonly FenceDeviceConfig[]): void {
-    this.fenceExecutor.configure({ ...NO_FENCING, devices }, this.at());
+    this.fenceExecutor.configure({ ...DEFAULT_FENCING_CONFIG, devices }, this.at());
   }
 
   at() {

@@ -8,9 +8,10 @@ import {
   type FenceOutcome,
   Fencer,
 } from "../../../../src/engine/fencing/mod.ts";
-import type { FenceResult, FencerNeed } from "../../../../src/engine/fencing/mod.ts";
+import type { FenceResult, NodeToFence } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  DEFAULT_FENCING_CONFIG,
   earliest,
   type Epoch,
   type Event,
@@ -19,7 +20,6 @@ import {
   instant,
   later,
   type Millis,
-  NO_FENCING,
   type NodeName,
   nodeName,
 } from "../../../../src/model/mod.ts";
@@ -33,7 +33,7 @@ export const device = (
   changes: Partial<FenceDeviceConfig> = {},
 ): FenceDeviceConfig => fenceDevice(name, NODES, changes);
 
-export const need = (node: NodeName, changes: Partial<FencerNeed> = {}): FencerNeed => ({
+export const need = (node: NodeName, changes: Partial<NodeToFence> = {}): NodeToFence => ({
   node,
   action: "reboot",
   because: "it has fallen silent",
@@ -74,7 +74,7 @@ const WALL = 1_000_000;
 
 export class FencingSimulation {
   now: Instant = instant(0);
-  needs: readonly FencerNeed[] = [];
+  needs: readonly NodeToFence[] = [];
   members: readonly NodeName[] = [n1, n3];
   /**
    * The members that never receive the DC's fence orders, to simulate a node that does not respond.
@@ -101,7 +101,7 @@ export class FencingSimulation {
   ) {
     const random = new Random(seed);
     this.fencer = new Fencer(EPOCH, random);
-    const fencing = { ...NO_FENCING, devices };
+    const fencing = { ...DEFAULT_FENCING_CONFIG, devices };
     this.executors = new Map(
       NODES.map((node) => [node, new FenceExecutor(node, fencing, [], random, this.now)]),
     );
@@ -141,7 +141,7 @@ export class FencingSimulation {
     for (let news = true; news;) {
       for (const node of this.members) this.fencer.confirm(node, this.#executorOf(node).report);
       this.fencer.want(this.needs, {
-        fencing: { ...NO_FENCING, devices: this.devices },
+        fencing: { ...DEFAULT_FENCING_CONFIG, devices: this.devices },
         usable: this.members,
         generationOf: (node) => this.generations.get(node) ?? 0,
         unreachableFor: () => this.silentSince === null ? null : this.now - this.silentSince,

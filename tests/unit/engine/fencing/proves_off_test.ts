@@ -1,11 +1,11 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { provesOff } from "../../../../src/engine/fencing/mod.ts";
+import { provesTargetFenced } from "../../../../src/engine/fencing/mod.ts";
 import {
+  DEFAULT_FENCING_CONFIG,
   type FenceAttempt,
   type FenceDeviceConfig,
   fenceDeviceName,
-  NO_FENCING,
   nodeName,
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
@@ -32,7 +32,7 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
 });
 
 const proves = (devices: readonly FenceDeviceConfig[], changes: Partial<FenceAttempt> = {}) =>
-  provesOff({ ...NO_FENCING, devices }, attempt(changes));
+  provesTargetFenced({ ...DEFAULT_FENCING_CONFIG, devices }, attempt(changes));
 
 Deno.test("a successful fence call proves that the target is off if the device is the only one in its level", () => {
   assertEquals(proves([device("power"), device("spare", { level: 2 })]), true);

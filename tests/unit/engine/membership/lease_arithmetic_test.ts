@@ -11,7 +11,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  type Absences,
+  type AbsentNodeTracker,
   isTwoNodeCluster,
   LEASE_FRACTION,
   type Membership,
@@ -23,7 +23,7 @@ import { configWithVotes } from "./voters.ts";
 /** The largest error of a clock's rate. */
 const SKEW = 0.05;
 
-type TakeoverRule = (one: Absences, name: NodeName, of: Membership) => boolean;
+type TakeoverRule = (one: AbsentNodeTracker, name: NodeName, of: Membership) => boolean;
 
 const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 

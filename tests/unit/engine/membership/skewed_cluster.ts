@@ -1,10 +1,10 @@
 /**
- * Simulates `Membership` and `Absences` on several nodes with skewed clocks, unreliable links,
- * suspends and restarts. It finds the moments at which one node could take over from another that
- * still runs resources.
+ * Simulates `Membership` and `AbsentNodeTracker` on several nodes with skewed clocks, unreliable
+ * links, suspends and restarts. It finds the moments at which one node could take over from another
+ * that still runs resources.
  */
 import {
-  Absences,
+  AbsentNodeTracker,
   ARBITER_LOAN_FRACTION,
   hasQuorum,
   Membership,
@@ -49,7 +49,7 @@ interface SimulatedNode {
    * runs.
    */
   nextLife: { readonly left: InheritedLease } | null;
-  absences: Absences;
+  absences: AbsentNodeTracker;
   /** The local time until which the node lends the arbiter's vote. */
   lendsUntil: Instant;
   readonly rate: number;
@@ -95,7 +95,7 @@ export class SkewedCluster {
         generation: 1,
         lives: new Map(),
         nextLife: null,
-        absences: new Absences(membership),
+        absences: new AbsentNodeTracker(membership),
         lendsUntil: now,
         rate: rates[index] ?? 1,
         offset,
@@ -162,7 +162,9 @@ export class SkewedCluster {
   /**
    * The unsafe takeovers that are possible now, such as `n1 from n2` while n2 still runs resources.
    */
-  takeovers(judge: (one: Absences, name: NodeName, of: Membership) => boolean): readonly string[] {
+  takeovers(
+    judge: (one: AbsentNodeTracker, name: NodeName, of: Membership) => boolean,
+  ): readonly string[] {
     return this.names.flatMap((name) => {
       const one = this.#of(name);
       const now = this.#now(one);
@@ -208,7 +210,7 @@ export class SkewedCluster {
     one.generation += 1;
     const { leasePart } = this.#shape;
     one.membership = new Membership(this.#config, name, one.generation, now, left, leasePart);
-    one.absences = new Absences(one.membership);
+    one.absences = new AbsentNodeTracker(one.membership);
     one.nextLife = null;
     one.inbox.length = 0;
     one.lives.clear();
@@ -224,7 +226,7 @@ export class SkewedCluster {
     one.membership.discountPause(overslept, now);
     if (since(one.lastKeepaliveAt, now) <= one.membership.lease) return;
     one.membership.resetAfterPause(now);
-    one.absences = new Absences(one.membership);
+    one.absences = new AbsentNodeTracker(one.membership);
     one.holds = false;
   }
 

@@ -35,7 +35,7 @@ function apply(
 }
 
 const nodesUsing = ({ rig }: ReconfigurationRig, file: ClusterConfig): readonly string[] =>
-  rig.names.filter((name) => rig.host(name).disk.config?.inForce.deadtime === file.deadtime);
+  rig.names.filter((name) => rig.host(name).disk.config?.active.deadtime === file.deadtime);
 
 Deno.test("a file that is applied on one node becomes active on all nodes without downtime", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });

@@ -9,7 +9,7 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
-import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
 import { checkNodeHealth } from "../../../../src/views/status/http/health_endpoints.ts";
@@ -95,7 +95,9 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   const rig = cluster({ cluster: ["auto_failback = true"] });
   failOn(rig, [n1]);
   rig.during(5000);
-  const { graph } = forecast(initialScheduleInput(rig.daemons.get(n1)!.node.clusterState(rig.now)));
+  const { graph } = forecastPlan(
+    initialScheduleInput(rig.daemons.get(n1)!.node.clusterState(rig.now)),
+  );
   const place = explainPlacement(graph, "vip")[0]?.places.find(({ node }) => node === n1);
   assertEquals([place?.against, place?.takes], [
     ["n1 is a last resort after a failed health check or start"],

@@ -1,4 +1,6 @@
-/** Failover readiness in simulated clusters, compared with the result of actually losing the node. */
+/**
+ * Failover readiness in simulated clusters, compared with the result of actually losing the node.
+ */
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
 import {

@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { printSavedState, readSavedState } from "../../../../src/daemon/state/saved_state.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { SavedState } from "../../../../src/engine/node/mod.ts";
-import { statusApp } from "../../../../src/views/status/mod.ts";
+import { createStatusApp } from "../../../../src/views/status/mod.ts";
 import { type Message, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
@@ -95,7 +95,7 @@ async function assertHealthy(rig: Rig, name: NodeName): Promise<void> {
   }
   const events = rig.reports(name).map((event) => ({ wall: FIXTURE_TIME, event }));
   const document = { ...statusDocumentOf(), snapshot: daemon.node.snapshot(rig.now), events };
-  const app = statusApp(() => document);
+  const app = createStatusApp(() => document);
   for (const path of ["/", "/metrics", "/api/v1/status", "/api/v1/events", "/cluster"]) {
     const answer = await app.request(path, { headers: { accept: "text/html" } });
     assert(answer.status !== 500, `${path}: ${await answer.text()}`);

@@ -7,9 +7,9 @@ import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../../../src/engine/executor/mod.ts";
 import type { Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  EMPTY_FENCING_REPORT,
   instant,
   later,
-  NO_FENCING_REPORT,
   nodeName,
   resourceId,
   unitName,
@@ -79,7 +79,7 @@ const OWN_STATE = {
   reported: {
     attributes: {},
     written: {},
-    fencing: NO_FENCING_REPORT,
+    fencing: EMPTY_FENCING_REPORT,
     fenced: {},
     watchdog: null,
     pings: {},

@@ -1,7 +1,7 @@
 /** The ban of DRBD's fence-peer handler must last as long as the replica is outdated. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { promotedOn } from "../../../../src/views/status/queries.ts";
+import { promotedNodesOf } from "../../../../src/views/status/queries.ts";
 import { engineOf, hb, isolateNode } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
@@ -44,7 +44,7 @@ function promotesSecondary(rig: Rig): boolean {
   assertEquals(rig.sendRequest(SECONDARY, { kind: "attribute", node: SECONDARY, ...score }), null);
   rig.run(20_000);
   const snapshot = engineOf(rig, SECONDARY).snapshot(rig.now);
-  return snapshot.units.some((unit) => promotedOn(unit, snapshot).includes(SECONDARY));
+  return snapshot.units.some((unit) => promotedNodesOf(unit, snapshot).includes(SECONDARY));
 }
 
 function load(rig: Rig, shape: ClusterShape): void {

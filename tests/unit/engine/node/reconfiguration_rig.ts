@@ -61,6 +61,6 @@ export class ReconfigurationRig {
   }
 
   isActiveOn(file: ClusterConfig, ...names: readonly NodeName[]): boolean {
-    return names.every((name) => this.rig.host(name).disk.config?.inForce === file);
+    return names.every((name) => this.rig.host(name).disk.config?.active === file);
   }
 }

@@ -4,8 +4,8 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { MAX_REQUEST_BYTES, type NodeName, nodeName } from "../../../../src/model/mod.ts";
-import { COMMITTED } from "../../../../src/engine/reconfiguration/records.ts";
-import { warnOfRevisions } from "../../../../src/views/status/warnings/revisions.ts";
+import { COMMITTED_REVISION_REGISTER } from "../../../../src/engine/reconfiguration/records.ts";
+import { warnOfRevisionProblems } from "../../../../src/views/status/warnings/revisions.ts";
 import { TEST_KEYS } from "../../../sim/cluster/cluster.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { ReconfigurationRig } from "./reconfiguration_rig.ts";
@@ -53,11 +53,13 @@ class Rollout extends TransactionRig {
 
   /** The number of the committed revision on the node's disk. */
   committed(name = n1): number | undefined {
-    return COMMITTED.read(this.rig.host(name).disk.saved!.settings)?.revision.number;
+    return COMMITTED_REVISION_REGISTER.read(this.rig.host(name).disk.saved!.settings)?.revision
+      .number;
   }
 
   warnings(name = n1): string {
-    return warnOfRevisions(this.snapshot(name)).map((one) => `${one.severity}: ${one.text}`).join();
+    return warnOfRevisionProblems(this.snapshot(name)).map((one) => `${one.severity}: ${one.text}`)
+      .join();
   }
 
   get installs(): readonly NodeName[] {
@@ -201,7 +203,8 @@ Deno.test("adding a third vote while the peer is offline causes a warning until 
   );
   const { rig, config } = cluster;
   const warnings = (name: NodeName) =>
-    warnOfRevisions(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text).join();
+    warnOfRevisionProblems(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text)
+      .join();
   rig.sendInput(n2, { kind: "leave" });
   rig.run(3000);
   rig.start(n3);

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { fenceDeviceName, nodeName, type SbdReport } from "../../../../src/model/mod.ts";
-import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
+import { warnOfSafeguardProblems } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -32,7 +32,9 @@ function takenOver(rig: Rig): readonly string[] {
 }
 
 const warnings = (rig: Rig): string =>
-  warnOfSafeguards(rig.daemons.get(N2)!.node.snapshot(rig.now)).map(({ text }) => text).join("\n");
+  warnOfSafeguardProblems(rig.daemons.get(N2)!.node.snapshot(rig.now)).map(({ text }) => text).join(
+    "\n",
+  );
 
 Deno.test("resources fail over once sbd works again, and each change is logged once", () => {
   const rig = pairAfter([[STOPPED], [STOPPED], [READY]]);

@@ -2,7 +2,7 @@
 import { hashOfText } from "../../../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { ConfigChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
-import { ACCEPTED } from "../../../../src/engine/reconfiguration/records.ts";
+import { ACCEPTED_REVISION_REGISTER } from "../../../../src/engine/reconfiguration/records.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -99,7 +99,8 @@ export class TransactionRig {
   isolateOnAccept(isolated: NodeName): void {
     this.rig.afterStep = () => {
       const hasSaved = (name: NodeName) =>
-        name !== isolated && ACCEPTED.read(this.rig.host(name).disk.saved!.settings) !== null;
+        name !== isolated &&
+        ACCEPTED_REVISION_REGISTER.read(this.rig.host(name).disk.saved!.settings) !== null;
       if (!this.rig.names.some(hasSaved)) return;
       this.isolate(isolated);
       this.rig.afterStep = () => {};

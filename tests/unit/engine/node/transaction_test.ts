@@ -3,7 +3,10 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { decryptConfigText, hashOfText } from "../../../../src/config/mod.ts";
 import { MAX_REQUEST_BYTES, nodeName } from "../../../../src/model/mod.ts";
-import { COMMITTED, PROPOSAL } from "../../../../src/engine/reconfiguration/records.ts";
+import {
+  COMMITTED_REVISION_REGISTER,
+  PROPOSAL_REGISTER,
+} from "../../../../src/engine/reconfiguration/records.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { TransactionRig } from "./transaction_rig.ts";
 
@@ -35,7 +38,7 @@ Deno.test("a refused change is discarded, and an offline node later gets the com
   assertEquals([cluster.change(n1, 1), cluster.change(n1, 2)], ["committed", "committed"]);
   cluster.rig.host(n2).disk.writeError = "no space left on device";
   assertEquals(cluster.change(n1, 3), "refused");
-  assertEquals(PROPOSAL.read(cluster.rig.host(n1).disk.saved!.settings), null);
+  assertEquals(PROPOSAL_REGISTER.read(cluster.rig.host(n1).disk.saved!.settings), null);
   assertEquals(cluster.rig.effects(n2, "file").at(-1)?.action, "discard");
   cluster.start(n3);
   assertEquals(cluster.versions, [2, 2, 2]);
@@ -145,7 +148,7 @@ Deno.test("the committed revision stays readable after a key rotation", () => {
     });
   }
   cluster.rig.run(6000);
-  const entry = COMMITTED.read(cluster.rig.host(n2).disk.saved!.settings)!;
+  const entry = COMMITTED_REVISION_REGISTER.read(cluster.rig.host(n2).disk.saved!.settings)!;
   assertEquals([decryptConfigText(entry.sealed, keys).ok, cluster.numbers], [true, [2, 2]]);
 });
 

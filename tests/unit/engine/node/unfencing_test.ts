@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
 import { fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
-import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
+import { warnOfSafeguardProblems } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { IDEAL_HARDWARE } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -54,7 +54,7 @@ const writers = (rig: Rig) => keys(rig).filter((name) => rig.runsOn(name).includ
 const stops = (rig: Rig, name: NodeName) =>
   rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
 const warnings = (rig: Rig, name: NodeName): string =>
-  JSON.stringify(warnOfSafeguards(rig.daemons.get(name)!.node.snapshot(rig.now)));
+  JSON.stringify(warnOfSafeguardProblems(rig.daemons.get(name)!.node.snapshot(rig.now)));
 
 function isolate(rig: Rig, name: NodeName): void {
   for (const other of rig.names) {

@@ -8,7 +8,7 @@ import {
   type ResourceReport,
   unitsOf,
 } from "../../../../src/model/mod.ts";
-import { viewUnits } from "../../../../src/engine/node/mod.ts";
+import { buildUnitViews } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
@@ -31,10 +31,10 @@ function activeNodesFor(
       ) as Readonly<Record<ResourceId, ResourceReport>>,
     ] as const
   );
-  const [unit] = viewUnits({
+  const [unit] = buildUnitViews({
     config,
     units: unitsOf(config),
-    wishes: NO_OVERRIDES,
+    overrides: NO_OVERRIDES,
     resources: new Map(reports),
     left: new Map(),
     blocked: [],

@@ -12,7 +12,7 @@ import { createPrimitiveActions } from "../../../../src/engine/scheduler/act/pri
 import type { SchedulerInput } from "../../../../src/engine/scheduler/input.ts";
 import type { GraphAction } from "../../../../src/engine/scheduler/state/action.ts";
 import type { Primitive } from "../../../../src/engine/scheduler/state/resource.ts";
-import { unpack } from "../../../../src/engine/scheduler/unpack/mod.ts";
+import { unpackWorkingSet } from "../../../../src/engine/scheduler/unpack/mod.ts";
 import type { WorkingSet } from "../../../../src/engine/scheduler/state/working_set.ts";
 import { aCluster, aFact, aNode, aPrimitive, DEFAULT_CLUSTER_OPTIONS } from "./small_cluster.ts";
 
@@ -25,7 +25,7 @@ const FENCING = { ...DEFAULT_CLUSTER_OPTIONS, fencingEnabled: true, watchdogFenc
  * node if that is null.
  */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
-  const working = unpack(input);
+  const working = unpackWorkingSet(input);
   clearPastFailures(working);
   applyConfigChanges(working);
   const r = working.byId.get("r") as Primitive;
@@ -136,7 +136,7 @@ Deno.test("a node's shutdown is scheduled together with the move of its resource
 });
 
 Deno.test("newAction reuses an existing action, and never makes a required action optional again", () => {
-  const working = unpack(aCluster(TWO, [aPrimitive("r")], []));
+  const working = unpackWorkingSet(aCluster(TWO, [aPrimitive("r")], []));
   const resource = working.byId.get("r") as Primitive;
   const [node = null] = working.nodes;
   const first = newAction(working, { resource, node: null, task: "stop", optional: true });

@@ -2,8 +2,8 @@
 import fc from "fast-check";
 import {
   type ClusterNodeState,
+  DEFAULT_FENCING_CONFIG,
   INFINITY,
-  NO_FENCING,
   type NodeName,
   type ResourceId,
   type ResourceMeta,
@@ -178,7 +178,7 @@ export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInpu
           units: all,
           config: {
             ...placed,
-            fencing: fenced === null ? NO_FENCING : fencingConfigFor(fenced),
+            fencing: fenced === null ? DEFAULT_FENCING_CONFIG : fencingConfigFor(fenced),
             noQuorum: noQuorum as ScheduleInput["config"]["noQuorum"],
             autoFailback,
           },

@@ -6,12 +6,12 @@ import { assertEquals } from "@std/assert";
 import { INFINITY } from "../../../../src/model/mod.ts";
 import {
   allocationScores,
-  applyNodeCriteria,
-  assignAll,
-  unpackPlacement,
+  applyIndependentNodeScores,
+  assignAllResources,
+  unpackPlacementConstraints,
 } from "../../../../src/engine/scheduler/assign/mod.ts";
 import type { SchedulerInput } from "../../../../src/engine/scheduler/input.ts";
-import { unpack } from "../../../../src/engine/scheduler/unpack/mod.ts";
+import { unpackWorkingSet } from "../../../../src/engine/scheduler/unpack/mod.ts";
 import type { WorkingSet } from "../../../../src/engine/scheduler/state/working_set.ts";
 import { aClone, aColocation, aGroup, aLocation, withConstraints } from "./input_builder.ts";
 import { aCluster, aFact, aNode, aPrimitive, DEFAULT_CLUSTER_OPTIONS } from "./small_cluster.ts";
@@ -19,10 +19,10 @@ import { aCluster, aFact, aNode, aPrimitive, DEFAULT_CLUSTER_OPTIONS } from "./s
 const THREE = [aNode("n1"), aNode("n2"), aNode("n3")];
 
 function assigned(input: SchedulerInput): WorkingSet {
-  const working = unpack(input, true);
-  unpackPlacement(working);
-  applyNodeCriteria(working);
-  assignAll(working);
+  const working = unpackWorkingSet(input, true);
+  unpackPlacementConstraints(working);
+  applyIndependentNodeScores(working);
+  assignAllResources(working);
   return working;
 }
 

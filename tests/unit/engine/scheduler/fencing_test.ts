@@ -11,7 +11,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
-import { simulateLive, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import { simulateHbCluster, simulationLines } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { fencingConfigFor, STOPPED } from "./story.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
@@ -122,7 +122,7 @@ Deno.test("a witness gets no clone instance, and the clone is not reported as bl
 Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's format", () => {
   const config = clusterConfig({ nodes: 2, alone: ["vip"] });
   const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
-  const text = simulationLines(simulateLive(input)).join("\n");
+  const text = simulationLines(simulateHbCluster(input)).join("\n");
   assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
   assertStringIncludes(text, "Fence (reboot) n1 'it stopped sending heartbeats'");
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");

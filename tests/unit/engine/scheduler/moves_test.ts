@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
 import {
   endImpossibleMoves,
-  settleMoves,
+  updatePendingMoves,
 } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
 import type { ClusterNodeState, NodeName, Settings, Unit } from "../../../../src/model/mod.ts";
 import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
@@ -49,7 +49,7 @@ function afterMove(
     return { ...input, moves: Object.fromEntries(moves) };
   };
   const planned = (transition: Transition) => {
-    settings = settleMoves(settings, transition, { ...idleCluster, self }, nodes);
+    settings = updatePendingMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
   // Run a second round, because more plans may follow the one that completes the move.
   const arrived = executeUntilIdle(idleCluster, picks, { beforePlan: asked, planned });

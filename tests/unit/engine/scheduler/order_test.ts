@@ -9,17 +9,17 @@ import type {
   PrimitiveInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import type {
-  ResourceFact,
   ResourceInput,
+  ResourceStateOnNode,
   SchedulerInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import {
   addInternalConstraints,
   applyOrderings,
-  markPlan,
-  unpackOrders,
+  markActionsInPlan,
+  unpackOrderConstraints,
 } from "../../../../src/engine/scheduler/order/mod.ts";
-import { unpack } from "../../../../src/engine/scheduler/unpack/mod.ts";
+import { unpackWorkingSet } from "../../../../src/engine/scheduler/unpack/mod.ts";
 import type { WorkingSet } from "../../../../src/engine/scheduler/state/working_set.ts";
 import { aCluster, aFact, aNode, aPrimitive } from "./small_cluster.ts";
 
@@ -56,7 +56,7 @@ const clone = (id: string, child: PrimitiveInput | GroupInput, meta: ResourceMet
 const cluster = (
   resources: readonly ResourceInput[],
   orders: readonly OrderConstraint[],
-  facts: readonly ResourceFact[],
+  facts: readonly ResourceStateOnNode[],
 ): SchedulerInput => {
   const input = aCluster(TWO, resources, facts);
   return { ...input, constraints: { ...input.constraints, orders } };
@@ -64,8 +64,8 @@ const cluster = (
 
 /** Orders the actions for the assignment in `places`. A resource without an entry is stopped. */
 function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet {
-  const working = unpack(input);
-  unpackOrders(working);
+  const working = unpackWorkingSet(input);
+  unpackOrderConstraints(working);
   addInternalConstraints(working);
   applyConfigChanges(working);
   for (const resource of working.byId.values()) {
@@ -77,7 +77,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
   }
   for (const resource of working.resources) createActions(working, resource);
   applyOrderings(working);
-  markPlan(working);
+  markActionsInPlan(working);
   return working;
 }
 
@@ -100,7 +100,7 @@ function steps(working: WorkingSet): string[] {
 }
 
 const [a, b, c] = [aPrimitive("a"), aPrimitive("b"), aPrimitive("c")];
-const onOne = (id: string, changes: Partial<ResourceFact> = {}) => aFact(id, "n1", changes);
+const onOne = (id: string, changes: Partial<ResourceStateOnNode> = {}) => aFact(id, "n1", changes);
 const redefined = { definition: "restart" as const };
 
 Deno.test("with a mandatory order, a dependent stops before its prerequisite restarts and starts after it", () => {
@@ -143,7 +143,7 @@ Deno.test("restarting a clone instance restarts all instances of a dependent clo
       ...facts.filter(({ resource, node }) => resource !== "a" || node !== "n1"),
       onOne("a", redefined),
     ]);
-    const working = unpack(input);
+    const working = unpackWorkingSet(input);
     const places: Record<string, string> = {};
     for (const { id, kind, runningOn } of working.byId.values()) {
       if (kind === "primitive") places[id] = runningOn[0]?.name ?? "";

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { nodeName, resourceId, STOPPED_REPORT } from "../../../../src/model/mod.ts";
 import {
-  forecast,
+  forecastPlan,
   initialScheduleInput,
   schedule,
   type ScheduleInput,
@@ -85,7 +85,7 @@ for (const rule of ["chk eq 0", "chk ne 1"]) {
   });
 
   Deno.test(`a forecast assumes that a health check without a result passes, with the location rule "${rule}"`, () => {
-    const { outcome } = forecast(cluster(rule, ["stopped", "stopped"], null));
+    const { outcome } = forecastPlan(cluster(rule, ["stopped", "stopped"], null));
     assertEquals(outcome.nodes[0]?.resources?.[resourceId("vip")]?.state, "started");
   });
 }

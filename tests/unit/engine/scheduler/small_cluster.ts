@@ -4,8 +4,8 @@ import type {
   ClusterOptions,
   NodeInput,
   PrimitiveInput,
-  ResourceFact,
   ResourceInput,
+  ResourceStateOnNode,
   SchedulerInput,
 } from "../../../../src/engine/scheduler/input.ts";
 
@@ -73,8 +73,8 @@ export const aPrimitive = (
 export const aFact = (
   resource: string,
   node: string,
-  changes: Partial<ResourceFact> = {},
-): ResourceFact => ({
+  changes: Partial<ResourceStateOnNode> = {},
+): ResourceStateOnNode => ({
   resource,
   node,
   agent: AGENT,
@@ -92,7 +92,7 @@ export const aFact = (
 export const aCluster = (
   nodes: readonly NodeInput[],
   resources: readonly ResourceInput[],
-  facts: readonly ResourceFact[],
+  facts: readonly ResourceStateOnNode[],
   changes: Partial<SchedulerInput> = {},
 ): SchedulerInput => ({
   now: 1_000_000,

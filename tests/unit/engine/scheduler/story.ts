@@ -22,11 +22,11 @@
  */
 import {
   type ClusterNodeState,
+  DEFAULT_FENCING_CONFIG,
   DEFAULT_OPTIONS,
   type FencingConfig,
   formatScore,
   INFINITY,
-  NO_FENCING,
   type NodeName,
   nodeName,
   type NodeState,
@@ -198,7 +198,9 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   return withWitnesses({
     config: {
       ...configWithUnits(changed, names),
-      fencing: fenced === null ? NO_FENCING : fencingConfigFor(fenced.length > 0 ? fenced : names),
+      fencing: fenced === null
+        ? DEFAULT_FENCING_CONFIG
+        : fencingConfigFor(fenced.length > 0 ? fenced : names),
       autoFailback,
       noQuorum,
     },
@@ -227,7 +229,7 @@ export const withWitnesses = (input: ScheduleInput): ScheduleInput => {
 
 /** A fencing configuration with one device that covers these nodes. */
 export const fencingConfigFor = (names: readonly string[]): FencingConfig => ({
-  ...NO_FENCING,
+  ...DEFAULT_FENCING_CONFIG,
   priorityDelay: 5000,
   devices: [
     fenceDevice("power", names.map(nodeName), { agent: { kind: "fence", name: "fence_dummy" } }),
@@ -246,7 +248,7 @@ export function configWithUnits(
     name: "story",
     autoFailback: false,
     noQuorum: "stop",
-    fencing: NO_FENCING,
+    fencing: DEFAULT_FENCING_CONFIG,
     options: DEFAULT_OPTIONS,
     nodes: names.map((name) => ({
       name,

@@ -8,7 +8,10 @@ import {
   type NodeName,
   type ProtocolLevels,
 } from "../../../../src/model/mod.ts";
-import { haveCommonLevel, LevelNegotiation } from "../../../../src/engine/wire/levels.ts";
+import {
+  haveCommonProtocolLevel,
+  ProtocolLevelNegotiation,
+} from "../../../../src/engine/wire/levels.ts";
 import { type Message, MessageCodec } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { messages } from "./arbitrary_message.ts";
@@ -31,7 +34,7 @@ Deno.test("the negotiated protocol level is the highest that all peers are known
   const heard = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
   fc.assert(fc.property(anyLevels, heard, (own, heartbeats) => {
     const peers = others(N1);
-    const common = new LevelNegotiation(own, peers);
+    const common = new ProtocolLevelNegotiation(own, peers);
     const last = new Map<NodeName, number>();
     for (const [from, levels, isVerified] of heartbeats) {
       common.note(from, levels, isVerified);
@@ -48,7 +51,10 @@ Deno.test("two versions agree on whether they share a protocol level", () => {
     const shared = [1, 2, 3, 4, 5, 6, 7].some((level) =>
       [one, other].every(({ lowest, highest }) => lowest <= level && level <= highest)
     );
-    assertEquals([haveCommonLevel(one, other), haveCommonLevel(other, one)], [shared, shared]);
+    assertEquals([haveCommonProtocolLevel(one, other), haveCommonProtocolLevel(other, one)], [
+      shared,
+      shared,
+    ]);
   }));
 });
 
@@ -128,7 +134,7 @@ Deno.test("all nodes decode every heartbeat in any order of upgrades and downgra
 
 Deno.test("a heartbeat that may be a replay can lower the protocol level but not raise it, and a trusted heartbeat restores it", () => {
   const own = { version: null, ...NEW };
-  const common = new LevelNegotiation(own, new Set([N2]));
+  const common = new ProtocolLevelNegotiation(own, new Set([N2]));
   common.note(N2, NEW, false);
   assertEquals(common.level, 1);
   common.note(N2, NEW, true);
@@ -142,7 +148,7 @@ Deno.test("a heartbeat that may be a replay can lower the protocol level but not
 });
 
 Deno.test("a node that is removed from the configuration no longer limits the protocol level", () => {
-  const common = new LevelNegotiation(NEW, new Set([N2, N3]));
+  const common = new ProtocolLevelNegotiation(NEW, new Set([N2, N3]));
   common.note(N2, NEW, true);
   common.note(N3, OLD, true);
   assertEquals(common.level, 1);

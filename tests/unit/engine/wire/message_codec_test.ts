@@ -3,13 +3,13 @@ import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   type ClusterKeys,
+  EMPTY_FENCING_REPORT,
   linkName,
-  NO_FENCING_REPORT,
   nodeName,
 } from "../../../../src/model/mod.ts";
 import {
-  DATAGRAM_LIMIT,
   encodeMessage,
+  MAX_DATAGRAM_BYTES,
   type Message,
   MessageCodec,
   type NodeGeneration,
@@ -78,7 +78,7 @@ function long(parts: number, mark = "x"): ReportMessage {
       cutOffFor: null,
       attributes: {},
       written: {},
-      fencing: NO_FENCING_REPORT,
+      fencing: EMPTY_FENCING_REPORT,
       fenced: {},
       watchdog: null,
       pings: {},
@@ -154,7 +154,7 @@ Deno.test("each kind of invalid datagram is rejected with its own reason", () =>
   assertEquals(problem(receiver, one(codecOf(A, 1, [NEW]))), "unknownKey");
   assertEquals(problem(receiver, one(codecOf(A, 1, [key("old", 9)]))), "badSignature");
   assertEquals(problem(receiver, one(codecOf(nodeName("c")))), "unknownNode");
-  assertEquals(problem(receiver, new Uint8Array(DATAGRAM_LIMIT + 1)), "oversized");
+  assertEquals(problem(receiver, new Uint8Array(MAX_DATAGRAM_BYTES + 1)), "oversized");
   assertEquals(problem(receiver, one(codecOf()).slice(0, 60)), "truncated");
   assertEquals(problem(receiver, new TextEncoder().encode("###\nt=status\n")), "foreignProtocol");
   assertEquals(problem(receiver, new Uint8Array(0)), "foreignProtocol");

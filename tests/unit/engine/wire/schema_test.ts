@@ -1,14 +1,17 @@
 /** Compares the message schemas with their golden files, to catch incompatible changes. */
 import { assertEquals } from "@std/assert";
 import { PROTOCOL_LEVELS } from "../../../../src/engine/wire/levels.ts";
-import { MESSAGE } from "../../../../src/engine/wire/message.ts";
+import { MESSAGE_SCHEMA } from "../../../../src/engine/wire/message.ts";
 import {
   assertSchema,
   breakingSchemaChanges,
   goldenSchemas,
 } from "../../../support/schema_golden.ts";
 
-const kinds = MESSAGE.options.map((schema) => ({ schema, kind: schema.entries.kind.literal }));
+const kinds = MESSAGE_SCHEMA.options.map((schema) => ({
+  schema,
+  kind: schema.entries.kind.literal,
+}));
 
 for (const { kind, schema } of kinds) {
   Deno.test(`a message schema changes only with the protocol level or by optional fields: ${kind}`, () =>

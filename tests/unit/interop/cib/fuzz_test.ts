@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
 import {
-  simulate,
+  simulatePacemakerCluster,
   simulationDocument,
   simulationLines,
 } from "../../../../src/views/simulation/mod.ts";
@@ -82,7 +82,7 @@ Deno.test("readCib either rejects a mutated CIB with reasons or returns input th
         return assert(read.problem.every(({ where, text }) => where !== "" && text !== ""));
       }
       good += 1;
-      const simulation = simulate(read.value, true);
+      const simulation = simulatePacemakerCluster(read.value, true);
       assert(simulationLines(simulation, { date: null }).length > 0);
       JSON.stringify(simulationDocument(simulation));
     }),

@@ -1,6 +1,6 @@
 /** Builds minimal CIBs for tests. Omitted parts are empty or have small defaults. */
 import { type CibInput, type CibProblem, readCib } from "../../../../src/interop/cib/mod.ts";
-import type { ResourceFact } from "../../../../src/engine/scheduler/mod.ts";
+import type { ResourceStateOnNode } from "../../../../src/engine/scheduler/mod.ts";
 
 export interface CibParts {
   /** The cluster properties as `name=value`, separated by spaces. */
@@ -121,14 +121,14 @@ export const nodeState = (
   </node_state>`;
 
 /**
- * Returns the state (`ResourceFact`) that `readCib` derives from the given operations of resource
- * "a" on node1.
+ * Returns the state (`ResourceStateOnNode`) that `readCib` derives from the given operations of
+ * resource "a" on node1.
  */
 export function factFromHistory(
   resources: string,
   operations: readonly HistoryOperation[],
   parts: CibParts & { readonly transient?: string } = {},
-): ResourceFact {
+): ResourceStateOnNode {
   const status = onlineNodeXml(1, historyXml("a", ...operations), parts.transient) +
     onlineNodeXml(2);
   const fact = readSmallCib({ resources, status, ...parts }).facts[0];

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
-  type Conversion,
+  type ConversionResult,
   convertConfigFiles,
   type InputFile,
 } from "../../../../src/interop/convert/mod.ts";
@@ -22,14 +22,17 @@ const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly InputFile[] 
   );
 });
 
-const converted = (files: readonly InputFile[]): Conversion =>
+const converted = (files: readonly InputFile[]): ConversionResult =>
   convertConfigFiles(files, (count) => new Uint8Array(count).fill(7), null);
 
 /**
  * Returns the non-comment input lines that neither the generated cluster.toml nor a remark cites,
  * in the form `ha.cf:12`.
  */
-function lost(files: readonly InputFile[], { config, remarks }: Conversion): readonly string[] {
+function lost(
+  files: readonly InputFile[],
+  { config, remarks }: ConversionResult,
+): readonly string[] {
   const cited = new Set([
     ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
     ...remarks.map(({ statement: { file, line } }) => `${file}:${line}`),
@@ -42,7 +45,7 @@ function lost(files: readonly InputFile[], { config, remarks }: Conversion): rea
   );
 }
 
-const unknown = ({ remarks }: Conversion) =>
+const unknown = ({ remarks }: ConversionResult) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
 Deno.test("hb convert cites every line of the golden Heartbeat configurations in cluster.toml or in a remark", () => {

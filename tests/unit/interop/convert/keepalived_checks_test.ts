@@ -5,9 +5,9 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { ConfigDraft } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { OutcomeLedger } from "../../../../src/interop/convert/statement.ts";
+import { ConversionOutcomes } from "../../../../src/interop/convert/statement.ts";
 import { STOPPED_REPORT } from "../../../../src/model/mod.ts";
-import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import {
   DEFAULT_CLUSTER_STATE,
   DEFAULT_NODE,
@@ -23,7 +23,7 @@ function converted(kind: string, definition: string, onB = definition) {
     text: (`${text}, vrrp_instance V { interface eth0, virtual_router_id 1, priority ${priority},` +
       `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
   }));
-  const account = new OutcomeLedger();
+  const account = new ConversionOutcomes();
   const draft = new ConfigDraft(account);
   convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
   const { config, problems } = parseConfig(draft.lines.join("\n"), "");
@@ -39,7 +39,8 @@ function converted(kind: string, definition: string, onB = definition) {
         V: { ...STOPPED_REPORT, state: name === active ? "started" : "stopped" },
       } as const,
     }));
-    return forecast(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome.nodes
+    return forecastPlan(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome
+      .nodes
       .filter(({ resources }) =>
         Object.entries(resources ?? {}).some(([id, { state }]) => id === "V" && state === "started")
       )

@@ -3,11 +3,11 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
   agentOfPcsCommand,
-  applyPcs,
+  applyPcsCommand,
   configuredProperties,
   findSubcommand,
   parseCommandLine,
-  PCS_EDITS,
+  PCS_EDIT_SUBCOMMANDS,
 } from "../../../../src/interop/convert/mod.ts";
 
 const EMPTY = `[cluster]
@@ -22,9 +22,9 @@ interface = "eth0"
 `;
 
 function apply(line: string, text: string) {
-  const command = findSubcommand(PCS_EDITS, parseCommandLine(line.split(" ")))!;
+  const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, parseCommandLine(line.split(" ")))!;
   const name = agentOfPcsCommand(command, null) ?? "";
-  return applyPcs(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
+  return applyPcsCommand(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
 }
 
 /** Applies pcs commands in order. The returned `notes` are those of the last command. */

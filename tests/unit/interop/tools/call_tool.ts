@@ -7,9 +7,9 @@ import {
   localNodeView,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
 } from "../../views/status/documents.ts";
 
 const N1 = localNodeView().name;
@@ -34,12 +34,14 @@ export const TOOL_SNAPSHOT: Partial<Snapshot> = {
     }),
   ],
   units: [
-    unit([resource("vip", "hb:vip", [reportOnNode(N1, "started"), reportOnNode(N2, "stopped")])], {
+    unitViewOf([
+      resourceViewOf("vip", "hb:vip", [reportOnNode(N1, "started"), reportOnNode(N2, "stopped")]),
+    ], {
       name: unitName("vip"),
       isGroup: false,
     }),
-    unit([
-      resource("pg", "ocf:heartbeat:pgsql", [
+    unitViewOf([
+      resourceViewOf("pg", "ocf:heartbeat:pgsql", [
         reportOnNode(N1, "started", { promoted: true }),
         reportOnNode(N2, "started", {
           failures: [
@@ -53,7 +55,7 @@ export const TOOL_SNAPSHOT: Partial<Snapshot> = {
       isGroup: false,
       clone: { of: unitName("pg"), promotable: true, unique: false, max: 2, promotedMax: 1 },
     }),
-    unit([resource("gone", "ocf:heartbeat:Dummy", [reportOnNode(N1, "stopped")])], {
+    unitViewOf([resourceViewOf("gone", "ocf:heartbeat:Dummy", [reportOnNode(N1, "stopped")])], {
       name: unitName("gone"),
       isGroup: false,
     }),
@@ -139,7 +141,7 @@ export async function callTool(typed: string, options: ToolTestOptions = {}): Pr
   const [name = "", ...args] = typed.split(" ");
   const outcome = await runTool(name, args, {
     print: (text) => void said.push(...text.split("\n")),
-    complain: (text) => void complaints.push(text),
+    printError: (text) => void complaints.push(text),
     environment: (variable) => ({ HB_NODE: "n1", ...options.env })[variable],
     status: () =>
       Promise.resolve(

@@ -1,4 +1,7 @@
-/** crm_mon's options and rare states. tests/system/e2e/status_commands_test.ts compares it with Pacemaker. */
+/**
+ * crm_mon's options and rare states. tests/system/e2e/status_commands_test.ts compares it with
+ * Pacemaker.
+ */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { unitName } from "../../../../src/model/mod.ts";
 import {
@@ -6,27 +9,27 @@ import {
   n1,
   n2,
   reportOnNode,
-  resource,
-  unit,
+  resourceViewOf,
+  unitViewOf,
 } from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
-import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
-import { ctime } from "../../../../src/interop/tools/mon/view.ts";
+import { STATUS_WITH_FAILING_SAFEGUARDS } from "../../views/status/guarded.ts";
+import { formatCtime } from "../../../../src/interop/tools/mon/view.ts";
 import { callTool } from "./call_tool.ts";
 
 /** A cluster in which `web` has failed on n2. */
 const SCENE = {
   properties: {},
   units: [
-    unit([
+    unitViewOf([
       {
-        ...resource("vip", "ocf:heartbeat:IPaddr2", [
+        ...resourceViewOf("vip", "ocf:heartbeat:IPaddr2", [
           reportOnNode(n1, "started"),
           reportOnNode(n2, "stopped"),
         ]),
         targetRole: "started",
       },
-      resource("web", "ocf:pcx:web", [
+      resourceViewOf("web", "ocf:pcx:web", [
         reportOnNode(n1, "started"),
         reportOnNode(n2, "stopped", {
           failcount: 1,
@@ -107,7 +110,7 @@ Deno.test("crm_mon on a terminal keeps updating, unless -1 or XML output is requ
 });
 
 Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an unclean node may run it", async () => {
-  const scene = { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
+  const scene = { nodes: STATUS_WITH_FAILING_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
   const text = (await callTool("crm_mon -1rR", { scene })).said.join("\n");
   assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");
   assertStringIncludes(text, "* gone\t(ocf:heartbeat:Dummy):\t Unknown\n");
@@ -143,7 +146,9 @@ Deno.test("crm_mon reports a timeout as an action that could not be executed", a
   };
   const lastFailure = { ...FAILED_MONITOR, ...timeout };
   const units = [
-    unit([resource("web", "ocf:pcx:web", [reportOnNode(n1, "failed", { lastFailure })])]),
+    unitViewOf([
+      resourceViewOf("web", "ocf:pcx:web", [reportOnNode(n1, "failed", { lastFailure })]),
+    ]),
   ];
   assertMatch(
     (await callTool("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
@@ -152,5 +157,5 @@ Deno.test("crm_mon reports a timeout as an action that could not be executed", a
 });
 
 Deno.test("crm_mon pads the day of the month with a space", () => {
-  assertMatch(ctime(Date.UTC(2026, 11, 5, 12)), /^\w{3} Dec {2}\d \d\d:/);
+  assertMatch(formatCtime(Date.UTC(2026, 11, 5, 12)), /^\w{3} Dec {2}\d \d\d:/);
 });

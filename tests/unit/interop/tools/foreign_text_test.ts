@@ -31,7 +31,7 @@ async function run(name: string, args: readonly string[], text: string): Promise
   const nodes = [localNodeView({ attributes }), peerView({ attributes })];
   const status = await runTool(name, args, {
     print: (line) => void lines.push(line.replace(TABS_OF_CRM_MON, " ")),
-    complain: (line) => void lines.push(line),
+    printError: (line) => void lines.push(line),
     environment: () => undefined,
     status: () =>
       Promise.resolve(ok(statusDocumentOf({ nodes, properties: values, warnings: [text] }))),

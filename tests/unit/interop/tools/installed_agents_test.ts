@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { statOf } from "../../../../src/host/file/stat.ts";
-import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
+import { isRefusedToolCall, TOOL_NAMES_FOR_AGENTS } from "../../../../src/interop/tools/mod.ts";
 import { callTool } from "./call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
 import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
@@ -53,10 +53,10 @@ const covers = (entry: AgentCall, { agent, words }: AgentCall): boolean =>
   entry.words.every((word) => words.some((each) => each.split("=")[0] === word));
 
 async function isRefused({ words }: AgentCall): Promise<boolean> {
-  if (!AGENT_TOOLS.includes(words[0] ?? "")) return true;
+  if (!TOOL_NAMES_FOR_AGENTS.includes(words[0] ?? "")) return true;
   const typed = words.map((word) => word.replaceAll(" ", "_")).join(" ");
   const { status, complaints } = await callTool(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
-  return status !== null && isRefusal(status, complaints);
+  return status !== null && isRefusedToolCall(status, complaints);
 }
 
 Deno.test("extractToolCalls finds calls through variables, in substitutions and in Python", () => {

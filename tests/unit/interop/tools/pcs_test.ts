@@ -64,7 +64,7 @@ class Cluster {
     const query = <Value>(value: Value) => (this.queries++, Promise.resolve(ok(value)));
     const outcome = await runTool("pcs", args, {
       print: (line) => void output.push(line),
-      complain: (line) => void output.push(line),
+      printError: (line) => void output.push(line),
       environment: () => undefined,
       status: () => query(statusDocumentOf(this.scene)),
       config: () => query(this.text),

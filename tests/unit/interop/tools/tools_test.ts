@@ -1,7 +1,7 @@
 /** Pacemaker's tools as agents call them; expected answers are those of Pacemaker 2.1.5. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { FENCING } from "../../views/status/fencing.ts";
-import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
+import { STATUS_WITH_FAILING_SAFEGUARDS } from "../../views/status/guarded.ts";
 import { callTool } from "./call_tool.ts";
 
 /** Returns a tool's output, followed by its exit status in brackets. */
@@ -190,7 +190,9 @@ Deno.test("crm_mon's XML has each resource and node on one line, as agents grep 
 });
 
 Deno.test("crm_mon shows an unclean node and its fencing attempts, and crm_node -p omits it", async () => {
-  const unclean = { scene: { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING } };
+  const unclean = {
+    scene: { nodes: STATUS_WITH_FAILING_SAFEGUARDS.snapshot.nodes, fencing: FENCING },
+  };
   const xml = (await callTool("crm_mon -1 --output-as=xml", unclean)).said.join("\n");
   assertMatch(xml, /<node name="n2" .* online="false" .* unclean="true"/);
   assertMatch(xml, /<node name="n1" .* online="true" .* unclean="false"/);

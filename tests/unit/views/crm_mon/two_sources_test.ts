@@ -16,9 +16,9 @@ import {
   localNodeView,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   snapshotOf,
-  unit,
+  unitViewOf,
 } from "../status/documents.ts";
 
 const LAYOUT = { depth: 2, paint: plain, inactive: true, columns: null };
@@ -31,12 +31,12 @@ const dummy = (
   place: ResourceOnNode,
   changes: Partial<ResourceView> = {},
 ): ResourceView => ({
-  ...resource(id, "ocf:pacemaker:Dummy", [place, reportOnNode(node2, "stopped")]),
+  ...resourceViewOf(id, "ocf:pacemaker:Dummy", [place, reportOnNode(node2, "stopped")]),
   ...changes,
 });
 
 const alone = (one: ResourceView, changes: Partial<UnitView> = {}): UnitView =>
-  unit([one], { name: unitName(one.id), isGroup: false, ...changes });
+  unitViewOf([one], { name: unitName(one.id), isGroup: false, ...changes });
 
 Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in crm_simulate", async () => {
   const golden = new URL("../../../golden/simulation/odd_states.txt", import.meta.url);
@@ -53,7 +53,10 @@ Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in 
       }),
       alone(dummy("c", reportOnNode(node1, "stopped"), { managed: false })),
       alone(dummy("d", reportOnNode(node1, "started"), { targetRole: "stopped" })),
-      unit([dummy("g1", reportOnNode(node1, "started"), left)], { name: unitName("g"), ...left }),
+      unitViewOf([dummy("g1", reportOnNode(node1, "started"), left)], {
+        name: unitName("g"),
+        ...left,
+      }),
     ],
   }));
   // An hb snapshot has no "failure ignored" state.

@@ -1,7 +1,7 @@
 /** Simulations of shutdown-lock, restart-type and container resources. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { simulate, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import { simulatePacemakerCluster, simulationLines } from "../../../../src/views/simulation/mod.ts";
 import {
   type CibParts,
   dummyPrimitiveXml,
@@ -15,7 +15,10 @@ import {
 
 /** Returns the simulation's lines for the current resources and the planned actions. */
 function simulatedLines(parts: CibParts): readonly string[] {
-  const text = simulationLines(simulate(readSmallCib(parts))).join("\n").replaceAll(/[ \t]+/g, " ");
+  const text = simulationLines(simulatePacemakerCluster(readSmallCib(parts))).join("\n").replaceAll(
+    /[ \t]+/g,
+    " ",
+  );
   const [, now = ""] = text.split("Full List of Resources:\n");
   return now.split("Revised Cluster Status")[0]?.match(/(?<=^ \* ).+/gm) ?? [];
 }

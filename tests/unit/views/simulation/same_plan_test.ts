@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { simulatedClusterOf } from "../../../../src/cli/inspect/cluster_source.ts";
+import { simulatedClusterFromState } from "../../../../src/cli/inspect/cluster_source.ts";
 import { type ClusterNodeState, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import {
   configuredInstancesOf,
@@ -22,7 +22,7 @@ import { randomCluster } from "../../engine/scheduler/random_cluster.ts";
 import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
 
 const simulated = (input: ScheduleInput): Simulation =>
-  simulatedClusterOf(input).simulate([], true);
+  simulatedClusterFromState(input).simulate([], true);
 
 const line = (action: string, earlier: readonly string[]): string =>
   `${action} after [${earlier.toSorted().join(", ")}]`;

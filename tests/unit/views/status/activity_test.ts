@@ -8,7 +8,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 
@@ -17,7 +17,7 @@ const MAX_GAP = 30_000;
 const runsOn = (node: typeof n1 | null) =>
   statusDocumentOf({
     units: [
-      unit(
+      unitViewOf(
         webResourcesOn(
           reportOnNode(n1, node === n1 ? "started" : "stopped"),
           reportOnNode(n2, node === n2 ? "started" : "stopped"),
@@ -53,7 +53,7 @@ Deno.test("the history of active nodes records nothing between snapshots far apa
       statusDocumentOf().snapshot.nodes[0]!,
       peerView({ standing: "offline", because: "silent" }),
     ],
-    units: [unit(webResourcesOn(reportOnNode(n1, "stopped")))],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")))],
   }).snapshot;
   assertEquals(spans(record(seen, alone, 310))?.at(-1), [310, 310, null]);
 });

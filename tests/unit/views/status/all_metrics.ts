@@ -2,10 +2,10 @@
 import { resourceId } from "../../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import { n1, n2, web } from "./documents.ts";
-import { ALL_SAFEGUARDS } from "./guarded.ts";
+import { STATUS_WITH_FAILING_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
-const { snapshot } = ALL_SAFEGUARDS;
+const { snapshot } = STATUS_WITH_FAILING_SAFEGUARDS;
 const certificate = { notBefore: 0, notAfter: Date.UTC(2100, 0) };
 const check = {
   name: "https://127.0.0.1/",
@@ -28,7 +28,7 @@ const strays = [{ resource: resourceId("vip"), kind: "unit", name: "vip.service"
 const failed = [{ unit: web, resource: resourceId("vip"), reason: "no interface" }];
 const readiness = { verified: true, failed, inconclusive: [], excluded: [] };
 export const ALL_METRICS: StatusDocument = {
-  ...ALL_SAFEGUARDS,
+  ...STATUS_WITH_FAILING_SAFEGUARDS,
   snapshot: {
     ...snapshot,
     units,

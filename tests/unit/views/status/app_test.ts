@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { statusApp } from "../../../../src/views/status/mod.ts";
+import { createStatusApp } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   eth0,
@@ -10,9 +10,9 @@ import {
   n2,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 
@@ -22,7 +22,7 @@ interface Init {
 }
 
 const ask = (document: StatusDocument, path: string, init: Init = {}) =>
-  statusApp(() => document).request(path, init);
+  createStatusApp(() => document).request(path, init);
 
 async function statusOf(document: StatusDocument, path: string): Promise<number> {
   const response = await ask(document, path);
@@ -33,7 +33,9 @@ async function statusOf(document: StatusDocument, path: string): Promise<number>
 const healthyCluster = statusDocumentOf();
 const activeOnPeer = statusDocumentOf({
   units: [
-    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+      holder: n2,
+    }),
   ],
 });
 
@@ -124,7 +126,7 @@ Deno.test("/readyz?verbose lists passed and failed checks", async () => {
 
 Deno.test("/health returns 503 while a resource has failed on this node", async () => {
   const failed = reportOnNode(n1, "failed", { lastFailure: FAILED_MONITOR });
-  const document = statusDocumentOf({ units: [unit(webResourcesOn(failed))] });
+  const document = statusDocumentOf({ units: [unitViewOf(webResourcesOn(failed))] });
   const response = await ask(document, "/health");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "vip and nginx failed on this node");
@@ -139,7 +141,7 @@ Deno.test("/active returns 503 on the passive node and names the active node", a
 
 Deno.test("/active returns 503 as soon as a group member is stopping", async () => {
   const stopping = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "started", { busy: "stop" })))],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started", { busy: "stop" })))],
   });
   assertEquals(await statusOf(stopping, "/active/web"), 503);
 });
@@ -147,9 +149,9 @@ Deno.test("/active returns 503 as soon as a group member is stopping", async () 
 Deno.test("/active returns 503 while only part of the group is started", async () => {
   const half = statusDocumentOf({
     units: [
-      unit([
-        resource("vip", "hb:vip", [reportOnNode(n1, "started")]),
-        resource("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
+      unitViewOf([
+        resourceViewOf("vip", "hb:vip", [reportOnNode(n1, "started")]),
+        resourceViewOf("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
       ]),
     ],
   });
@@ -164,7 +166,7 @@ Deno.test("/standby returns 200 only on a healthy node that does not run the gro
 
 Deno.test("/standby returns 503 at the migration threshold or if the node is in standby", async () => {
   const banned = statusDocumentOf({
-    units: [unit(
+    units: [unitViewOf(
       webResourcesOn(
         reportOnNode(n1, "stopped", { failcount: 1_000_000 }),
         reportOnNode(n2, "started"),
@@ -184,7 +186,7 @@ Deno.test("/cluster returns 503 without quorum or without an active resource", a
   const lost = statusDocumentOf({ quorum: { held: false, votes: 1, of: 3, waitsFor: [] } });
   assertEquals(await statusOf(lost, "/cluster"), 503);
   const idle = statusDocumentOf({
-    units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
   });
   assertEquals(await statusOf(idle, "/cluster"), 503);
 });

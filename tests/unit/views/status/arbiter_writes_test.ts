@@ -1,14 +1,14 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import {
+  createStatusApp,
   nagiosResultOf,
-  statusApp,
   type StatusDocument,
 } from "../../../../src/views/status/mod.ts";
 import { statusDocumentOf, statusTextOf } from "./documents.ts";
 import { ARBITER } from "./guarded.ts";
 
 async function metricOf(document: StatusDocument): Promise<string | undefined> {
-  const response = await statusApp(() => document).request("/metrics");
+  const response = await createStatusApp(() => document).request("/metrics");
   return /^hb_arbiter_writable (.*)/m.exec(await response.text())?.[1];
 }
 

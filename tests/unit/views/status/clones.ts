@@ -9,9 +9,9 @@ import {
   n3,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
-  unit,
+  unitViewOf,
 } from "./documents.ts";
 
 export const THREE_NODE_VIEWS = [localNodeView(), peerView(), peerView({ name: n3 })];
@@ -31,12 +31,18 @@ const cloned = (
   resources: readonly ResourceView[],
   changes: Partial<UnitView> = {},
 ): UnitView =>
-  unit(resources, { name: unitName(name), isGroup: false, clone: view, holder: null, ...changes });
+  unitViewOf(resources, {
+    name: unitName(name),
+    isGroup: false,
+    clone: view,
+    holder: null,
+    ...changes,
+  });
 
 export const PROMOTABLE_CLONE_VIEW = cloned(
   "dbs",
   clone("db", { promotable: true, promotedMax: 1 }),
-  [resource("db", "ocf:heartbeat:pgsql", [
+  [resourceViewOf("db", "ocf:heartbeat:pgsql", [
     reportOnNode(n1, "started"),
     reportOnNode(n2, "started", { promoted: true }),
     reportOnNode(n3, "stopped"),
@@ -47,31 +53,31 @@ export const PROMOTABLE_CLONE_VIEW = cloned(
 export const CLONE_VIEWS: readonly UnitView[] = [
   PROMOTABLE_CLONE_VIEW,
   cloned("pings", clone("ping"), [
-    resource("ping", "ocf:pacemaker:ping", [
+    resourceViewOf("ping", "ocf:pacemaker:ping", [
       reportOnNode(n1, "started"),
       reportOnNode(n2, "failed"),
       reportOnNode(n3, "stopped", { busy: "start" }),
     ]),
   ]),
   cloned("webs", clone("web"), [
-    resource("vip", "hb:vip", [
+    resourceViewOf("vip", "hb:vip", [
       reportOnNode(n1, "started"),
       reportOnNode(n2, "started"),
       reportOnNode(n3, "unknown"),
     ]),
-    resource("nginx", "lsb:nginx", [
+    resourceViewOf("nginx", "lsb:nginx", [
       reportOnNode(n1, "started"),
       reportOnNode(n2, "stopped"),
       reportOnNode(n3, "unknown"),
     ]),
   ], { isGroup: true }),
   cloned("ips", clone("ip", { unique: true, max: 2 }), [
-    resource("ip:0", "hb:vip", [
+    resourceViewOf("ip:0", "hb:vip", [
       reportOnNode(n1, "started"),
       reportOnNode(n2, "stopped"),
       reportOnNode(n3, "stopped"),
     ]),
-    resource("ip:1", "hb:vip", [
+    resourceViewOf("ip:1", "hb:vip", [
       reportOnNode(n1, "stopped"),
       reportOnNode(n2, "stopped"),
       reportOnNode(n3, "stopped"),
@@ -100,19 +106,19 @@ export const STATUS_WITH_OVERRIDES: StatusDocument = statusDocumentOf({
     managed: { pings: false },
   },
   units: [
-    unit([
-      { ...resource("vip", "hb:vip", places), ...stopped },
-      { ...resource("nginx", "lsb:nginx", places), ...stopped },
+    unitViewOf([
+      { ...resourceViewOf("vip", "hb:vip", places), ...stopped },
+      { ...resourceViewOf("nginx", "lsb:nginx", places), ...stopped },
     ], { holder: null, ...stopped }),
     cloned("pings", clone("ping"), [{
-      ...resource("ping", "ocf:pacemaker:ping", [
+      ...resourceViewOf("ping", "ocf:pacemaker:ping", [
         reportOnNode(n1, "started"),
         reportOnNode(n2, "started"),
         reportOnNode(n3, "stopped"),
       ]),
       managed: false,
     }], { managed: false }),
-    unit([resource("app", "lsb:app", [
+    unitViewOf([resourceViewOf("app", "lsb:app", [
       reportOnNode(n1, "stopped"),
       reportOnNode(n2, "stopped"),
       reportOnNode(n3, "started"),

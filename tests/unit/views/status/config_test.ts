@@ -2,9 +2,9 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { Snapshot } from "../../../../src/engine/node/mod.ts";
 import {
+  createStatusApp,
   nagiosResultOf,
   renderHtml,
-  statusApp,
   type StatusDocument,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
@@ -93,7 +93,7 @@ Deno.test("the status distinguishes a quorum configuration mismatch from other m
 
 Deno.test("/metrics reports a pending and an outdated configuration", async () => {
   const metrics = async (document: StatusDocument) =>
-    await (await statusApp(() => document).request("/metrics")).text();
+    await (await createStatusApp(() => document).request("/metrics")).text();
   assertStringIncludes(await metrics(waiting), "\nhb_config_waits 1\n");
   assertStringIncludes(await metrics(statusDocumentOf({})), "\nhb_config_waits 0\n");
   const behind = statusDocumentOf({ config: { outdated: true, next: null, keyless: [] } });

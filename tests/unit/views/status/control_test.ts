@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { controlApp, statusApp } from "../../../../src/views/status/mod.ts";
+import { createControlApp, createStatusApp } from "../../../../src/views/status/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { statusDocumentOf } from "./documents.ts";
 
@@ -13,7 +13,7 @@ const INSIDE = { config: () => "", picture: () => null, uid: 7 };
 
 async function post(path: string, body: string, refusal: string | null = null): Promise<Answer> {
   const asked: Request[] = [];
-  const app = controlApp(() => statusDocumentOf(), (request) => {
+  const app = createControlApp(() => statusDocumentOf(), (request) => {
     asked.push(request);
     return Promise.resolve(refusal);
   }, INSIDE);
@@ -77,7 +77,7 @@ Deno.test("an operator request that the daemon refuses returns 409 with the reas
 });
 
 Deno.test("only root or the daemon's user may replace cluster.toml", async () => {
-  const app = controlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
+  const app = createControlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
   const body = JSON.stringify({ text: "[cluster]" });
   const statusFor = async (uid: number | null) =>
     (await app.request("/control/give-file", { method: "POST", body }, { by: null, uid })).status;
@@ -86,7 +86,7 @@ Deno.test("only root or the daemon's user may replace cluster.toml", async () =>
 });
 
 Deno.test("the control socket also serves the status routes, and rejects wrong methods", async () => {
-  const app = controlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
+  const app = createControlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
   assertEquals((await app.request("/active/web")).status, 200);
   assertEquals((await app.request("/control/move")).status, 405);
   assertEquals((await app.request("/", { method: "POST" })).status, 405);
@@ -94,12 +94,12 @@ Deno.test("the control socket also serves the status routes, and rejects wrong m
 
 Deno.test("only the control socket serves the active configuration", async () => {
   const source = () => statusDocumentOf();
-  const app = controlApp(source, () => Promise.resolve(null), {
+  const app = createControlApp(source, () => Promise.resolve(null), {
     config: () => "[cluster]\n# \u001b\n",
     picture: () => null,
     uid: 7,
   });
   const { inForce } = await (await app.request("/control/config")).json();
   assertEquals(inForce, "[cluster]\n# \u001b\n");
-  assertEquals((await statusApp(source).request("/control/config")).status, 404);
+  assertEquals((await createStatusApp(source).request("/control/config")).status, 404);
 });

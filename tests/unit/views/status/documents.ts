@@ -130,7 +130,7 @@ export function reportOnNode(
   return { node, state, promoted: false, busy: null, ...failures, history, ...changes };
 }
 
-export function resource(id: string, agent: string, places: readonly ResourceOnNode[]) {
+export function resourceViewOf(id: string, agent: string, places: readonly ResourceOnNode[]) {
   const parsed = parseAgentRef(agent);
   if (!parsed.ok) throw new Error(parsed.problem);
   const view: ResourceView = {
@@ -147,11 +147,11 @@ export function resource(id: string, agent: string, places: readonly ResourceOnN
 
 /** The resources vip and nginx, both with the given reports. */
 export const webResourcesOn = (...places: readonly ResourceOnNode[]): readonly ResourceView[] => [
-  resource("vip", "hb:vip", places),
-  resource("nginx", "lsb:nginx", places),
+  resourceViewOf("vip", "hb:vip", places),
+  resourceViewOf("nginx", "lsb:nginx", places),
 ];
 
-export function unit(
+export function unitViewOf(
   resources: readonly ResourceView[],
   changes: Partial<Snapshot["units"][number]> = {},
 ): Snapshot["units"][number] {
@@ -191,7 +191,7 @@ export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
     level: 1,
     config: { outdated: false, next: null, keyless: [] },
     nodes: [localNodeView(), peerView()],
-    units: [unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")))],
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")))],
     links: [{ link: eth0, up: true, why: "" }, { link: eth1, up: true, why: "" }],
     pace: { worstLateness: 0, agentsAtOnce: 4 },
     maintenance: false,

@@ -8,7 +8,7 @@ import {
   n2,
   operationEntry,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
 } from "./documents.ts";
 
@@ -23,7 +23,7 @@ const DEMOTED = {
 const LOCKED = { lastFailure: REFUSED_START, history: [REFUSED_START] };
 
 function adviceFor(former: ResourceOnNode, promoted = true, agent = "pgsql"): string {
-  const db = resource("db", `ocf:heartbeat:${agent}`, [
+  const db = resourceViewOf("db", `ocf:heartbeat:${agent}`, [
     former,
     reportOnNode(n2, "started", { promoted }),
   ]);

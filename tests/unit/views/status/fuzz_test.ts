@@ -5,17 +5,17 @@ import fc from "fast-check";
 import { UNKNOWN_CALLER } from "../../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
-import { controlApp, statusApp } from "../../../../src/views/status/mod.ts";
+import { createControlApp, createStatusApp } from "../../../../src/views/status/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
 import { statusDocumentOf } from "./documents.ts";
 
 const document = statusDocumentOf();
 const submitted: unknown[] = [];
-const control = controlApp(() => document, (request) => {
+const control = createControlApp(() => document, (request) => {
   submitted.push(request);
   return Promise.resolve(null);
 }, { config: () => "", picture: () => null, uid: null });
-const status = statusApp(() => document);
+const status = createStatusApp(() => document);
 const tools = withToolEndpoint(control.fetch, () => document);
 
 const words = fc.oneof(

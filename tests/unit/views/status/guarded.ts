@@ -1,4 +1,6 @@
-/** A cluster with every safeguard: two votes, a witness, fencing, an arbiter, watchdogs, ping nodes. */
+/**
+ * A cluster with every safeguard: two votes, a witness, fencing, an arbiter, watchdogs, ping nodes.
+ */
 import { pingName } from "../../../../src/model/mod.ts";
 import type { ArbiterView, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";
 import { localNodeView, n3, peerView, statusDocumentOf } from "./documents.ts";
@@ -32,7 +34,7 @@ const fencing: FencingView = { enabled: true, devices, history: [], pending: [] 
 const quorum = { held: true, votes: 5, of: 5, waitsFor: [] };
 
 /** A cluster in which all safeguards work. */
-export const HEALTHY_SAFEGUARDS = statusDocumentOf({
+export const STATUS_WITH_HEALTHY_SAFEGUARDS = statusDocumentOf({
   nodes,
   fencing,
   quorum,
@@ -40,7 +42,7 @@ export const HEALTHY_SAFEGUARDS = statusDocumentOf({
 });
 
 /** n2 is being fenced, and the witness has no watchdog and cannot reach the gateway. */
-export const ALL_SAFEGUARDS = statusDocumentOf({
+export const STATUS_WITH_FAILING_SAFEGUARDS = statusDocumentOf({
   quorum: { ...quorum, votes: 4 },
   arbiter: ARBITER,
   fencing: FENCING,

@@ -11,7 +11,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   web,
   webResourcesOn,
 } from "./documents.ts";
@@ -86,7 +86,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   [
     "an ongoing split brain",
     statusDocumentOf({
-      units: [unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started")))],
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started")))],
     }),
     "critical",
     "SPLIT BRAIN: web runs on n1 and n2",
@@ -97,7 +97,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       ...failover("ready"),
       events: [{
         wall: 0,
-        event: { kind: "oneHolder", unit: unit([]).name, kept: n1, together: 2100 },
+        event: { kind: "oneHolder", unit: unitViewOf([]).name, kept: n1, together: 2100 },
       }],
     }),
     "ok",
@@ -108,7 +108,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     statusDocumentOf({
       nodes: [localNodeView(), silent],
       quorum: { held: false, votes: 1, of: 3, waitsFor: [] },
-      units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
     }),
     "critical",
     "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
@@ -116,7 +116,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   [
     "a blocked group",
     statusDocumentOf({
-      units: [unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
         holder: null,
         blocked: "vip failed; run: hb cleanup vip",
       })],

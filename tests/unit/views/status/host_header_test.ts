@@ -1,6 +1,6 @@
 /** The Host headers that the status port accepts, as a defence against DNS rebinding. */
 import { assertEquals } from "@std/assert";
-import { isOwnHost } from "../../../../src/views/status/mod.ts";
+import { isAllowedHostHeader } from "../../../../src/views/status/mod.ts";
 
 Deno.test("the status port accepts a Host header only with an IP address, localhost or one of the cluster's names", () => {
   const names = ["n1", "Web.Example.org"];
@@ -24,6 +24,6 @@ Deno.test("the status port accepts a Host header only with an IP address, localh
     "n1:",
     "[evil.example.com]x",
   ];
-  for (const host of own) assertEquals([host, isOwnHost(host, names)], [host, true]);
-  for (const host of foreign) assertEquals([host, isOwnHost(host, names)], [host, false]);
+  for (const host of own) assertEquals([host, isAllowedHostHeader(host, names)], [host, true]);
+  for (const host of foreign) assertEquals([host, isAllowedHostHeader(host, names)], [host, false]);
 });

@@ -8,7 +8,7 @@ import {
   peerView,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 
@@ -51,7 +51,7 @@ Deno.test("a resource that failed on two nodes counts as a split brain only if i
     );
     const failed = [n1, n2].map((node) => reportOnNode(node, "failed", { history }));
     return /same time/.test(
-      nagiosResultOf(statusDocumentOf({ units: [unit(webResourcesOn(...failed))] })).line,
+      nagiosResultOf(statusDocumentOf({ units: [unitViewOf(webResourcesOn(...failed))] })).line,
     );
   };
   assertEquals([says("probe"), says("probe", "stop")], [false, false]);
@@ -61,11 +61,11 @@ Deno.test("a resource that failed on two nodes counts as a split brain only if i
 Deno.test("Nagios reports CRITICAL for split brain, a stopped service, lost quorum or a stalled daemon", () => {
   const cases = [
     statusDocumentOf({
-      units: [unit(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started")))],
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "started")))],
     }),
     statusDocumentOf({
       units: [
-        unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
+        unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")), {
           holder: null,
         }),
       ],

@@ -1,11 +1,11 @@
 /** Validates real HTTP responses against the OpenAPI document. */
 import { Ajv2020 } from "ajv/2020";
 import { assert, assertEquals } from "@std/assert";
-import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import { openApi } from "../../../../src/views/status/http/openapi.ts";
+import { createStatusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { openApiDocument } from "../../../../src/views/status/http/openapi.ts";
 import { CLONE_VIEWS, THREE_NODE_VIEWS } from "./clones.ts";
-import { n1, reportOnNode, statusDocumentOf, unit, webResourcesOn } from "./documents.ts";
-import { ALL_SAFEGUARDS } from "./guarded.ts";
+import { n1, reportOnNode, statusDocumentOf, unitViewOf, webResourcesOn } from "./documents.ts";
+import { STATUS_WITH_FAILING_SAFEGUARDS } from "./guarded.ts";
 
 interface Answers {
   readonly get: {
@@ -15,7 +15,7 @@ interface Answers {
   };
 }
 
-const paths = openApi("0")["paths"] as Readonly<Record<string, Answers>>;
+const paths = openApiDocument("0")["paths"] as Readonly<Record<string, Answers>>;
 const ajv = new Ajv2020({ allErrors: true, allowUnionTypes: true, formats: { "date-time": true } });
 
 const DOCUMENTS: readonly StatusDocument[] = [
@@ -25,21 +25,21 @@ const DOCUMENTS: readonly StatusDocument[] = [
     coordinator: null,
     quorum: { held: false, votes: 1, of: 3, waitsFor: [n1] },
     units: [
-      unit(webResourcesOn(reportOnNode(n1, "stopFailed")), {
+      unitViewOf(webResourcesOn(reportOnNode(n1, "stopFailed")), {
         holder: null,
         blocked: "n1 has failed",
       }),
     ],
     warnings: ["look here"],
   }),
-  ALL_SAFEGUARDS,
+  STATUS_WITH_FAILING_SAFEGUARDS,
   statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
 ];
 
 Deno.test("every response has a status, content type and schema that the OpenAPI document describes", async () => {
   const met = new Set<string>();
   for (const document of DOCUMENTS) {
-    const app = statusApp(() => document, [], () => new Blob([]).stream());
+    const app = createStatusApp(() => document, [], () => new Blob([]).stream());
     for (const [path, { get }] of Object.entries(paths)) {
       for (const group of path.includes("{") ? ["web", "nowhere"] : [""]) {
         const answer = await app.request(path.replace("{group}", group));
@@ -60,7 +60,7 @@ Deno.test("every response has a status, content type and schema that the OpenAPI
 });
 
 Deno.test("the OpenAPI document describes exactly the paths that are served", () => {
-  const { routes } = statusApp(() => statusDocumentOf(), [], () => new Blob([]).stream());
+  const { routes } = createStatusApp(() => statusDocumentOf(), [], () => new Blob([]).stream());
   const answered = routes.filter(({ method }) => method === "GET")
     .map(({ path }) => path.replace(/:(\w+)/, "{$1}"));
   assertEquals([...new Set(answered)].toSorted(), Object.keys(paths).toSorted());

@@ -4,9 +4,9 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
+  createStatusApp,
   nagiosResultOf,
   renderHtml,
-  statusApp,
   type StatusDocument,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
@@ -23,15 +23,15 @@ import {
   n3,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
   statusTextOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 
 async function probe(document: StatusDocument, path: string): Promise<string> {
-  const response = await statusApp(() => document).request(path);
+  const response = await createStatusApp(() => document).request(path);
   const [, why = ""] = (await response.text()).split("\n");
   return response.status === 200 ? "200" : `${response.status} ${why}`;
 }
@@ -80,7 +80,7 @@ Deno.test("a clone on several nodes is a split brain only if too many instances 
   const several = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [CLONE_VIEWS[2]!] });
   assertNotMatch(nagiosResultOf(several).line, /same time/);
   const promoted = (node: typeof n1) => reportOnNode(node, "started", { promoted: true });
-  const db = resource("db", "ocf:heartbeat:pgsql", [promoted(n1), promoted(n2)]);
+  const db = resourceViewOf("db", "ocf:heartbeat:pgsql", [promoted(n1), promoted(n2)]);
   const split = statusDocumentOf({ units: [{ ...PROMOTABLE_CLONE_VIEW, resources: [db] }] });
   assertMatch(
     nagiosResultOf(split).line,
@@ -100,13 +100,13 @@ Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and st
 
 Deno.test("Nagios requires the earlier members of a group to run if a later member is disabled", () => {
   const vip = (state: "started" | "stopped") =>
-    resource("vip", "hb:vip", [reportOnNode(n1, state)]);
+    resourceViewOf("vip", "hb:vip", [reportOnNode(n1, state)]);
   const nginx = {
-    ...resource("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
+    ...resourceViewOf("nginx", "lsb:nginx", [reportOnNode(n1, "stopped")]),
     targetRole: "stopped" as const,
   };
   const group = (state: "started" | "stopped") =>
-    statusDocumentOf({ units: [unit([vip(state), nginx], { holder: null })] });
+    statusDocumentOf({ units: [unitViewOf([vip(state), nginx], { holder: null })] });
   assertEquals(nagiosResultOf(group("started")).code, 0);
   assertEquals(nagiosResultOf(group("stopped")).code, 2);
 });
@@ -115,13 +115,13 @@ Deno.test("Nagios reports CRITICAL for a failed unmanaged resource", () => {
   const places = [reportOnNode(n1, "failed"), reportOnNode(n2, "stopped")];
   const resources = webResourcesOn(...places).map((one) => ({ ...one, managed: false }));
   const { code } = nagiosResultOf(
-    statusDocumentOf({ units: [unit(resources, { managed: false })] }),
+    statusDocumentOf({ units: [unitViewOf(resources, { managed: false })] }),
   );
   assertEquals(code, 2);
 });
 
 Deno.test("the health endpoints return 503 with the reason for a disabled or unmanaged group, or maintenance", async () => {
-  const stopped = unit(
+  const stopped = unitViewOf(
     webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")).map((one) => ({
       ...one,
       targetRole: "stopped" as const,
@@ -134,9 +134,12 @@ Deno.test("the health endpoints return 503 with the reason for a disabled or unm
     "503 web is not active on n1 because it is disabled",
   );
   assertEquals(await probe(document, "/standby/web"), "503 web is disabled");
-  const elsewhere = unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
-    holder: n2,
-  });
+  const elsewhere = unitViewOf(
+    webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")),
+    {
+      holder: n2,
+    },
+  );
   const unmanaged = statusDocumentOf({ units: [{ ...elsewhere, managed: false }] });
   assertEquals(
     await probe(unmanaged, "/standby/web"),
@@ -205,7 +208,7 @@ Deno.test("the page shows clones, disabled groups and the maintenance banner as 
 });
 
 Deno.test("the metrics show disabled and unmanaged resources and node maintenance", async () => {
-  const response = await statusApp(() => STATUS_WITH_OVERRIDES).request("/metrics");
+  const response = await createStatusApp(() => STATUS_WITH_OVERRIDES).request("/metrics");
   const text = await response.text();
   assertStringIncludes(text, 'hb_resource_disabled{resource="vip"} 1');
   assertStringIncludes(text, 'hb_resource_managed{resource="ping"} 0');
@@ -215,7 +218,7 @@ Deno.test("the metrics show disabled and unmanaged resources and node maintenanc
 });
 
 Deno.test("the JSON status includes target roles, overrides and node maintenance", async () => {
-  const response = await statusApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
+  const response = await createStatusApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
   const { snapshot, warnings } = await response.json();
   assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
     "stopped",
@@ -230,7 +233,7 @@ Deno.test("the JSON status includes target roles, overrides and node maintenance
 });
 
 Deno.test("a resource stopped because it depends on a disabled group leaves Nagios OK, and the group's notice names it", async () => {
-  const app = unit([resource("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
+  const app = unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,
     holder: null,
@@ -258,7 +261,7 @@ Deno.test("the status gives the remedy for a resource that a node's unknown stat
     warningsOf(statusDocumentOf({
       nodes: [localNodeView(), peerView(node)],
       units: [
-        unit(webResourcesOn(reportOnNode(n1, "stopped")), {
+        unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), {
           holder: null,
           blocked: why,
           unsureOf: n2,
@@ -278,12 +281,12 @@ Deno.test("the status gives the remedy for a resource that a node's unknown stat
 Deno.test("a failed resource with on_fail = block is shown and counted as blocked, with the remedy", () => {
   const why = 'db failed on n2 and automatic recovery is disabled (on_fail = "block"); fix the ' +
     "resource on that node, then run: hb cleanup db";
-  const db = resource("db", "hb:vip", [
+  const db = resourceViewOf("db", "hb:vip", [
     reportOnNode(n1, "stopped"),
     reportOnNode(n2, "failed", { failcount: 1 }),
   ]);
   const text = statusTextOf(
-    statusDocumentOf({ units: [unit([db], { holder: null, blocked: why })] }),
+    statusDocumentOf({ units: [unitViewOf([db], { holder: null, blocked: why })] }),
     {},
   );
   assertStringIncludes(text, "FAILED n2 (blocked)");
@@ -294,13 +297,13 @@ Deno.test("a failed resource with on_fail = block is shown and counted as blocke
 Deno.test("a resource that a node left running at shutdown is shown as started", () => {
   const gone = peerView({ standing: "offline", because: "left" });
   const vip = (state: "started" | "stopped") =>
-    resource("vip", "hb:vip", [
+    resourceViewOf("vip", "hb:vip", [
       reportOnNode(n1, "stopped"),
       ...state === "started" ? [reportOnNode(n2, state)] : [],
     ]);
   const shown = (state: "started" | "stopped") =>
     statusTextOf(
-      statusDocumentOf({ nodes: [localNodeView(), gone], units: [unit([vip(state)])] }),
+      statusDocumentOf({ nodes: [localNodeView(), gone], units: [unitViewOf([vip(state)])] }),
       {
         inactive: true,
       },

@@ -8,7 +8,7 @@ import {
   n2,
   reportOnNode,
   statusDocumentOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 
@@ -20,7 +20,7 @@ Deno.test("the page escapes HTML in untrusted text", () => {
       cluster: EVIL,
       warnings: [EVIL],
       units: [
-        unit(
+        unitViewOf(
           webResourcesOn(
             reportOnNode(n1, "failed", {
               failcount: 1,
@@ -60,7 +60,7 @@ Deno.test("the page shows warnings above the nodes, and omits the section if the
 Deno.test("the page shows the active node, and when and on which node it was generated", () => {
   const page = renderHtml(
     statusDocumentOf({
-      units: [unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")))],
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")))],
     }),
     "UTC",
   );

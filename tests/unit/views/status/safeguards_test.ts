@@ -8,9 +8,9 @@ import {
 } from "@std/assert";
 import { pingName } from "../../../../src/model/mod.ts";
 import {
+  createStatusApp,
   nagiosResultOf,
   renderHtml,
-  statusApp,
   type StatusDocument,
   type Warning,
   warningsOf,
@@ -24,11 +24,15 @@ import {
   reportOnNode,
   statusDocumentOf,
   statusTextOf,
-  unit,
+  unitViewOf,
   webResourcesOn,
 } from "./documents.ts";
 import { fenceAttemptOf, FENCING } from "./fencing.ts";
-import { ALL_SAFEGUARDS, ARBITER, HEALTHY_SAFEGUARDS } from "./guarded.ts";
+import {
+  ARBITER,
+  STATUS_WITH_FAILING_SAFEGUARDS,
+  STATUS_WITH_HEALTHY_SAFEGUARDS,
+} from "./guarded.ts";
 
 const unclean = peerView({
   standing: "unclean",
@@ -90,7 +94,7 @@ Deno.test("a reachable node that must be fenced is shown as UNCLEAN (online), as
 });
 
 Deno.test("a resource's state is unknown until the unclean node is off", () => {
-  const units = [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })];
+  const units = [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })];
   const waits = statusDocumentOf({ nodes: [localNodeView(), unclean], fencing: waiting, units });
   assertStringIncludes(statusTextOf(waits), "unknown: n2 may be running it and must be fenced");
   const off = peerView({ standing: "offline", because: "silent", heardAgo: 12_300 });
@@ -203,12 +207,13 @@ Deno.test("the warnings distinguish a node's lost connectivity from an unreachab
 });
 
 Deno.test("a cluster whose safeguards all work has no warnings", () => {
-  assertEquals(warningsOf(HEALTHY_SAFEGUARDS), []);
-  assertEquals(nagiosResultOf(HEALTHY_SAFEGUARDS).code, 0);
+  assertEquals(warningsOf(STATUS_WITH_HEALTHY_SAFEGUARDS), []);
+  assertEquals(nagiosResultOf(STATUS_WITH_HEALTHY_SAFEGUARDS).code, 0);
 });
 
 Deno.test("/metrics has a metric for each safeguard", async () => {
-  const text = await (await statusApp(() => ALL_SAFEGUARDS).request("/metrics")).text();
+  const text =
+    await (await createStatusApp(() => STATUS_WITH_FAILING_SAFEGUARDS).request("/metrics")).text();
   for (
     const line of [
       'hb_node_votes{node="n1"} 2',
@@ -237,7 +242,7 @@ Deno.test("/metrics has a metric for each safeguard", async () => {
 });
 
 Deno.test("the page shows the safeguards, pending fencing and the guarantees", () => {
-  const page = renderHtml(ALL_SAFEGUARDS, "UTC");
+  const page = renderHtml(STATUS_WITH_FAILING_SAFEGUARDS, "UTC");
   assertStringIncludes(page, '<b class="bad">UNCLEAN (offline)</b>');
   assertStringIncludes(page, "<small>witness</small>");
   assertStringIncludes(page, "Arbiter (etcd /hb/shop): this node has its vote");
@@ -247,7 +252,7 @@ Deno.test("the page shows the safeguards, pending fencing and the guarantees", (
 
 Deno.test("/health fails on an unclean node, and /standby fails on a witness", async () => {
   const ask = async (document: StatusDocument, path: string) => {
-    const response = await statusApp(() => document).request(path);
+    const response = await createStatusApp(() => document).request(path);
     return [response.status, (await response.text()).split("\n")[1]];
   };
   const doomed = statusDocumentOf({
@@ -255,7 +260,9 @@ Deno.test("/health fails on an unclean node, and /standby fails on a witness", a
   });
   assertEquals(await ask(doomed, "/health"), [503, "this node must be fenced: a stop failed"]);
   const idle = [
-    unit(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), { holder: n2 }),
+    unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")), {
+      holder: n2,
+    }),
   ];
   const witness = statusDocumentOf({
     nodes: [localNodeView({ witness: true }), peerView()],

@@ -12,17 +12,17 @@ import {
   operationEntry,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
   statusTextOf,
-  unit,
+  unitViewOf,
   web,
   webResourcesOn,
 } from "./documents.ts";
 import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import { CLONE_VIEWS, STATUS_WITH_OVERRIDES, THREE_NODE_VIEWS } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
-import { ALL_SAFEGUARDS, HEALTHY_SAFEGUARDS } from "./guarded.ts";
+import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
 import { assertGolden } from "./golden.ts";
 
 const ALL: ScreenFlags = { attributes: true, failcounts: true, inactive: true };
@@ -40,8 +40,8 @@ const silent = peerView({
   }],
 });
 
-const alone = unit(
-  [resource("backup", "ocf:heartbeat:Dummy", [
+const alone = unitViewOf(
+  [resourceViewOf("backup", "ocf:heartbeat:Dummy", [
     reportOnNode(n1, "stopped"),
     reportOnNode(n2, "stopped"),
   ])],
@@ -69,9 +69,12 @@ const CASES: readonly Case[] = [
     document: statusDocumentOf({
       nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
       units: [
-        unit([
-          resource("vip", "hb:vip", [reportOnNode(n1, "started"), reportOnNode(n2, "stopped")]),
-          resource("nginx", "lsb:nginx", [
+        unitViewOf([
+          resourceViewOf("vip", "hb:vip", [
+            reportOnNode(n1, "started"),
+            reportOnNode(n2, "stopped"),
+          ]),
+          resourceViewOf("nginx", "lsb:nginx", [
             reportOnNode(n1, "started"),
             reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR }),
           ]),
@@ -86,8 +89,8 @@ const CASES: readonly Case[] = [
     flags: { inactive: true, byNode: true, operations: true, timing: true },
     document: statusDocumentOf({
       units: [
-        unit([
-          resource("vip", "hb:vip", [
+        unitViewOf([
+          resourceViewOf("vip", "hb:vip", [
             reportOnNode(n1, "started", {
               history: [
                 operationEntry({ took: 111 }),
@@ -96,7 +99,7 @@ const CASES: readonly Case[] = [
             }),
             reportOnNode(n2, "stopped"),
           ]),
-          resource("nginx", "lsb:nginx", [
+          resourceViewOf("nginx", "lsb:nginx", [
             reportOnNode(n1, "started"),
             reportOnNode(n2, "stopped", {
               failcount: 1,
@@ -124,7 +127,7 @@ const CASES: readonly Case[] = [
     document: statusDocumentOf(
       {
         units: [
-          unit(
+          unitViewOf(
             webResourcesOn(
               reportOnNode(n1, "started"),
               reportOnNode(n2, "started", { busy: "stop" }),
@@ -154,10 +157,13 @@ const CASES: readonly Case[] = [
     flags: {},
     document: statusDocumentOf({
       units: [
-        unit([
-          resource("vip", "hb:vip", [reportOnNode(n1, "started"), reportOnNode(n2, "stopped")]),
+        unitViewOf([
+          resourceViewOf("vip", "hb:vip", [
+            reportOnNode(n1, "started"),
+            reportOnNode(n2, "stopped"),
+          ]),
           {
-            ...resource("nginx", "lsb:nginx", [
+            ...resourceViewOf("nginx", "lsb:nginx", [
               reportOnNode(n1, "started"),
               reportOnNode(n2, "stopped", { busy: "start" }),
             ]),
@@ -190,7 +196,7 @@ const CASES: readonly Case[] = [
           ],
         }),
       ],
-      units: [unit(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
+      units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
       links: [
         { link: eth0, up: false, why: "no carrier on eth0" },
         { link: eth1, up: true, why: "" },
@@ -207,9 +213,12 @@ const CASES: readonly Case[] = [
         peerView({ late: true, heardAgo: 6200, hearsUs: false, worstSilence: 6200 }),
       ],
       units: [
-        unit([
-          resource("vip", "hb:vip", [reportOnNode(n1, "stopped"), reportOnNode(n2, "started")]),
-          resource("nginx", "lsb:nginx", [
+        unitViewOf([
+          resourceViewOf("vip", "hb:vip", [
+            reportOnNode(n1, "stopped"),
+            reportOnNode(n2, "started"),
+          ]),
+          resourceViewOf("nginx", "lsb:nginx", [
             reportOnNode(n1, "stopped"),
             reportOnNode(n2, "stopFailed", {
               failcount: 1_000_000,
@@ -253,7 +262,7 @@ const CASES: readonly Case[] = [
         }),
       ],
       units: [
-        unit(webResourcesOn(reportOnNode(n1, "unknown", { busy: "probe", history: [] })), {
+        unitViewOf(webResourcesOn(reportOnNode(n1, "unknown", { busy: "probe", history: [] })), {
           holder: null,
         }),
       ],
@@ -291,7 +300,7 @@ const CASES: readonly Case[] = [
       maintenance: true,
       wishes: { ...NO_OVERRIDES, maintenance: true },
       nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
-      units: [unit(
+      units: [unitViewOf(
         webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")).map((one) => ({
           ...one,
           managed: false,
@@ -318,13 +327,13 @@ const CASES: readonly Case[] = [
     name: "safeguards",
     about: "hb status -A: every safeguard there is, and all is well",
     flags: { attributes: true },
-    document: HEALTHY_SAFEGUARDS,
+    document: STATUS_WITH_HEALTHY_SAFEGUARDS,
   },
   {
     name: "safeguards_failing",
     about: "hb status -A: a node is unclean, the witness has no watchdog and a ping node less",
     flags: { attributes: true },
-    document: ALL_SAFEGUARDS,
+    document: STATUS_WITH_FAILING_SAFEGUARDS,
   },
 ];
 
@@ -380,7 +389,7 @@ Deno.test("hb status -A lists node attributes, and transient values override per
 Deno.test("an unmonitored resource is marked as not monitored only while it runs", () => {
   const shown = (place: ReturnType<typeof reportOnNode>) => {
     const resources = webResourcesOn(place).map((one) => ({ ...one, unmonitored: true } as const));
-    return statusTextOf(statusDocumentOf({ units: [unit(resources)] }), ALL);
+    return statusTextOf(statusDocumentOf({ units: [unitViewOf(resources)] }), ALL);
   };
   assertStringIncludes(shown(reportOnNode(n1, "started")), "Started n1 (not monitored)");
   assertNotMatch(shown(reportOnNode(n1, "stopped")), /not monitored/);

@@ -12,10 +12,10 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import {
+  createStatusApp,
   nagiosResultOf,
   renderFencing,
   renderHtml,
-  statusApp,
 } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../../model/hostile_text.ts";
@@ -25,10 +25,10 @@ import {
   localNodeView,
   peerView,
   reportOnNode,
-  resource,
+  resourceViewOf,
   statusDocumentOf,
   statusTextOf,
-  unit,
+  unitViewOf,
 } from "./documents.ts";
 import { fenceAttemptOf } from "./fencing.ts";
 
@@ -61,7 +61,7 @@ function documentWithText(text: string): StatusDocument {
         hb: { version: text, lowest: 1, highest: 1, understood: true },
       }),
     ],
-    units: [unit([resource(resourceId(text), "lsb:nginx", [failed])], {
+    units: [unitViewOf([resourceViewOf(resourceId(text), "lsb:nginx", [failed])], {
       name: unitName(text),
       blocked: text,
     })],
@@ -143,7 +143,7 @@ Deno.test("untrusted text adds no control codes or performance data to the Nagio
 Deno.test("untrusted text adds no lines to the metrics and cannot break out of a label", () => {
   return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const metrics = async (input: string) =>
-      await (await statusApp(() => documentWithText(input)).request("/metrics")).text();
+      await (await createStatusApp(() => documentWithText(input)).request("/metrics")).text();
     const output = await metrics(text);
     assertPlain(output, await metrics("x"));
     for (const line of output.trimEnd().split("\n").filter((each) => !each.startsWith("#"))) {
@@ -162,7 +162,7 @@ Deno.test("the status port escapes untrusted text in text responses, and JSON pr
   return fc.assert(
     fc.asyncProperty(hostileText, async (text) => {
       const body = async (input: string, path: string) =>
-        await (await statusApp(() => documentWithText(input)).request(path)).text();
+        await (await createStatusApp(() => documentWithText(input)).request(path)).text();
       for (const path of paths) assertPlain(await body(text, path), await body("x", path));
       const named = `/active/${encodeURIComponent(text.toWellFormed())}`;
       assertPlain(await body(text, `${named}?`), await body("x", "/active/x"));

@@ -2,9 +2,9 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { NodeView } from "../../../../src/engine/node/mod.ts";
 import {
+  createStatusApp,
   nagiosResultOf,
   renderHtml,
-  statusApp,
   warningsOf,
 } from "../../../../src/views/status/mod.ts";
 import { localNodeView, n3, peerView, statusDocumentOf, statusTextOf } from "./documents.ts";
@@ -41,7 +41,7 @@ Deno.test("every view warns of mixed versions and lists the version of each node
   assertStringIncludes(page, MIXED_WARNING);
   assertStringIncludes(page, "MIXED-VERSION partition");
   assertEquals(nagiosResultOf(MIXED).code, 1);
-  const app = statusApp(() => MIXED);
+  const app = createStatusApp(() => MIXED);
   const json = await (await app.request("/api/v1/status")).json();
   assertEquals(json.warnings, [{ severity: "warning", text: MIXED_WARNING }]);
   assertEquals(json.snapshot.nodes[1].hb, hb("0.2.0", 1, 2));
@@ -59,7 +59,7 @@ Deno.test("offline nodes and unknown versions cause no mixed-version warning", a
   ];
   for (const document of calm) {
     assertNotMatch(statusTextOf(document), /MIXED-VERSION/);
-    const metrics = await (await statusApp(() => document).request("/metrics")).text();
+    const metrics = await (await createStatusApp(() => document).request("/metrics")).text();
     assertStringIncludes(metrics, "\nhb_mixed_version 0\n");
   }
 });

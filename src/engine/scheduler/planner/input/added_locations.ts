@@ -5,10 +5,10 @@
  */
 import {
   bansNode,
-  clearCommand,
   type ClusterNodeState,
-  CONNECTIVITIES,
+  CONNECTIVITY_LEVELS,
   connectivityOf,
+  formatClearBanCommand,
   INFINITY,
   isFailbackAllowed,
   type NodeName,
@@ -16,10 +16,10 @@ import {
   type Score,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { PlannerLocation } from "../../input.ts";
-import { locationAtNode, stickinessOf } from "./configured_input.ts";
+import type { PlannerLocationConstraint } from "../../input.ts";
+import { locationConstraintForNode, stickinessOf } from "./configured_input.ts";
 import { lastActiveNode } from "./last_active.ts";
-import { bannedMembers } from "../rules/other_config.ts";
+import { membersBannedByConfigMismatch } from "../rules/other_config.ts";
 import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
@@ -33,10 +33,10 @@ interface MoveConditions {
   readonly mayMove: (id: string) => boolean;
 }
 
-export const temporaryLocations = (
+export const temporaryLocationConstraints = (
   input: ScheduleInput,
   marked: MoveConditions,
-): readonly PlannerLocation[] => [
+): readonly PlannerLocationConstraint[] => [
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
   ...runtimeBans(input),
@@ -47,10 +47,15 @@ export const temporaryLocations = (
  * Converts the administrator's runtime bans to location constraints. Each constraint's name is
  * shown in explanations, so it includes the command that lifts the ban.
  */
-const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocation[] =>
+const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocationConstraint[] =>
   bans.flatMap((ban) =>
     nodes.filter(({ name }) => bansNode(ban, name)).map(({ name }) => ({
-      ...locationAtNode(`${ban.id} (${clearCommand(ban)})`, ban.resource, name, -INFINITY),
+      ...locationConstraintForNode(
+        `${ban.id} (${formatClearBanCommand(ban)})`,
+        ban.resource,
+        name,
+        -INFINITY,
+      ),
       role: ban.promoted ? "promoted" : null,
     }))
   );
@@ -59,10 +64,12 @@ function locationsOf(
   unit: Unit,
   input: ScheduleInput,
   { obstructed, mayMove }: MoveConditions,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   const kept = input.kept[unit.name];
   if (kept !== undefined) {
-    return [locationAtNode("kept here while duplicates stop", unit.name, kept, INFINITY)];
+    return [
+      locationConstraintForNode("kept here while duplicates stop", unit.name, kept, INFINITY),
+    ];
   }
   const activeNodes = input.nodes.filter((node) =>
     unit.members.some((member) => isActiveStatus(resourceStatusOn(node, member)))
@@ -85,7 +92,7 @@ function pinWhileStartBlocked(
   unit: Unit,
   activeNodes: readonly ClusterNodeState[],
   obstructed: ReadonlySet<string>,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   const [activeNode] = activeNodes;
   if (unit.clone !== null || activeNode === undefined || activeNodes.length > 1) return [];
   if (!unit.members.some(({ id }) => obstructed.has(id))) return [];
@@ -94,7 +101,7 @@ function pinWhileStartBlocked(
     return state === "on" && !busy;
   });
   if (!isWhole) return [];
-  const stay = locationAtNode(
+  const stay = locationConstraintForNode(
     "kept here until it can start elsewhere",
     unit.name,
     activeNode.name,
@@ -112,7 +119,7 @@ function preferLastActiveNode(
   activeNodes: readonly ClusterNodeState[],
   input: ScheduleInput,
   mayMove: (id: string) => boolean,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   if (clone !== null) return [];
   return members.flatMap((member) => {
     const node = lastActiveNode(member.id, input);
@@ -122,7 +129,7 @@ function preferLastActiveNode(
     }
     if (activeNodes.length > 0 && !activeNodes.some(({ name }) => name === node)) return [];
     const score = stickinessOf(member, isFailbackAllowed(input), mayMove);
-    return [locationAtNode("last active node", member.id, node, score)];
+    return [locationConstraintForNode("last active node", member.id, node, score)];
   });
 }
 
@@ -140,13 +147,13 @@ function byMove(
   unit: Unit,
   activeNodes: readonly ClusterNodeState[],
   { moves, nodes }: ScheduleInput,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   const move = moves[unit.name];
   if (move === undefined) return [];
   // For a promotable clone, a move applies to the promoted role.
   const role: Role | null = unit.clone?.meta.promotable === true ? "promoted" : null;
-  const toNode = (name: NodeName): PlannerLocation => ({
-    ...locationAtNode("move", unit.name, name, MOVE_SCORE),
+  const toNode = (name: NodeName): PlannerLocationConstraint => ({
+    ...locationConstraintForNode("move", unit.name, name, MOVE_SCORE),
     aim: "move",
     role,
   });
@@ -162,11 +169,16 @@ function byMove(
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
-const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocation[] =>
+const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint[] =>
   input.nodes.flatMap((node) =>
-    input.units.flatMap((unit) => bannedMembers(unit, node, input))
+    input.units.flatMap((unit) => membersBannedByConfigMismatch(unit, node, input))
       .map((id) =>
-        locationAtNode(`${node.name} has a different configuration`, id, node.name, -INFINITY)
+        locationConstraintForNode(
+          `${node.name} has a different configuration`,
+          id,
+          node.name,
+          -INFINITY,
+        )
       )
   );
 
@@ -180,7 +192,7 @@ function byPingNodes(
   { nodes }: ScheduleInput,
   activeNodes: readonly ClusterNodeState[],
   stays: boolean,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   const best = bestIn(nodes);
   const worst = worstIn(nodes, best.reach);
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
@@ -194,10 +206,17 @@ function byPingNodes(
     const none = `reaches no ping node, ${best.name} reaches ${best.reach}`;
     return roles.flatMap((role) => [
       ...more === 0 ? [] : [{
-        ...locationAtNode(`reaches more ping nodes than ${worst.name}`, unit.name, node.name, more),
+        ...locationConstraintForNode(
+          `reaches more ping nodes than ${worst.name}`,
+          unit.name,
+          node.name,
+          more,
+        ),
         role,
       }],
-      ...isBanned ? [{ ...locationAtNode(none, unit.name, node.name, -INFINITY), role }] : [],
+      ...isBanned
+        ? [{ ...locationConstraintForNode(none, unit.name, node.name, -INFINITY), role }]
+        : [],
     ]);
   });
 }
@@ -206,13 +225,16 @@ function byPingNodes(
  * Returns location constraints that make a unit with a virtual IP prefer the nodes whose interface
  * has the best connectivity. No node is banned, so the unit stays if none of those can run it.
  */
-function byConnectivity(unit: Unit, { nodes }: ScheduleInput): readonly PlannerLocation[] {
+function byConnectivity(
+  unit: Unit,
+  { nodes }: ScheduleInput,
+): readonly PlannerLocationConstraint[] {
   const without = nodesWithWorseConnectivity(unit, nodes);
   const [worse] = without;
   return worse === undefined
     ? []
     : nodes.filter(({ name }) => !without.has(name)).map(({ name }) =>
-      locationAtNode(
+      locationConstraintForNode(
         `the virtual IP's interface has lost connectivity on ${worse}`,
         unit.name,
         name,
@@ -232,7 +254,7 @@ export function nodesWithWorseConnectivity(
   ) => ({
     name,
     rank: Math.max(
-      ...members.map(({ id }) => CONNECTIVITIES.indexOf(connectivityOf(id, attributes))),
+      ...members.map(({ id }) => CONNECTIVITY_LEVELS.indexOf(connectivityOf(id, attributes))),
     ),
   }));
   const best = Math.min(...ranked.map(({ rank }) => rank));
@@ -248,7 +270,7 @@ export function nodesWithFewerPingNodes(nodes: readonly ClusterNodeState[]): Rea
 /**
  * The node that reaches the fewest ping nodes, if it reaches fewer than `target`. Otherwise null.
  */
-export function worsePingNodeThan(
+export function nodeWithFewerPingNodesThan(
   target: string,
   nodes: readonly ClusterNodeState[],
 ): NodeName | null {

@@ -26,7 +26,7 @@ import type {
   ClusterOptions,
   Constraints,
   GroupInput,
-  PlannerLocation,
+  PlannerLocationConstraint,
   PrimitiveInput,
   ResourceInput,
 } from "../../input.ts";
@@ -90,7 +90,7 @@ export function instanceLimitLookup(instances: readonly ConfiguredInstance[]): I
 
 /** The runtime state that affects the resources' meta attributes. */
 export interface ResourceInputContext {
-  readonly wishes: Overrides;
+  readonly overrides: Overrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
   /** Returns Pacemaker's `requires` for the resource, or undefined for the default. */
@@ -102,7 +102,7 @@ export function resourceInputsOf(
   config: ClusterConfig,
   circumstances: ResourceInputContext,
 ): readonly ResourceInput[] {
-  const { wishes } = circumstances;
+  const { overrides } = circumstances;
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
   const groups = new Map(config.groups.map((group) => [group.name as string, group]));
   const primitive = (id: string, around: readonly string[]): PrimitiveInput =>
@@ -115,7 +115,7 @@ export function resourceInputsOf(
     id: name,
     // Set `ordered` explicitly, or a cloned group would inherit it from its clone, where it refers
     // to the instances instead of the members.
-    meta: { ordered: true, ...applyOverrides(meta, [name, ...around], wishes) },
+    meta: { ordered: true, ...applyOverrides(meta, [name, ...around], overrides) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),
   });
@@ -132,7 +132,7 @@ export function resourceInputsOf(
       return {
         kind: "clone",
         id: name,
-        meta: applyOverrides(meta, [name], wishes),
+        meta: applyOverrides(meta, [name], overrides),
         defaults: config.defaults,
         child: cloned === undefined ? primitive(of, [name]) : group(cloned, [name]),
       };
@@ -144,15 +144,15 @@ function primitiveOf(
   resource: ResourceConfig,
   around: readonly string[],
   { autoFailback, defaults }: ClusterConfig,
-  { wishes, mayMove, requiresOf }: ResourceInputContext,
+  { overrides, mayMove, requiresOf }: ResourceInputContext,
 ): PrimitiveInput {
   const { id, agent, migrationThreshold, failureTimeout } = resource;
   const stickiness = stickinessOf(resource, autoFailback, mayMove);
-  const meta = applyOverrides(resource.meta, [id, ...around], wishes);
+  const meta = applyOverrides(resource.meta, [id, ...around], overrides);
   return {
     kind: "primitive",
     id,
-    agent: agentName(agent),
+    agent: toSchedulerAgentName(agent),
     meta: {
       ...meta,
       migrationThreshold,
@@ -168,7 +168,7 @@ function primitiveOf(
   };
 }
 
-export const agentName = (agent: AgentRef): AgentName => ({
+export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
   class: agent.class,
   provider: agent.class === "ocf" ? agent.provider : null,
   type: agent.type,
@@ -219,10 +219,10 @@ const LOW_STICKINESS: Score = 10_000;
 
 export function schedulerConstraintsOf(
   config: ClusterConfig,
-  more: readonly PlannerLocation[],
+  more: readonly PlannerLocationConstraint[],
 ): Constraints {
   const preferences = preferencesOf(config)
-    .map(({ resource, node, score }) => locationAtNode("prefer", resource, node, score));
+    .map(({ resource, node, score }) => locationConstraintForNode("prefer", resource, node, score));
   return {
     locations: [...preferences, ...config.locations, ...more],
     colocations: config.colocations,
@@ -234,7 +234,7 @@ export function schedulerConstraintsOf(
 }
 
 /** A location constraint for one node. `hb explain` and the status show its score under `name`. */
-export const locationAtNode = (
+export const locationConstraintForNode = (
   name: string,
   resource: string,
   node: NodeName,

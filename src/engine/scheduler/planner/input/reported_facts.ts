@@ -22,14 +22,14 @@ import {
 import type {
   FailureInput,
   FailureReaction,
-  MigrationFact,
+  LiveMigrationState,
   NodeInput,
-  ResourceFact,
+  ResourceStateOnNode,
 } from "../../input.ts";
 import {
-  agentName,
   type ConfiguredInstance,
   type InstanceLimitLookup,
+  toSchedulerAgentName,
 } from "./configured_input.ts";
 import { type FencingRules, isFencedWithoutQuorum } from "../rules/fencing.ts";
 import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
@@ -72,44 +72,46 @@ export interface ReportContext {
   readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
 }
 
-export function resourceFactsOf(
+export function reportedResourceStatesOf(
   node: ClusterNodeState,
   { byId, limitOf, fencing, isGroupOn }: ReportContext,
   { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
-): readonly ResourceFact[] {
+): readonly ResourceStateOnNode[] {
   if (node.standing === "offline" || node.standing === "witness") return [];
-  return Object.entries(node.resources ?? {}).flatMap(([key, report]): readonly ResourceFact[] => {
-    const id = key as ResourceId;
-    const config = byId.get(baseResourceId(id));
-    const active = report.state !== "stopped" && report.state !== "unknown";
-    const pending = pendingOf(node.ordered[id] ?? null, report);
-    const migration = migrationFrom(node, id, report, nodes);
-    // An orphaned resource matters only while it is active or migrating.
-    if (config === undefined && !active && migration === null) return [];
-    const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-    // An unprobed resource counts as started if another member of its group is active here, and
-    // otherwise as absent.
-    const isUnknown = report.state === "unknown" && pending !== "start";
-    if (isUnknown && !isGroupOn(id, node)) return [];
-    return [{
-      ...NO_DETAILS,
-      resource: id,
-      node: node.name,
-      agent: config === undefined ? REMOVED : agentName(config.agent),
-      role: isUnknown
-        ? "started"
-        : migration?.role ?? roleOf(report, pending, limitOf(id).promoted > 0),
-      failureIgnored: reaction === "ignore",
-      reaction,
-      // As in Pacemaker, another instance is promoted after a failed promotion.
-      nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
-        ? "unpromoted"
-        : null,
-      definition: active ? definitionChangeOf(baseResourceId(id), report, definitions) : "same",
-      pending,
-      ...migration === null ? {} : { migrating: migration.fact },
-    }];
-  });
+  return Object.entries(node.resources ?? {}).flatMap(
+    ([key, report]): readonly ResourceStateOnNode[] => {
+      const id = key as ResourceId;
+      const config = byId.get(baseResourceId(id));
+      const active = report.state !== "stopped" && report.state !== "unknown";
+      const pending = pendingOf(node.ordered[id] ?? null, report);
+      const migration = migrationFrom(node, id, report, nodes);
+      // An orphaned resource matters only while it is active or migrating.
+      if (config === undefined && !active && migration === null) return [];
+      const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
+      // An unprobed resource counts as started if another member of its group is active here, and
+      // otherwise as absent.
+      const isUnknown = report.state === "unknown" && pending !== "start";
+      if (isUnknown && !isGroupOn(id, node)) return [];
+      return [{
+        ...NO_DETAILS,
+        resource: id,
+        node: node.name,
+        agent: config === undefined ? REMOVED : toSchedulerAgentName(config.agent),
+        role: isUnknown
+          ? "started"
+          : migration?.role ?? roleOf(report, pending, limitOf(id).promoted > 0),
+        failureIgnored: reaction === "ignore",
+        reaction,
+        // As in Pacemaker, another instance is promoted after a failed promotion.
+        nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
+          ? "unpromoted"
+          : null,
+        definition: active ? definitionChangeOf(baseResourceId(id), report, definitions) : "same",
+        pending,
+        ...migration === null ? {} : { migrating: migration.fact },
+      }];
+    },
+  );
 }
 
 const NO_DETAILS = {
@@ -201,7 +203,7 @@ export function definitionChangeOf(
   id: ResourceId,
   { definition, reloadsTo }: ResourceReport,
   definitions: ScheduleInput["definitions"],
-): ResourceFact["definition"] {
+): ResourceStateOnNode["definition"] {
   const wanted = definitions[id];
   if (
     definition === null || wanted === undefined ||
@@ -212,7 +214,7 @@ export function definitionChangeOf(
   return reloadsTo !== null && sameDigest(reloadsTo, wanted) ? "reload" : "restart";
 }
 
-const REMOVED: ResourceFact["agent"] = { class: "ocf", provider: null, type: "removed" };
+const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, type: "removed" };
 
 /**
  * The node's fail counts. They have no time of failure, because the node itself expires them after
@@ -235,13 +237,13 @@ export const failureInputsOf = (node: ClusterNodeState): readonly FailureInput[]
  * it is already active elsewhere, because the scheduler would otherwise treat it as multiply
  * active.
  */
-export const uncleanNodeFacts = (
+export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,
   instances: readonly ConfiguredInstance[],
   { limitOf, fencing }: Pick<ReportContext, "limitOf" | "fencing">,
   nodes: readonly ClusterNodeState[],
-): readonly ResourceFact[] =>
-  instances.flatMap(({ resource }): readonly ResourceFact[] => {
+): readonly ResourceStateOnNode[] =>
+  instances.flatMap(({ resource }): readonly ResourceStateOnNode[] => {
     const { id, agent } = resource;
     const isElsewhere = limitOf(id).active === 1 &&
       nodes.some((other) => isActiveStatus(resourceStatusOn(other, resource)));
@@ -252,7 +254,7 @@ export const uncleanNodeFacts = (
       ...NO_DETAILS,
       resource: id,
       node: node.name,
-      agent: agentName(agent),
+      agent: toSchedulerAgentName(agent),
       role,
       failureIgnored: false,
       reaction: null,
@@ -279,7 +281,7 @@ function lastRole(
 /** The role and migration state of a resource on the source node of a live migration. */
 interface Migration {
   readonly role: Role;
-  readonly fact: MigrationFact;
+  readonly fact: LiveMigrationState;
 }
 
 /**

@@ -120,7 +120,10 @@ export const isActiveStatus = ({ state, changing, migratedAway }: ResourceStatus
  * Whether the resource's agent has finished a start, promote or migration, and the operation now
  * waits only for the health check to pass. A stop may interrupt that wait.
  */
-export function isAwaitingCheck({ resources, ordered }: ClusterNodeState, id: ResourceId): boolean {
+export function isAwaitingHealthCheck(
+  { resources, ordered }: ClusterNodeState,
+  id: ResourceId,
+): boolean {
   const { busy = null, check } = resources?.[id] ?? {};
   return check?.state === "pending" && (ordered[id] ?? busy) === busy &&
     (busy === "start" || busy === "promote" || busy === "migrate_from");

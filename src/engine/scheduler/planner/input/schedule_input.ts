@@ -8,7 +8,7 @@ import {
   type UnitName,
   unitsOf,
 } from "../../../../model/mod.ts";
-import type { ActionObstacle } from "../../input.ts";
+import type { BlockedTask } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterState {
@@ -18,7 +18,7 @@ export interface ScheduleInput extends ClusterState {
   readonly targets: readonly UnitTarget[];
   readonly history: PlanHistory;
   /** Starts and promotions that are withheld because the next plan would undo them. */
-  readonly shortLived: readonly ActionObstacle[];
+  readonly shortLived: readonly BlockedTask[];
 }
 
 /**
@@ -41,14 +41,15 @@ export interface UnitTarget {
  * A fingerprint of the state of all resources, used to detect that plans have led back to an
  * earlier state.
  */
-export interface StateSummary {
+export interface ResourceStateFingerprint {
   /** A hash of the state. Collisions are very unlikely. */
   readonly hash: number;
   /** The number of running resources. A promoted instance counts twice. */
   readonly services: number;
 }
 
-export interface NodeSummary extends StateSummary, Pick<ClusterNodeState, "resources"> {
+export interface NodeStateFingerprint
+  extends ResourceStateFingerprint, Pick<ClusterNodeState, "resources"> {
   /**
    * A comparison key of the node's membership state, configuration match, ping results and
    * unfencing, from when it last accepted actions. Null if it has not accepted any yet.
@@ -65,9 +66,9 @@ export interface PlanHistory {
    * The cluster states since the last external change, oldest first and ending with the current
    * one.
    */
-  readonly states: readonly StateSummary[];
+  readonly states: readonly ResourceStateFingerprint[];
   /** The last reported state of each node. */
-  readonly nodes: ReadonlyMap<NodeName, NodeSummary>;
+  readonly nodes: ReadonlyMap<NodeName, NodeStateFingerprint>;
   /** Actions that were planned since the last external change and may still be running. */
   readonly pending: readonly PlannedAction[];
   /** How often the plan was retried after a scheduling cycle had paused it. */

@@ -9,12 +9,17 @@ import {
   type ResourceConfig,
   stripInstanceSuffix,
 } from "../../../../model/mod.ts";
-import type { RecurringFact, ResourceFact, ResourceInput, SchedulerInput } from "../../input.ts";
+import type {
+  RecurringOperationState,
+  ResourceInput,
+  ResourceStateOnNode,
+  SchedulerInput,
+} from "../../input.ts";
 import { roleRank } from "../../state/resource.ts";
 import {
   nodesWithFewerPingNodes,
   nodesWithWorseConnectivity,
-  temporaryLocations,
+  temporaryLocationConstraints,
 } from "./added_locations.ts";
 import {
   clusterOptionsOf,
@@ -30,13 +35,13 @@ import { mapPrimitives } from "../rules/corrected_input.ts";
 import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
 import { lastActiveNodes } from "./last_active.ts";
 import { lastResortRanksOf } from "../rules/last_resorts.ts";
-import { withoutDuplicates } from "../rules/multiple_active.ts";
-import { obstaclesIn } from "../rules/obstacles.ts";
+import { withSplitBrainCopiesHidden } from "../rules/multiple_active.ts";
+import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
 import {
   failureInputsOf,
   nodeInputOf,
-  resourceFactsOf,
-  uncleanNodeFacts,
+  reportedResourceStatesOf,
+  resourceStatesOnUncleanNode,
 } from "./reported_facts.ts";
 import { activeNodesOf, isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
@@ -55,14 +60,14 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
   const instances = configuredInstancesOf(config);
   const limitOf = instanceLimitLookup(instances);
   const fencing = fencingRulesFor(input);
-  const obstacles = obstaclesIn(input, instances, fencing);
+  const obstacles = findBlockedStartsAndPromotions(input, instances, fencing);
   const obstructed = new Set(
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
-  const locations = temporaryLocations(input, { obstructed, mayMove });
+  const locations = temporaryLocationConstraints(input, { obstructed, mayMove });
   const last = lastOnlineNodes(input);
-  const shown = withoutDuplicates(input);
+  const shown = withSplitBrainCopiesHidden(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
   return {
     now: input.now,
@@ -72,7 +77,7 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
       .map((node) => nodeInputOf(node, input)),
     resources: runningFirst(
       resourceInputsOf({ ...config, autoFailback: isFailbackAllowed(input) }, {
-        wishes,
+        overrides: wishes,
         mayMove,
         requiresOf: fencing.requiresOf,
       }),
@@ -84,8 +89,8 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
     tickets: [],
     facts: shown.flatMap((node) =>
       node.standing === "unclean"
-        ? uncleanNodeFacts(node, instances, known, shown)
-        : resourceFactsOf(node, known, { ...input, nodes: shown })
+        ? resourceStatesOnUncleanNode(node, instances, known, shown)
+        : reportedResourceStatesOf(node, known, { ...input, nodes: shown })
     ),
     failures: nodes.flatMap(failureInputsOf),
     obstacles,
@@ -105,7 +110,10 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
  * Adds probes and recurring monitors to the scheduler's input, so that simulations can show them.
  * In a running cluster each node schedules its own.
  */
-export function withMonitors(live: LiveSchedulerInput, { config }: ScheduleInput): SchedulerInput {
+export function withProbesAndMonitors(
+  live: LiveSchedulerInput,
+  { config }: ScheduleInput,
+): SchedulerInput {
   return {
     ...live,
     options: { ...live.options, enableStartupProbes: config.options.enableStartupProbes },
@@ -128,8 +136,8 @@ export function withMonitors(live: LiveSchedulerInput, { config }: ScheduleInput
 /** The monitors that a node runs for the resource in its role. */
 const monitorsOf = (
   config: ResourceConfig | undefined,
-  { role }: ResourceFact,
-): readonly RecurringFact[] =>
+  { role }: ResourceStateOnNode,
+): readonly RecurringOperationState[] =>
   roleRank(role) <= roleRank("stopped") ? [] : (config?.monitors ?? [])
     .filter((monitor) => (monitor.role === "promoted") === (role === "promoted"))
     .map(({ interval }) => ({

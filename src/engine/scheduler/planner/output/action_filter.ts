@@ -30,11 +30,11 @@ import {
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import type { InstanceLimit } from "../input/configured_input.ts";
-import { type FencingRules, uncleanNodeBlock } from "../rules/fencing.ts";
+import { type FencingRules, uncleanNodeBlockReason } from "../rules/fencing.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
-import { pendingOperationBlock, unknownStateBlock } from "../rules/obstacles.ts";
-import { actionsAwaitingChecks } from "../rules/pending_checks.ts";
-import { probeAwaitedIn } from "../rules/pending_probes.ts";
+import { pendingOperationBlockReason, unknownStateBlockReason } from "../rules/obstacles.ts";
+import { actionsAwaitingHealthChecks } from "../rules/pending_checks.ts";
+import { createAwaitedProbeFinder } from "../rules/pending_probes.ts";
 import { dependentActionsIn, type ExtractedPlan } from "./read_plan.ts";
 import { mayRunOn } from "../input/last_active.ts";
 import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
@@ -71,7 +71,7 @@ export function filterActions(
 ): FilteredActions {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
-  const awaitedProbe = probeAwaitedIn(input);
+  const awaitedProbe = createAwaitedProbeFinder(input);
   const refused: ActionId[] = [];
   const blocked: BlockedUnit[] = [];
   for (const action of actions) {
@@ -87,7 +87,7 @@ export function filterActions(
     if (unit !== undefined) blocked.push({ unit: unit.name, ...why });
   }
   let { left, separated } = withoutRefused(actions, refused, unitOf, input);
-  const waits = actionsAwaitingChecks(left, input);
+  const waits = actionsAwaitingHealthChecks(left, input);
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
@@ -274,7 +274,7 @@ function instanceLimitBlock(
   for (const node of input.nodes) {
     if (promotes && node.name === action.node) continue;
     const why = node.standing === "unclean"
-      ? isAwaited(action.resource, node) ? uncleanNodeBlock(node) : null
+      ? isAwaited(action.resource, node) ? uncleanNodeBlockReason(node) : null
       : activeOnNodeReason(
         action.resource,
         resourceStatusOn(node, { id: action.resource }),
@@ -305,11 +305,11 @@ function activeOnNodeReason(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    return mayRunOn(id, name, input) ? unknownStateBlock(id, name) : null;
+    return mayRunOn(id, name, input) ? unknownStateBlockReason(id, name) : null;
   }
   if (promotes && !promoted) return null;
   if (state === "off" && !changing) return null;
-  if (changing) return pendingOperationBlock(id, name);
+  if (changing) return pendingOperationBlockReason(id, name);
   const passing = state !== "stopFailed";
   return { reason: { kind: "active", resource: id, node: name }, passing };
 }

@@ -13,9 +13,9 @@ import {
   type UnitName,
 } from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { type Primitive, type Resource, topLevelOf } from "../../state/resource.ts";
+import { type Primitive, type Resource, topLevelResourceOf } from "../../state/resource.ts";
 import type { Placement } from "../../transition_plan.ts";
-import { worsePingNodeThan } from "../input/added_locations.ts";
+import { nodeWithFewerPingNodesThan } from "../input/added_locations.ts";
 import { definitionChangeOf } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -42,7 +42,7 @@ export class ActionReasons {
       case "start":
         return this.#whyStart(resource, node, action);
       case "promote":
-        return { kind: "bestToPromote", of: topLevelOf(resource).id };
+        return { kind: "bestToPromote", of: topLevelResourceOf(resource).id };
       case "demote":
         return this.#whyDemote(resource, node, action);
       case "notify":
@@ -50,7 +50,7 @@ export class ActionReasons {
           kind: "notice",
           when: action.meta.get("notify_type") ?? "",
           operation: action.meta.get("notify_operation") ?? "",
-          of: topLevelOf(resource).id,
+          of: topLevelResourceOf(resource).id,
         };
       case "reload-agent":
         return { kind: "reload", resource: resource.baseId };
@@ -65,7 +65,7 @@ export class ActionReasons {
     if (resource.orphan) {
       return resource.parent === null
         ? { kind: "removed" }
-        : { kind: "tooMany", of: topLevelOf(resource).id };
+        : { kind: "tooMany", of: topLevelResourceOf(resource).id };
     }
     const kept = this.#kept(resource);
     if (kept !== null && kept !== node) return { kind: "kept", by: kept };
@@ -129,7 +129,8 @@ export class ActionReasons {
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
     return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
-      this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topLevelOf(resource).id };
+      this.#checkFailure(resource, node) ??
+      { kind: "otherPromoted", of: topLevelResourceOf(resource).id };
   }
 
   /**
@@ -151,7 +152,7 @@ export class ActionReasons {
     if (stopped !== undefined) {
       return { kind: "operator", does: "has stopped", what: stopped.id };
     }
-    const lack = this.#lacking(topLevelOf(resource).baseId as UnitName);
+    const lack = this.#lacking(topLevelResourceOf(resource).baseId as UnitName);
     return lack === null ? null : { kind: "needs", what: lack };
   }
 
@@ -189,7 +190,7 @@ export class ActionReasons {
   }
 
   #moreReach(target: string | null): Reason | null {
-    const than = target === null ? null : worsePingNodeThan(target, this.input.nodes);
+    const than = target === null ? null : nodeWithFewerPingNodesThan(target, this.input.nodes);
     return target === null || than === null ? null : { kind: "moreReach", node: target, than };
   }
 }

@@ -11,17 +11,17 @@ import {
   type Unit,
   type UnitName,
 } from "../../../../model/mod.ts";
-import type { ActionObstacle, BlockReason, ResourceFact, SchedulerInput } from "../../input.ts";
+import type { BlockedTask, BlockReason, ResourceStateOnNode, SchedulerInput } from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
 import { cloneOf, type Primitive, roleRank } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, Placement, PlannedAction } from "../../transition_plan.ts";
-import { uncleanNodeBlock } from "../rules/fencing.ts";
-import { unknownStateBlock } from "../rules/obstacles.ts";
+import { uncleanNodeBlockReason } from "../rules/fencing.ts";
+import { unknownStateBlockReason } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
 import { reportedIdOf } from "./read_plan.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { withNextAttempt } from "../rules/retries.ts";
+import { withNextRetryTime } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 /**
@@ -101,7 +101,7 @@ const duplicatesOutOfReach = (
  */
 function heldByObstacles(
   instances: readonly Primitive[],
-  obstacles: readonly ActionObstacle[],
+  obstacles: readonly BlockedTask[],
   placement: Placement,
 ): readonly BlockReason[] {
   const stays = isPinnedByBlockedStart(placement);
@@ -142,7 +142,7 @@ const leftFailed = (
     unit.members.flatMap(({ id }): readonly BlockReason[] => {
       const { state } = resourceStatusOn(node, { id });
       if (state !== "stopFailed" && state !== "failed") return [];
-      const asksFor = (reaction: ResourceFact["reaction"]) =>
+      const asksFor = (reaction: ResourceStateOnNode["reaction"]) =>
         facts.some((fact) =>
           baseResourceId(fact.resource as ResourceId) === id && fact.node === node.name &&
           fact.reaction === reaction
@@ -153,7 +153,7 @@ const leftFailed = (
         return [{ reason: { kind, resource: id, node: node.name }, passing: false }];
       }
       const kind = state === "failed" ? "failedThere" : "notStoppedThere";
-      return [uncleanNodeBlock(node, { kind, resource: id })];
+      return [uncleanNodeBlockReason(node, { kind, resource: id })];
     })
   );
 
@@ -170,7 +170,9 @@ const notProbed = (
     unit.members.flatMap(({ id }): readonly BlockReason[] => {
       if (resourceStatusOn(node, { id }).state !== "unknown") return [];
       return [
-        node.standing === "unclean" ? uncleanNodeBlock(node) : unknownStateBlock(id, node.name),
+        node.standing === "unclean"
+          ? uncleanNodeBlockReason(node)
+          : unknownStateBlockReason(id, node.name),
       ];
     })
   );
@@ -215,7 +217,7 @@ function noEligibleNode(
     return [{ reason: { kind: "stopAll" }, passing: false }];
   }
   const objections = candidates.flatMap(({ against }) =>
-    against === null ? [] : withNextAttempt(against, working, input)
+    against === null ? [] : withNextRetryTime(against, working, input)
   );
   // The block may be temporary, because a colocation primary may still be starting or being
   // promoted.

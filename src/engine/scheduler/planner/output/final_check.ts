@@ -1,9 +1,9 @@
 /**
- * The last stage of planning. It checks the finished plan against the unmodified cluster state: no action
- * may start or promote a resource on more nodes than its limit allows.
+ * The last stage of planning. It checks the finished plan against the unmodified cluster state: no
+ * action may start or promote a resource on more nodes than its limit allows.
  *
- * A violation is a bug in an earlier stage, and the tests and the simulator assert that none occurs. In
- * production the check withholds the action and reports the resource as blocked.
+ * A violation is a bug in an earlier stage, and the tests and the simulator assert that none
+ * occurs. In production the check withholds the action and reports the resource as blocked.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, OrderAction } from "../../../../model/mod.ts";

@@ -13,8 +13,8 @@ import {
 } from "../../../../model/mod.ts";
 import type { Primitive, Resource } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { CandidateNode, Placement, PlacementPart } from "../../transition_plan.ts";
-import { cannotStart } from "../rules/other_config.ts";
+import type { CandidateNode, Placement, PlacementScorePart } from "../../transition_plan.ts";
+import { configPreventsStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonly Placement[] =>
@@ -100,8 +100,8 @@ function partsOf(
   resource: Resource,
   node: NodeName,
   stickiness: string,
-): readonly PlacementPart[] {
-  const sums = new Map<string, PlacementPart>();
+): readonly PlacementScorePart[] {
+  const sums = new Map<string, PlacementScorePart>();
   for (const { node: where, kind = "other", name: cause, score } of resource.parts ?? []) {
     if (where !== node || score === 0 || kind === "group") continue;
     const name = cause === "stickiness" ? stickiness : configuredName(cause);
@@ -119,7 +119,7 @@ function objectionTo(
 ): ExclusionReason | null {
   const { name, standing } = node;
   if (standing !== "online") return { kind: "standing", node: name, standing };
-  if (cannotStart(node, member.id)) return { kind: "otherConfig", node: name };
+  if (configPreventsStart(node, member.id)) return { kind: "otherConfig", node: name };
   const report = node.resources?.[member.id];
   const failed = report === undefined ? null : failuresAgainst(member, report, name);
   if (failed !== null) return failed;

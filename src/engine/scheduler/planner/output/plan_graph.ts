@@ -1,12 +1,13 @@
 /**
- * Writes a finished plan back into the scheduler's graph, which simulations print. The stages after the
- * scheduler remove, add and reorder actions. This file copies their result and decides nothing itself.
+ * Writes a finished plan back into the scheduler's graph, which simulations print. The stages after
+ * the scheduler remove, add and reorder actions. This file copies their result and decides nothing
+ * itself.
  */
 import { assert } from "../../../../base/mod.ts";
 import { reasonText } from "../../../../model/mod.ts";
 import { GraphAction } from "../../state/action.ts";
-import { ORDER } from "../../state/ordering.ts";
-import { type Primitive, primitivesOf, topLevelOf } from "../../state/resource.ts";
+import { ORDERING_FLAGS } from "../../state/ordering.ts";
+import { type Primitive, primitivesOf, topLevelResourceOf } from "../../state/resource.ts";
 import type { SchedulerNode } from "../../state/node.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import {
@@ -26,7 +27,11 @@ import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /** Changes the graph so that it has exactly the plan's resource actions and dependencies. */
-export function conformToPlan(graph: WorkingSet, plan: Transition, input: ScheduleInput): void {
+export function updateGraphToMatchPlan(
+  graph: WorkingSet,
+  plan: Transition,
+  input: ScheduleInput,
+): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
   const shown = new Map<ActionId, GraphAction>();
   for (const action of graph.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)) {
@@ -112,7 +117,7 @@ function append(
 }
 
 function link(first: GraphAction, { before }: GraphAction): void {
-  const type = ORDER.optional;
+  const type = ORDERING_FLAGS.optional;
   before.push({ action: first, given: type, type, state: "inPlan", seenFirst: -1, seenThen: -1 });
 }
 
@@ -135,7 +140,7 @@ function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: Sc
     }
   }
   if (isDone) return;
-  const why = blocked.find(({ unit }) => unit as string === topLevelOf(resource).id);
+  const why = blocked.find(({ unit }) => unit as string === topLevelResourceOf(resource).id);
   action.runnable = false;
   if (why !== undefined) action.reason = reasonText(why.reason);
 }

@@ -7,7 +7,7 @@ import { assert } from "../../../../base/mod.ts";
 import type { NodeName, OrderAction, Reason, ResourceId } from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
 import type { SchedulerNode } from "../../state/node.ts";
-import { ORDER } from "../../state/ordering.ts";
+import { ORDERING_FLAGS } from "../../state/ordering.ts";
 import { type Primitive, primitivesOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { type ActionId, actionId, type PlannedAction } from "../../transition_plan.ts";
@@ -210,7 +210,7 @@ class PrerequisiteCollector {
    */
   collect(action: GraphAction, isPlanned = true): void {
     for (const { action: first, type, state } of action.before) {
-      if (type === ORDER.none) continue;
+      if (type === ORDERING_FLAGS.none) continue;
       const follows = isPlanned && state === "inPlan";
       const seen = this.#seen.get(first);
       if (seen === true || seen === follows) continue;

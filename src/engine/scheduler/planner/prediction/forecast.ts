@@ -1,27 +1,27 @@
 /**
  * The daemon's plan for `hb simulate`, `hb explain` and `hb check --against`.
  *
- * The daemon plans nothing beyond a probe or a fencing; it plans again when the result arrives. A forecast
- * supplies those results: fencing succeeds, and a resource that has no report is found stopped. All
- * resource actions and their order come from the daemon's planner.
+ * The daemon plans nothing beyond a probe or a fencing; it plans again when the result arrives. A
+ * forecast supplies those results: fencing succeeds, and a resource that has no report is found
+ * stopped. All resource actions and their order come from the daemon's planner.
  */
 import { type ClusterNodeState, isMember, STOPPED_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
 import { runScheduler, runToCompletion } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { PlannedFencing } from "../../transition_plan.ts";
-import { unpack } from "../../unpack/mod.ts";
+import { unpackWorkingSet } from "../../unpack/mod.ts";
 import { stateAfterActions } from "./state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
 import {
   type LiveSchedulerInput,
   liveSchedulerInput,
-  withMonitors,
+  withProbesAndMonitors,
 } from "../input/scheduler_input.ts";
-import { withPassedChecks } from "../rules/pending_checks.ts";
-import { conformToPlan, prependFencing } from "../output/plan_graph.ts";
-import { checkedPlan } from "../schedule.ts";
-import { lacksDefinition, withTranslatedReports } from "../rules/other_config.ts";
+import { withPendingChecksPassed } from "../rules/pending_checks.ts";
+import { prependFencing, updateGraphToMatchPlan } from "../output/plan_graph.ts";
+import { computeCheckedPlan } from "../schedule.ts";
+import { lacksResourceDefinition, withReportsAdaptedToDcConfig } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export interface Forecast {
@@ -33,9 +33,9 @@ export interface Forecast {
   readonly outcome: ScheduleInput;
 }
 
-export function forecast(input: ScheduleInput): Forecast {
+export function forecastPlan(input: ScheduleInput): Forecast {
   let state = afterProbes(input);
-  let plan = runToCompletion(checkedPlan(state));
+  let plan = runToCompletion(computeCheckedPlan(state));
   const fenced = new Map<string, PlannedFencing>();
   while (plan.fences.some(({ node }) => !fenced.has(node))) {
     for (const fence of plan.fences.toSorted((a, b) => Number(a.waits) - Number(b.waits))) {
@@ -43,15 +43,18 @@ export function forecast(input: ScheduleInput): Forecast {
     }
     const nodes = state.nodes.map((node) => fenced.has(node.name) ? poweredOff(node) : node);
     state = { ...state, nodes };
-    plan = runToCompletion(checkedPlan(state));
+    plan = runToCompletion(computeCheckedPlan(state));
   }
-  const checked = withPassedChecks(plan.actions, state);
+  const checked = withPendingChecksPassed(plan.actions, state);
   if (checked !== null) {
     state = checked;
-    plan = runToCompletion(checkedPlan(state));
+    plan = runToCompletion(computeCheckedPlan(state));
   }
-  const graph = runScheduler(withMonitors(withProbes(plan.schedulerInput, input), input), true);
-  conformToPlan(graph, plan, state);
+  const graph = runScheduler(
+    withProbesAndMonitors(withProbes(plan.schedulerInput, input), input),
+    true,
+  );
+  updateGraphToMatchPlan(graph, plan, state);
   const described = currentSchedulerInput(input);
   // Clone instances are numbered in the order of `facts`. List the fenced nodes last, so that
   // instances on the surviving nodes get the same numbers as in the plan.
@@ -59,7 +62,7 @@ export function forecast(input: ScheduleInput): Forecast {
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
   );
   const current = { ...described, facts };
-  if (fenced.size > 0) prependFencing(graph, [...fenced.values()], unpack(current));
+  if (fenced.size > 0) prependFencing(graph, [...fenced.values()], unpackWorkingSet(current));
   return { current, graph, outcome: stateAfterActions(plan.actions, state) };
 }
 
@@ -68,8 +71,8 @@ export function forecast(input: ScheduleInput): Forecast {
  * resources after a split brain.
  */
 export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
-  withMonitors(
-    { ...liveSchedulerInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
+  withProbesAndMonitors(
+    { ...liveSchedulerInput(withReportsAdaptedToDcConfig({ ...input, kept: {} })), obstacles: [] },
     input,
   );
 
@@ -81,7 +84,7 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
   const isUnprobed = (node: ClusterNodeState): boolean =>
     isMember(node) && node.standing !== "witness" && node.resources !== null &&
-    ids.some((id) => node.resources?.[id] === undefined && !lacksDefinition(node, id));
+    ids.some((id) => node.resources?.[id] === undefined && !lacksResourceDefinition(node, id));
   if (!input.nodes.some(isUnprobed)) return input;
   const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_REPORT]));
   const nodes = input.nodes.map((node) =>

@@ -2,11 +2,11 @@
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import { stateAfterActions } from "./state_after_plan.ts";
-import { withPassedChecks } from "../rules/pending_checks.ts";
+import { withPendingChecksPassed } from "../rules/pending_checks.ts";
 import { scheduleInStages } from "../schedule.ts";
 import { initialScheduleInput } from "../input/schedule_input.ts";
 
-export interface Projection {
+export interface ProjectedPlan {
   readonly transition: Transition;
   /** The cluster after all actions of the plan have succeeded. */
   readonly outcome: ClusterState;
@@ -16,10 +16,10 @@ export interface Projection {
  * Computes the DC's plan and the cluster state after it has succeeded. It yields between the stages
  * of planning, so that the caller can send heartbeats.
  */
-export function* projectInStages(clusterState: ClusterState): Generator<void, Projection> {
+export function* projectPlanInStages(clusterState: ClusterState): Generator<void, ProjectedPlan> {
   const first = initialScheduleInput(clusterState);
   const planned = yield* scheduleInStages(first);
-  const checked = withPassedChecks(planned.actions, first);
+  const checked = withPendingChecksPassed(planned.actions, first);
   const transition = checked === null ? planned : yield* scheduleInStages(checked);
   return { transition, outcome: stateAfterActions(transition.actions, checked ?? first) };
 }

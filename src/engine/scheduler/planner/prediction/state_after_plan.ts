@@ -155,7 +155,7 @@ export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
 export const isIdlePlan = ({ actions }: Transition): boolean => actions.every(isNotificationAction);
 
 /** The number of resources that run on the node. A promoted instance counts twice. */
-export const serviceCountOn = (
+export const runningResourceCountOn = (
   node: ClusterNodeState,
   instances: readonly ConfiguredInstance[],
 ): number =>

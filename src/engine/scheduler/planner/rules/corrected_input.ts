@@ -5,16 +5,21 @@
 import { baseResourceId } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";
 import type {
-  PlannerLocation,
+  PlannerLocationConstraint,
   PrimitiveInput,
   ResourceInput,
   SchedulerInput,
 } from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { cloneOf, type Primitive, type Resource, topLevelOf } from "../../state/resource.ts";
+import {
+  cloneOf,
+  type Primitive,
+  type Resource,
+  topLevelResourceOf,
+} from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { prerequisitesOf } from "../../transition_plan.ts";
-import { locationAtNode } from "../input/configured_input.ts";
+import { locationConstraintForNode } from "../input/configured_input.ts";
 import { extractPlan } from "../output/read_plan.ts";
 
 /**
@@ -61,15 +66,16 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
 function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,
   waiting: readonly GraphAction[],
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   if (task !== "demote" || !inPlan || node === null || resource?.kind !== "primitive") return [];
   if (resource.pendingTask === "demote") return [];
-  const clone = topLevelOf(resource);
+  const clone = topLevelResourceOf(resource);
   const isForWaiting = waiting.some((one) =>
-    one.task === "promote" && one.node !== node && topLevelOf(one.resource as Resource) === clone
+    one.task === "promote" && one.node !== node &&
+    topLevelResourceOf(one.resource as Resource) === clone
   );
   const why = "kept here until it can be promoted elsewhere";
-  const stay = locationAtNode(why, clone.id, node.name as NodeName, INFINITY);
+  const stay = locationConstraintForNode(why, clone.id, node.name as NodeName, INFINITY);
   return isForWaiting ? [{ ...stay, aim: "stay", role: "promoted" }] : [];
 }
 

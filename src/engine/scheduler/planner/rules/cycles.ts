@@ -1,10 +1,11 @@
 /**
- * Detects scheduling cycles: plans whose actions all succeed and yet return the cluster to an earlier
- * state. The cluster then pauses in the state of the cycle in which the most resources run.
+ * Detects scheduling cycles: plans whose actions all succeed and yet return the cluster to an
+ * earlier state. The cluster then pauses in the state of the cycle in which the most resources run.
  *
- * A repeated state alone proves nothing. A node that stops a group when its lease expires passes through
- * the same states as the restart that follows. The history therefore continues only while every change
- * is the result of an action that was planned within that history. Any other change starts a new one.
+ * A repeated state alone proves nothing. A node that stops a group when its lease expires passes
+ * through the same states as the restart that follows. The history therefore continues only while
+ * every change is the result of an action that was planned within that history. Any other change
+ * starts a new one.
  */
 import {
   type ClusterNodeState,
@@ -16,15 +17,15 @@ import {
   type ResourceReport,
 } from "../../../../model/mod.ts";
 import { actionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
-import { serviceCountOn } from "../prediction/state_after_plan.ts";
+import { runningResourceCountOn } from "../prediction/state_after_plan.ts";
 import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import {
   EMPTY_PLAN_HISTORY,
-  type NodeSummary,
+  type NodeStateFingerprint,
   type PlanHistory,
+  type ResourceStateFingerprint,
   type ScheduleInput,
-  type StateSummary,
 } from "../input/schedule_input.ts";
 
 /**
@@ -152,7 +153,7 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
     return [node.name, { ...summary, conditions }] as const;
   }));
   const all = [...nodes.values()];
-  const now: StateSummary = {
+  const now: ResourceStateFingerprint = {
     hash: hashOf(all.map(({ hash }) => String(hash))),
     services: all.reduce((sum, { services }) => sum + services, 0),
   };
@@ -164,7 +165,7 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
 function summaryOf(
   node: ClusterNodeState,
   instances: readonly ConfiguredInstance[],
-): Omit<NodeSummary, "conditions"> {
+): Omit<NodeStateFingerprint, "conditions"> {
   const descriptions = instances.map(({ resource: { id } }) => {
     const report = node.resources?.[id];
     return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
@@ -172,7 +173,7 @@ function summaryOf(
   return {
     resources: node.resources,
     hash: hashOf([...descriptions, JSON.stringify(node.attributes)]),
-    services: serviceCountOn(node, instances),
+    services: runningResourceCountOn(node, instances),
   };
 }
 

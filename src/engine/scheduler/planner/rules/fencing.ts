@@ -96,7 +96,7 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
     : config.noQuorum;
 
 /** The block reason for a resource that may be running on an unclean node. */
-export const uncleanNodeBlock = (
+export const uncleanNodeBlockReason = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
 ): BlockReason => ({
@@ -140,7 +140,7 @@ function whyFenced({ name, unclean, resources }: ClusterNodeState, live: Schedul
  * Returns the units whose start or promotion waits for fencing. Those actions appear in the first
  * plan after the fencing has succeeded.
  */
-export const blockedByFencing = (
+export const unitsBlockedByFencing = (
   postponed: readonly PostponedAction[],
   live: SchedulerInput,
   input: ScheduleInput,
@@ -152,7 +152,7 @@ export const blockedByFencing = (
       const first = input.nodes.find(({ name }) => name === fenced);
       const role = kind === "start" ? "started" : kind === "promote" ? "promoted" : null;
       if (unit === undefined || first === undefined || role === null) return [];
-      const { reason: because, passing } = uncleanNodeBlock(first, whyFenced(first, live));
+      const { reason: because, passing } = uncleanNodeBlockReason(first, whyFenced(first, live));
       const reason = { kind: "unrunnable", resource, role, node, because } as const;
       return [{ unit: unit.name, reason, passing }];
     },

@@ -7,12 +7,12 @@
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
-import type { PlannerLocation, SchedulerInput } from "../../input.ts";
+import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
 import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
 import { colocationClosureOf } from "../input/configured_input.ts";
 import { lastActiveNode } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { cloneConfigOf, retriesOn } from "./retries.ts";
+import { cloneConfigOf, retryStatusesOn } from "./retries.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 const RANK = {
@@ -39,7 +39,7 @@ const RANK = {
  */
 export function lastResortRanksOf(
   input: ScheduleInput,
-  locations: readonly PlannerLocation[],
+  locations: readonly PlannerLocationConstraint[],
 ): NonNullable<SchedulerInput["lastResorts"]> {
   const ranks = new Map<string, Map<NodeName, number>>();
   const raise = (id: string, node: NodeName, rank: number): void => {
@@ -47,7 +47,7 @@ export function lastResortRanksOf(
     if (rank > (byNode.get(node) ?? RANK.healthy)) ranks.set(id, byNode.set(node, rank));
   };
   for (const node of input.nodes) {
-    for (const [id, retry] of retriesOn(node)) {
+    for (const [id, retry] of retryStatusesOn(node)) {
       raise(baseResourceId(id), node.name, rankOf(id, retry, node, input));
     }
   }
@@ -96,7 +96,7 @@ function rankOf(
 /** Resources that an administrator's move, a split brain or a blocked start keeps on one node. */
 const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
-  locations: readonly PlannerLocation[],
+  locations: readonly PlannerLocationConstraint[],
 ): ReadonlySet<string> =>
   colocationClosureOf(config, [
     ...Object.entries(moves).flatMap(([unit, { to }]) => to === null ? [] : unit),

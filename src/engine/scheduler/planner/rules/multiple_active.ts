@@ -47,7 +47,7 @@ export function isMultipleActive(
  * Returns the nodes' states, with the extra copies of units after a split brain reported as
  * stopped.
  */
-export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeState[] =>
+export const withSplitBrainCopiesHidden = (input: ScheduleInput): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
     if (hidden.length === 0 || node.resources === null) return node;
@@ -164,7 +164,7 @@ const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || s
  * start of the same resource after them. If the plan already has such a stop, as after a failed
  * migration, it is replaced.
  */
-export function withDuplicateStops(
+export function withStopsOfSplitBrainCopies(
   actions: readonly PlannedAction[],
   input: ScheduleInput,
 ): readonly PlannedAction[] {

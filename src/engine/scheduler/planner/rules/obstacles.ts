@@ -12,28 +12,28 @@ import {
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { ActionObstacle, BlockReason } from "../../input.ts";
+import type { BlockedTask, BlockReason } from "../../input.ts";
 import type { ConfiguredInstance } from "../input/configured_input.ts";
-import { type FencingRules, uncleanNodeBlock } from "./fencing.ts";
+import { type FencingRules, uncleanNodeBlockReason } from "./fencing.ts";
 import { mayRunOn } from "../input/last_active.ts";
-import { lacksDefinition, outdatedObstacles } from "./other_config.ts";
+import { lacksResourceDefinition, startsBlockedByOutdatedConfig } from "./other_config.ts";
 import { type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
-import { unfencingObstacles } from "./unfencing.ts";
+import { tasksBlockedUntilUnfenced } from "./unfencing.ts";
 
-export const obstaclesIn = (
+export const findBlockedStartsAndPromotions = (
   input: ScheduleInput,
   instances: readonly ConfiguredInstance[],
   fencing: FencingRules,
-): readonly ActionObstacle[] => {
+): readonly BlockedTask[] => {
   const unknown = new Map(input.nodes.map((node) => [node.name, unknownInstancesOn(node)]));
   const own = instances.flatMap((instance) => obstaclesOf(instance, input, fencing, unknown));
   return [
     ...own,
     ...input.units.flatMap((unit) => groupProbeObstacles(unit, input)),
     ...input.units.flatMap((unit) => notifyCloneObstacles(unit, own)),
-    ...unfencingObstacles(input, instances),
-    ...outdatedObstacles(input, instances),
+    ...tasksBlockedUntilUnfenced(input, instances),
+    ...startsBlockedByOutdatedConfig(input, instances),
     ...input.shortLived,
   ];
 };
@@ -43,16 +43,21 @@ function obstaclesOf(
   input: ScheduleInput,
   { isAwaited }: FencingRules,
   unknownOf: ReadonlyMap<NodeName, UnknownInstances>,
-): readonly ActionObstacle[] {
+): readonly BlockedTask[] {
   const { id } = resource;
-  return input.nodes.flatMap((node): readonly ActionObstacle[] => {
+  return input.nodes.flatMap((node): readonly BlockedTask[] => {
     if (node.standing === "unclean") {
       if (!isAwaited(id, node)) return [];
       const tasks = limit.promoted > 0 ? ["start", "promote"] : ["start"];
-      return tasks.map((task) => ({ resource: id, task, node: null, ...uncleanNodeBlock(node) }));
+      return tasks.map((task) => ({
+        resource: id,
+        task,
+        node: null,
+        ...uncleanNodeBlockReason(node),
+      }));
     }
     const status = resourceStatusOn(node, resource);
-    const found: ActionObstacle[] = [];
+    const found: BlockedTask[] = [];
     if (limit.active !== Infinity) {
       const why = clusterWideBlock(id, status, status.changing && limit.active === 1, node, input);
       if (why !== null) found.push({ resource: id, task: "start", node: null, ...why });
@@ -72,7 +77,7 @@ function obstaclesOf(
       resource: id,
       task: "start",
       node: node.name,
-      ...unknownStateBlock(unknown, node.name),
+      ...unknownStateBlockReason(unknown, node.name),
     }];
   });
 }
@@ -96,24 +101,24 @@ function clusterWideBlock(
 ): BlockReason | null {
   if (state === "unknown") {
     if (!mayRunOn(id, node.name, input)) return null;
-    return isMember(node) && lacksDefinition(node, id)
+    return isMember(node) && lacksResourceDefinition(node, id)
       ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
-      : unknownStateBlock(id, node.name);
+      : unknownStateBlockReason(id, node.name);
   }
-  return changing ? pendingOperationBlock(id, node.name) : null;
+  return changing ? pendingOperationBlockReason(id, node.name) : null;
 }
 
 /**
  * Blocks the start of a group member on a node until the earlier members have been probed there. In
  * a clone with `notify` all members wait, because a partial plan would lack some notifications.
  */
-const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly ActionObstacle[] =>
+const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly BlockedTask[] =>
   nodes.flatMap((node) => {
     const first = unit.members.findIndex((member) =>
       resourceStatusOn(node, member).state === "unknown"
     );
     if (first < 0) return [];
-    const why = unknownStateBlock((unit.members[first] as ResourceConfig).id, node.name);
+    const why = unknownStateBlockReason((unit.members[first] as ResourceConfig).id, node.name);
     const waiting = unit.clone?.meta.notify === true ? 0 : first + 1;
     return unit.members.slice(waiting).map(({ id }) => ({
       resource: id,
@@ -129,8 +134,8 @@ const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly Act
  */
 function notifyCloneObstacles(
   { clone, members }: Unit,
-  own: readonly ActionObstacle[],
-): readonly ActionObstacle[] {
+  own: readonly BlockedTask[],
+): readonly BlockedTask[] {
   if (clone?.meta.notify !== true) return [];
   const unknown = own.find(({ resource, task, node, reason }) =>
     task === "start" && node === null && reason.kind === "unknown" &&
@@ -139,12 +144,12 @@ function notifyCloneObstacles(
   return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
 }
 
-export const pendingOperationBlock = (id: ResourceId, node: NodeName): BlockReason => ({
+export const pendingOperationBlockReason = (id: ResourceId, node: NodeName): BlockReason => ({
   reason: { kind: "operation", resource: id, node },
   passing: true,
 });
 
-export const unknownStateBlock = (id: ResourceId, node: NodeName): BlockReason => ({
+export const unknownStateBlockReason = (id: ResourceId, node: NodeName): BlockReason => ({
   reason: { kind: "unknown", resource: id, node },
   passing: true,
 });

@@ -1,9 +1,9 @@
 /**
  * The planner's rules for a node whose cluster.toml differs from the DC's, as during a rollout.
  *
- * Excluding such a node would prevent restarts and failovers for the whole rollout, even if the files
- * differ in one timeout. Instead, the node runs the resources that both files define, each by its own
- * definition. It cannot probe or run the other resources.
+ * Excluding such a node would prevent restarts and failovers for the whole rollout, even if the
+ * files differ in one timeout. Instead, the node runs the resources that both files define, each by
+ * its own definition. It cannot probe or run the other resources.
  *
  * A node that has not installed the committed revision starts nothing, because its definitions are
  * known to be superseded. Its running resources keep running.
@@ -17,13 +17,13 @@ import {
   STOPPED_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { ActionObstacle } from "../../input.ts";
+import type { BlockedTask } from "../../input.ts";
 import type { ConfiguredInstance } from "../input/configured_input.ts";
 import { lastActiveNode } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const lacksDefinition = (
+export const lacksResourceDefinition = (
   { sameConfig, resources }: ClusterNodeState,
   id: ResourceId,
 ): boolean => !sameConfig && resources?.[id] === undefined;
@@ -32,16 +32,16 @@ export const lacksDefinition = (
  * Whether the node cannot start the resource until an administrator acts, because its cluster.toml
  * lacks the resource or it failed to install the current revision.
  */
-export const cannotStart = (node: ClusterNodeState, id: ResourceId): boolean =>
-  lacksDefinition(node, id) ||
+export const configPreventsStart = (node: ClusterNodeState, id: ResourceId): boolean =>
+  lacksResourceDefinition(node, id) ||
   (node.outdated === "failed" && !isActiveStatus(resourceStatusOn(node, { id })));
 
-export const outdatedObstacles = (
+export const startsBlockedByOutdatedConfig = (
   { nodes }: ScheduleInput,
   instances: readonly ConfiguredInstance[],
-): readonly ActionObstacle[] =>
+): readonly BlockedTask[] =>
   nodes.flatMap(({ name: node, outdated }) =>
-    outdated === undefined ? [] : instances.map(({ resource }): ActionObstacle => ({
+    outdated === undefined ? [] : instances.map(({ resource }): BlockedTask => ({
       resource: resource.id,
       task: "start",
       node,
@@ -54,14 +54,14 @@ export const outdatedObstacles = (
  * Whether the node can be expected to probe its resources. A node whose cluster.toml differs from
  * the DC's may never do so, but one that is joining and has not sent a report yet is assumed to.
  */
-export const willProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
+export const isExpectedToProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /**
  * Adapts the reports of nodes whose cluster.toml differs from the DC's, so that later stages can
  * treat them like any other report.
  */
-export function withTranslatedReports(input: ScheduleInput): ScheduleInput {
+export function withReportsAdaptedToDcConfig(input: ScheduleInput): ScheduleInput {
   if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
   const nodes = input.nodes.map((node) =>
     node.sameConfig || node.resources === null
@@ -109,7 +109,7 @@ function translate(
  * move its group and its colocated resources away while the nodes load the file. `obstacles.ts`
  * prevents its start on such a node.
  */
-export function bannedMembers(
+export function membersBannedByConfigMismatch(
   { members }: Unit,
   node: ClusterNodeState,
   input: ScheduleInput,
@@ -121,5 +121,7 @@ export function bannedMembers(
     (!runsHere && (node.outdated === "failed" || input.nodes.some((other) =>
       isActiveStatus(resourceStatusOn(other, { id }))
     )));
-  return members.map(({ id }) => id).filter((id) => cannotStart(node, id) && isEstablished(id));
+  return members.map(({ id }) => id).filter((id) =>
+    configPreventsStart(node, id) && isEstablished(id)
+  );
 }

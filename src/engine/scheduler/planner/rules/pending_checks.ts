@@ -5,8 +5,8 @@
  * The check's start timeout bounds the wait.
  */
 import {
+  attributeNameOfCheckAgent,
   baseResourceId,
-  checkAttributeName,
   isCheckAgent,
   trackedFileWeight,
 } from "../../../executor/mod.ts";
@@ -17,9 +17,9 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import type { ActionId, BlockedUnit, PlannedAction } from "../../transition_plan.ts";
-import { unknownStateBlock } from "./obstacles.ts";
+import { unknownStateBlockReason } from "./obstacles.ts";
 import { onlyPossibleNodeOf } from "../input/last_active.ts";
-import { willProbe } from "./other_config.ts";
+import { isExpectedToProbe } from "./other_config.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -38,7 +38,7 @@ interface Wait extends Pick<PendingCheck, "start"> {
   readonly why: BlockedUnit;
 }
 
-export function actionsAwaitingChecks(
+export function actionsAwaitingHealthChecks(
   plan: readonly PlannedAction[],
   input: ScheduleInput,
 ): readonly Wait[] {
@@ -49,7 +49,7 @@ export function actionsAwaitingChecks(
   const usesCheck = ({ name, members }: Unit, { check }: PendingCheck): boolean =>
     !members.some(({ id }) => id === check.id) &&
     [name, ...members.map(({ id }) => id)].flatMap((one) => locations.get(one) ?? [])
-      .some((location) => attributesReadBy(location).includes(checkAttributeName(check)));
+      .some((location) => attributesReadBy(location).includes(attributeNameOfCheckAgent(check)));
   const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseResourceId(resource)));
   return [...byUnit].flatMap(([unit, actions]) => {
     if (unit === undefined) return [];
@@ -72,7 +72,7 @@ export function actionsAwaitingChecks(
       return [{
         action,
         start: awaited.start,
-        why: { unit: unit.name, ...unknownStateBlock(awaited.check.id, awaited.node) },
+        why: { unit: unit.name, ...unknownStateBlockReason(awaited.check.id, awaited.node) },
       }];
     });
   });
@@ -82,7 +82,7 @@ export function actionsAwaitingChecks(
  * Returns the input as if all health checks that have no result yet had passed, for use in
  * forecasts. Returns null if there are no such checks.
  */
-export function withPassedChecks(
+export function withPendingChecksPassed(
   plan: readonly PlannedAction[],
   input: ScheduleInput,
 ): ScheduleInput | null {
@@ -92,7 +92,7 @@ export function withPassedChecks(
     const results = pending.filter((one) => one.node === node.name)
       .map((
         { check },
-      ) => [checkAttributeName(check), trackedFileWeight(check.params) === 0 ? "1" : "0"]);
+      ) => [attributeNameOfCheckAgent(check), trackedFileWeight(check.params) === 0 ? "1" : "0"]);
     return { ...node, attributes: { ...node.attributes, ...Object.fromEntries(results) } };
   });
   return { ...input, nodes };
@@ -102,10 +102,10 @@ function pendingChecks(
   plan: readonly PlannedAction[],
   { config, nodes }: ScheduleInput,
 ): readonly PendingCheck[] {
-  const online = nodes.filter((node) => node.standing === "online" && willProbe(node));
+  const online = nodes.filter((node) => node.standing === "online" && isExpectedToProbe(node));
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
-      if (Object.hasOwn(node.attributes, checkAttributeName(check))) return [];
+      if (Object.hasOwn(node.attributes, attributeNameOfCheckAgent(check))) return [];
       // Do not wait for a check whose start has failed, or it could block other resources forever.
       if (node.resources?.[check.id]?.lastFailure?.action === "start") return [];
       const { state, changing } = resourceStatusOn(node, check);

@@ -1,15 +1,15 @@
 /**
- * The scheduler treats a resource that is still being probed as stopped, so it plans to stop or move
- * the resources that depend on it. After a daemon restart it is usually running. Those stops
+ * The scheduler treats a resource that is still being probed as stopped, so it plans to stop or
+ * move the resources that depend on it. After a daemon restart it is usually running. Those stops
  * therefore wait for the result of the probe.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
 import type { BlockReason } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
-import { unknownStateBlock } from "./obstacles.ts";
+import { unknownStateBlockReason } from "./obstacles.ts";
 import { mayRunOn } from "../input/last_active.ts";
-import { willProbe } from "./other_config.ts";
+import { isExpectedToProbe } from "./other_config.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -24,7 +24,7 @@ interface Probe {
 }
 
 /** Returns a function that names the probe for which an action must wait, or null. */
-export function probeAwaitedIn(
+export function createAwaitedProbeFinder(
   input: ScheduleInput,
 ): (action: PlannedAction) => BlockReason | null {
   let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
@@ -40,7 +40,7 @@ export function probeAwaitedIn(
     const probe = probes.get(baseResourceId(resource))?.find((one) =>
       one.affectsAllNodes || one.node === name
     );
-    return probe === undefined ? null : unknownStateBlock(probe.resource, probe.node);
+    return probe === undefined ? null : unknownStateBlockReason(probe.resource, probe.node);
   };
 }
 
@@ -71,7 +71,7 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
     const isCandidate = (name: NodeName): boolean =>
       clone !== null || (!isFound && mayRunOn(id, name, input));
     return input.nodes.filter((node) =>
-      willProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
+      isExpectedToProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
       isCandidate(node.name)
     ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
   });

@@ -11,27 +11,27 @@ import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
   type CloneConfig,
   type ClusterNodeState,
-  failsCheck,
   INFINITY,
+  isHealthCheckFailing,
   isIpAddressAgent,
   type Reason,
   type ResourceId,
   type ResourceReport,
   type RetryStatus,
 } from "../../../../model/mod.ts";
-import { topLevelOf } from "../../state/resource.ts";
+import { topLevelResourceOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { colocationClosureOf } from "../input/configured_input.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-export function withRetries(input: ScheduleInput): ScheduleInput {
+export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInput {
   if (!input.config.retryFailed) return input;
   const nodes = input.nodes.map((node) => {
-    const due = retriesOn(node).filter(([id, { cause, stage }]) => {
+    const due = retryStatusesOn(node).filter(([id, { cause, stage }]) => {
       if (cause !== "failures" || stage === "waiting") return false;
       if (node.ordered[id] === "start") return true;
-      if (stage === "overdue") return isDown(id, input, failsCheck);
+      if (stage === "overdue") return isDown(id, input, isHealthCheckFailing);
       return isDown(id, input) && !disturbs(id, node, input);
     });
     if (due.length === 0) return node;
@@ -45,7 +45,7 @@ export function withRetries(input: ScheduleInput): ScheduleInput {
  * If `reason` is that failures ban a resource from a node, adds the time of the next start attempt
  * there, if one is planned.
  */
-export function withNextAttempt(
+export function withNextRetryTime(
   reason: Reason,
   working: WorkingSet,
   input: ScheduleInput,
@@ -70,11 +70,12 @@ function isForbidden(
 ): boolean {
   const index = nodeByName.get(name)?.index ?? -1;
   const resource = byId.get(id) ?? byId.get(`${id}:0`);
-  return resource !== undefined && [...resource.locations, ...topLevelOf(resource).locations]
-    .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
+  return resource !== undefined &&
+    [...resource.locations, ...topLevelResourceOf(resource).locations]
+      .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
 }
 
-export const retriesOn = (
+export const retryStatusesOn = (
   { resources }: ClusterNodeState,
 ): readonly (readonly [ResourceId, RetryStatus])[] => {
   const found: [ResourceId, RetryStatus][] = [];

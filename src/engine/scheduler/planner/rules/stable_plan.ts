@@ -3,12 +3,12 @@
  * can make each of two nodes look better than the other in turn. A healthy resource would then move
  * forever, so it is pinned to its node instead.
  */
-import type { ActionObstacle } from "../../input.ts";
+import type { BlockedTask } from "../../input.ts";
 import type { PlannedAction, Transition } from "../../transition_plan.ts";
 import {
   currentTargetsOf,
   isIdlePlan,
-  serviceCountOn,
+  runningResourceCountOn,
   stateAfterActions,
 } from "../prediction/state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
@@ -55,11 +55,11 @@ export function* targetsPinningUnstableMoves(
  * Pacemaker starts a resource that is ordered after a promotion even if no instance can be
  * promoted, and then stops it.
  */
-export function* shortLivedStartsIn(
+export function* findStartsUndoneByLaterPlans(
   { actions }: Transition,
   input: ScheduleInput,
   planOf: PlanInStages,
-): Generator<void, readonly ActionObstacle[]> {
+): Generator<void, readonly BlockedTask[]> {
   const isAfterPromotion = input.config.orders.some(({ firstAction }) => firstAction === "promote");
   const gains = actions.filter(({ kind }) => kind === "start" || kind === "promote");
   if (!isAfterPromotion || gains.length === 0) return [];
@@ -96,7 +96,7 @@ function* converges(first: ScheduleInput, planOf: PlanInStages): Generator<void,
 
 function servicesIn({ config, nodes }: ScheduleInput): number {
   const instances = configuredInstancesOf(config);
-  return nodes.reduce((sum, node) => sum + serviceCountOn(node, instances), 0);
+  return nodes.reduce((sum, node) => sum + runningResourceCountOn(node, instances), 0);
 }
 
 /** Only clones, colocations and shared capacity can make units move each other forever. */

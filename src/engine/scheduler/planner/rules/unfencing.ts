@@ -1,19 +1,19 @@
 /** Keeps resources off the nodes that are not unfenced. */
 import { INFINITY } from "../../../../model/mod.ts";
-import type { ActionObstacle, PlannerLocation } from "../../input.ts";
-import { type ConfiguredInstance, locationAtNode } from "../input/configured_input.ts";
+import type { BlockedTask, PlannerLocationConstraint } from "../../input.ts";
+import { type ConfiguredInstance, locationConstraintForNode } from "../input/configured_input.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const unfencingObstacles = (
+export const tasksBlockedUntilUnfenced = (
   { nodes }: ScheduleInput,
   instances: readonly ConfiguredInstance[],
-): readonly ActionObstacle[] =>
+): readonly BlockedTask[] =>
   nodes.flatMap(({ name: node, unfencing }) =>
     unfencing === undefined
       ? []
       : instances.flatMap(({ resource }) =>
-        ["start", "promote"].map((task): ActionObstacle => ({
+        ["start", "promote"].map((task): BlockedTask => ({
           resource: resource.id,
           task,
           node,
@@ -28,10 +28,14 @@ export const unfencingObstacles = (
  * gets no ban and waits, so that it starts on its preferred node. A unit that runs elsewhere gets a
  * ban, as does every unit that is not active on a node whose unfencing is blocked.
  */
-export const unfencingBans = ({ nodes, units }: ScheduleInput): readonly PlannerLocation[] =>
+export const unfencingBans = (
+  { nodes, units }: ScheduleInput,
+): readonly PlannerLocationConstraint[] =>
   nodes.flatMap(({ name, unfencing }) =>
     unfencing === undefined ? [] : units.filter((unit) => {
       const active = activeNodesOf(unit, nodes);
       return !active.includes(name) && (unfencing === "blocked" || active.length > 0);
-    }).map((unit) => locationAtNode(`${name} is not unfenced`, unit.name, name, -INFINITY))
+    }).map((unit) =>
+      locationConstraintForNode(`${name} is not unfenced`, unit.name, name, -INFINITY)
+    )
   );

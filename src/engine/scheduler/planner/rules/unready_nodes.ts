@@ -1,11 +1,12 @@
 /**
  * Keeps resources off nodes that failed their readiness verification, unless no other node remains.
  *
- * A score cannot express this: a negative score forbids a node, and a bonus for the other nodes would
- * move running resources and override opt-in constraints. So if a plan uses an unready node, the
- * scheduler runs again with bans. It drops the bans that would stop or displace any resource.
+ * A score cannot express this: a negative score forbids a node, and a bonus for the other nodes
+ * would move running resources and override opt-in constraints. So if a plan uses an unready node,
+ * the scheduler runs again with bans. It drops the bans that would stop or displace any resource.
  *
- * Clones are exempt. Their instances already run, and only the agent knows which one is safe to promote.
+ * Clones are exempt. Their instances already run, and only the agent knows which one is safe to
+ * promote.
  */
 import {
   type ClusterNodeState,
@@ -13,12 +14,12 @@ import {
   isFullyActive,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { PlannerLocation } from "../../input.ts";
+import type { PlannerLocationConstraint } from "../../input.ts";
 import { runSchedulerInStages } from "../../run.ts";
 import type { Primitive } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
-import { colocationClosureOf, locationAtNode } from "../input/configured_input.ts";
+import { colocationClosureOf, locationConstraintForNode } from "../input/configured_input.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { unitPrimitivesIn } from "../output/placements.ts";
 import { lastActiveNode } from "../input/last_active.ts";
@@ -29,7 +30,7 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
  * Runs the scheduler, and runs it again with bans if the plan uses a node that failed its readiness
  * verification. Returns the input and the result of the chosen run.
  */
-export function* runAvoidingUnready(
+export function* runSchedulerAvoidingUnreadyNodes(
   live: LiveSchedulerInput,
   input: ScheduleInput,
 ): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
@@ -69,7 +70,7 @@ function bansFor(
   unit: Unit,
   plain: WorkingSet,
   input: ScheduleInput,
-): readonly PlannerLocation[] {
+): readonly PlannerLocationConstraint[] {
   const { nodes } = input;
   const planned = unitPrimitivesIn(plain, unit);
   const wanted = unit.members.filter((_, index) => planned[index]?.assignedTo);
@@ -86,18 +87,20 @@ function bansFor(
   // readiness result.
   if (isHealthy && target?.readiness?.state === "starting") {
     const why = `waiting for the readiness of ${target.name}`;
-    return others.map(({ name }) => locationAtNode(why, first.id, name, -INFINITY));
+    return others.map(({ name }) => locationConstraintForNode(why, first.id, name, -INFINITY));
   }
   return others.flatMap(({ name, readiness }) => {
     const failed = wanted.find(({ id }) => readiness?.failed[id] !== undefined);
     return failed
-      ? [locationAtNode(`not ready to run ${failed.id}`, first.id, name, -INFINITY)]
+      ? [locationConstraintForNode(`not ready to run ${failed.id}`, first.id, name, -INFINITY)]
       : [];
   });
 }
 
-const isViolated = ({ resource, where }: PlannerLocation, { byId }: WorkingSet): boolean =>
-  where.kind === "node" && byId.get(resource)?.assignedTo?.name === where.node;
+const isViolated = (
+  { resource, where }: PlannerLocationConstraint,
+  { byId }: WorkingSet,
+): boolean => where.kind === "node" && byId.get(resource)?.assignedTo?.name === where.node;
 
 const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
   assignedTo !== null && runningOn.includes(assignedTo);

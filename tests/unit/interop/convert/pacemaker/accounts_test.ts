@@ -6,15 +6,15 @@ import { parseConfig } from "../../../../../src/config/mod.ts";
 import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
 import { ConfigDraft } from "../../../../../src/interop/convert/draft.ts";
 import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
-import { OutcomeLedger } from "../../../../../src/interop/convert/statement.ts";
+import { ConversionOutcomes } from "../../../../../src/interop/convert/statement.ts";
 import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
 import { formatXmlTree, walkXmlTree } from "../../../../contracts/conformance/tree.ts";
 import { fuzzRuns, mutatedText } from "../../../../support/fuzz.ts";
 
 const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
 
-function accountOf(name: string, text: string): OutcomeLedger {
-  const account = new OutcomeLedger();
+function accountOf(name: string, text: string): ConversionOutcomes {
+  const account = new ConversionOutcomes();
   const draft = new ConfigDraft(account);
   const randomBytes = (count: number) => new Uint8Array(count);
   convertPacemaker({ files: [{ name, text }], draft, account, randomBytes });

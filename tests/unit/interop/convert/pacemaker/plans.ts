@@ -5,7 +5,7 @@
 import { readCib } from "../../../../../src/interop/cib/mod.ts";
 import {
   clusterStateFromStatus,
-  simulatedClusterOf,
+  simulatedClusterFromState,
 } from "../../../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import type {
@@ -15,7 +15,7 @@ import type {
   SchedulerInput,
 } from "../../../../../src/engine/scheduler/mod.ts";
 import {
-  simulate,
+  simulatePacemakerCluster,
   type Simulation,
   simulationLines,
 } from "../../../../../src/views/simulation/mod.ts";
@@ -79,7 +79,7 @@ const settled = (resource: PrimitiveInput): PrimitiveInput => ({
 export function planOfConfig(toml: string): readonly string[] {
   const { config, problems } = parseConfig(toml, "cluster.toml");
   if (config === null) throw new Error(JSON.stringify(problems));
-  return planOf(simulatedClusterOf(clusterStateFromStatus(config, null, NOW)).input);
+  return planOf(simulatedClusterFromState(clusterStateFromStatus(config, null, NOW)).input);
 }
 
 /**
@@ -88,9 +88,9 @@ export function planOfConfig(toml: string): readonly string[] {
  */
 function planOf(input: SchedulerInput): readonly string[] {
   const [{ name = "" } = {}] = input.nodes;
-  const started = simulate(input);
-  const lost = simulate(withNodeLost(started.outcome, name));
-  const back = simulate(withNodeUp(lost.outcome, name));
+  const started = simulatePacemakerCluster(input);
+  const lost = simulatePacemakerCluster(withNodeLost(started.outcome, name));
+  const back = simulatePacemakerCluster(withNodeUp(lost.outcome, name));
   return [started, lost, back].flatMap((each, stage) =>
     linesOf(each).map((line) => `${["start", "loss", "return"][stage]}: ${line}`)
   );

@@ -6,10 +6,10 @@ import fc from "fast-check";
 import {
   type AuthKey,
   type AuthKeys,
+  type DatagramFormat,
   FIELD_TYPES,
   fieldValue,
-  hexField,
-  type MessageForm,
+  parseHexField,
   readDatagram,
   signWithAuthkeys,
   writeDatagram,
@@ -43,7 +43,7 @@ function keysFor(bytes: Uint8Array): AuthKeys {
 }
 
 Deno.test("every captured datagram is parsed and re-encoded byte for byte", () => {
-  const forms = new Set<MessageForm>();
+  const forms = new Set<DatagramFormat>();
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
     const read = readDatagram(bytes, keys);
@@ -55,7 +55,7 @@ Deno.test("every captured datagram is parsed and re-encoded byte for byte", () =
     if (name !== "classic-text") {
       assert(fieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
     }
-    assert((hexField(message, "hg") ?? 0) > 0x6b000000, name);
+    assert((parseHexField(message, "hg") ?? 0) > 0x6b000000, name);
   }
   assertEquals([...forms].toSorted(), ["classic", "netstring", "text"]);
 });
@@ -114,7 +114,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
     fc.property(
       fields,
       fc.constantFrom(...METHODS),
-      fc.constantFrom<MessageForm>("netstring", "classic", "text"),
+      fc.constantFrom<DatagramFormat>("netstring", "classic", "text"),
       (message, method, form) => {
         const keys = keysOf(method);
         const read = readDatagram(writeDatagram(message, form, keys), keys);
