@@ -133,8 +133,8 @@ const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbea
   listening: 0,
   succeeds,
   lent: null,
-  // The quorum configuration is omitted, so that peers keep the one from this node's previous
-  // daemon until the next heartbeat.
+  // The quorum configuration is omitted. Until the next heartbeat, peers keep using the quorum
+  // configuration that this node's previous daemon advertised.
   terms: null,
   keys: null,
   isolated: false,

@@ -12,8 +12,8 @@ export class UnloadedConfigWatcher {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   /**
-   * Set while cluster.toml differs from the loaded text: that text, and the number of consecutive
-   * polls that saw a difference.
+   * Null unless cluster.toml differs from the loaded text. `loaded` is the loaded text, and `polls`
+   * counts the consecutive polls that saw a difference.
    */
   #difference: { readonly loaded: string; readonly polls: number } | null = null;
 

@@ -23,7 +23,10 @@ export interface PingEvents {
   onProblem(problem: string): void;
 }
 
-/** The delay before replies are read. A reply on a local network is faster. */
+/**
+ * The delay between sending pings and reading the replies. On a local network, replies arrive
+ * within this time.
+ */
 const REPLY_DELAY: Millis = 50;
 
 type Target = Omit<PingConfig, "deadping">;

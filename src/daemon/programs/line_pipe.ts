@@ -33,8 +33,8 @@ export class LinePipe {
   }
 
   /**
-   * Returns the lines written since the last call. With `isLast`, it drains the pipe and keeps the
-   * last lines instead of the first.
+   * Returns the lines written since the last call. If there are too many, only the first ones are
+   * returned. With `isLast`, it drains the pipe and returns the last ones instead.
    */
   read(isLast = false): readonly string[] {
     const lines = (this.#partialLine + this.#take(isLast)).split("\n").flatMap(inParts);

@@ -34,8 +34,8 @@ const CONFIG = "config.json";
 /** The file that holds the last cluster.toml that the daemon accepted. It exists only in /run. */
 const ACCEPTED = "cluster.toml";
 /**
- * The longest wait for the generation write after an unclean exit, when the peers are already
- * counting down `deadtime`.
+ * The longest time to wait until the new generation is on disk, if the previous daemon exited
+ * uncleanly. It is short, because the peers are already counting down `deadtime`.
  */
 const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
@@ -197,9 +197,9 @@ export class StateStore {
   }
 
   /**
-   * Reserves the next generation on disk, so that the next daemon can send a heartbeat without
-   * writing first. A daemon that does not know of the reservation takes a greater number. Returns
-   * null if the write fails.
+   * Reserves the next generation number on disk, so that the next daemon can send a heartbeat
+   * without writing to the disk first. If that daemon does not learn of the reservation, it takes a
+   * greater number. Returns null if the write fails.
    */
   async reserveNextGeneration(): Promise<number | null> {
     const next = this.generation + 1;

@@ -66,8 +66,8 @@ export type Input =
   /** This node's external health checks have new results. */
   | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
   /**
-   * The result of a scan for active or enabled systemd units and virtual IPs on this host,
-   * including those that hb runs.
+   * The systemd units that are active or enabled on this host, and the virtual IPs that the host
+   * has. The list includes those that hb runs.
    */
   | { readonly kind: "hostScanned"; readonly findings: readonly Stray[] }
   /**
@@ -107,8 +107,8 @@ export type Input =
     readonly kind: "persisted";
     readonly problem: string | null;
     /**
-     * True if the write failed and the saved records of peers' shutdowns and fencings could not be
-     * invalidated either, so obsolete records may remain on the disk.
+     * True if the disk may still have obsolete records of peers' shutdowns and fencings. That
+     * happens if both the write and the attempt to invalidate those records failed.
      */
     readonly keepsEntries?: boolean;
   }
@@ -208,8 +208,8 @@ export interface BanRequest extends BanScope, Expiring, Forced {
   readonly kind: "ban";
   readonly name: string;
   /**
-   * The ID of the ban. Null selects the default ID, which is allowed only if the ban names exactly
-   * one node.
+   * The ID of the ban. Null selects the generated ID `cli-ban-RESOURCE-on-NODE`, which is allowed
+   * only if the ban names exactly one node.
    */
   readonly id: string | null;
   /**
@@ -229,11 +229,14 @@ export interface ClearRequest {
   readonly node: NodeName | null;
   /** If true, only bans of the promoted role are lifted. */
   readonly promoted: boolean;
-  /** The ID of the ban to lift. Null selects the bans that have a default ID. */
+  /**
+   * The ID of the ban to lift. Null selects the bans with a generated ID,
+   * `cli-ban-RESOURCE-on-NODE`.
+   */
   readonly id: string | null;
   /**
-   * The phase of the two-phase removal of a ban that applies to all nodes except some; see
-   * lift_ban.ts.
+   * The phase of a two-phase removal. It is used for a ban from all nodes except the listed ones,
+   * as DRBD's fence-peer handler creates; see lift_ban.ts.
    */
   readonly stage?: "announce" | "commit" | undefined;
 }

@@ -90,8 +90,8 @@ export class Persistence {
   unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedRecord | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
-    // Report a write error only if it concerns the current settings, because a newer write may
-    // succeed.
+    // Report a write error only if the failed write had the current settings. If the settings have
+    // changed since, their own write may still succeed.
     const problem = written?.settings === settings ? written.problem : null;
     const of = [settings, saved, returns.join(), problem];
     if (this.#unsaved?.of.every((part, index) => part === of[index])) return this.#unsaved.value;

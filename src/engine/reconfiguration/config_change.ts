@@ -76,7 +76,10 @@ export interface ConfigChangeStatus {
      */
     readonly awaited: readonly ConfigChangeBlocker[];
   } | null;
-  /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
+  /**
+   * The nodes that do not accept the new signing key yet. Until they all do, messages are signed
+   * with the old key.
+   */
   readonly keyless: readonly NodeName[];
 }
 
@@ -103,13 +106,13 @@ export class ConfigChange {
   #loaded: Loaded;
   #next: Loaded | null;
   /**
-   * The previously proposed configuration. It is kept because the other nodes may have just agreed
-   * on it.
+   * The configuration that was proposed before the latest reload. It is kept because the other
+   * nodes may have just agreed to activate it.
    */
   #former: Loaded | null = null;
   /**
    * A configuration that was loaded while another change was in joint consensus. It is proposed
-   * after `#next` becomes active.
+   * after that change has become active.
    */
   #after: Loaded | null;
   #stage: Stage;
@@ -198,7 +201,7 @@ export class ConfigChange {
     return { outdated: this.#isOutdated, next, keyless: this.#keys.keyless };
   }
 
-  /** The next time at which `settle` may make progress without new input. */
+  /** The next time at which the configuration change may advance without new input. */
   get deadline(): Instant {
     if (this.#stage !== "proposed" || this.#next === null || this.#agreedAt === null) {
       return this.#retryAt ?? NEVER;
@@ -259,9 +262,9 @@ export class ConfigChange {
       this.#after = loaded;
       return [];
     }
-    // `#number` is 0 if no node has had quorum under the active configuration yet. A new
-    // configuration then needs no agreement, nor does one that leaves the quorum configuration
-    // unchanged.
+    // A new configuration needs no agreement between the nodes in two cases. Either no node has had
+    // quorum under the active configuration yet (`#number` is 0), or the new one leaves the quorum
+    // configuration unchanged.
     if (this.#number === 0 || this.#isActive(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
       this.#former = this.#next;
@@ -331,14 +334,18 @@ export class ConfigChange {
     return [];
   }
 
-  /** Activates the next configuration without agreement, after the permanent loss of a majority. */
+  /**
+   * Activates the pending configuration without the other nodes' agreement. It is used after a
+   * majority of the nodes is permanently lost.
+   */
   overrideQuorum(): readonly Event[] {
     return this.#commit();
   }
 
   /**
-   * Whether every other node has already activated this node's pending configuration. Comparing
-   * sequence numbers does not show this if both sides of a two-node partition made changes.
+   * Whether every other node has already activated this node's pending configuration. The
+   * configurations' sequence numbers cannot show this, because both nodes of a partitioned two-node
+   * cluster may have made changes.
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],
@@ -375,8 +382,9 @@ export class ConfigChange {
     const isLate = advertised.some((one) =>
       one.number > number && !this.#isActive(one.inForce) && !this.#isLoaded(one.inForce)
     );
-    // `#isBehind` stays set even if the peers with the later configuration become unreachable. A
-    // node with quorum sets it only if its configuration's sequence number is still 0.
+    // Once this node is behind, it stays so even if the peers with the later configuration become
+    // unreachable. A node with quorum counts as behind only if its configuration's sequence number
+    // is still 0.
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
     const isOutdated = this.#isBehind ||
       this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);
@@ -387,10 +395,11 @@ export class ConfigChange {
   }
 
   /**
-   * Handles a heartbeat that has not been verified as fresh, and so may be a replay. It matters
-   * only to a new node that no cluster knows yet, which must not form its own cluster beside a
-   * running one. An abbreviated heartbeat (`lacks`) also shows such a cluster: it is sent only if
-   * all members are connected, so this node is not one of them.
+   * Handles a heartbeat that may be a replay, because it has not been verified as fresh.
+   *
+   * Such a heartbeat matters only to a new node, which must not form its own cluster beside a
+   * running one. An abbreviated heartbeat that this node cannot decode (`lacks`) also reveals a
+   * running cluster. It is sent only if all members are connected, so this node is not a member.
    */
   noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;

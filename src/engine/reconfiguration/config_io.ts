@@ -21,8 +21,8 @@ export interface CheckTrial extends CheckAttempt {
 
 export type ConfigFileTask =
   /**
-   * Validates the text for this host, writes it durably beside cluster.toml, and runs the health
-   * check trials.
+   * Validates the text for this host and writes it durably beside cluster.toml. Then tries out the
+   * changed health checks that `trials` lists.
    */
   | { readonly action: "stage"; readonly trials?: readonly CheckTrial[] } & FileChange
   /**
@@ -38,7 +38,10 @@ export interface ConfigFileResult {
   readonly problem: string | null;
   /** The hash of cluster.toml before the task, or null if it was not read. */
   readonly found: string | null;
-  /** The results of the health checks that the task ran, in the order of its `trials`. */
+  /**
+   * The results of the changed health checks that the task tried out, in the order in which the
+   * task lists them.
+   */
   readonly checks?: readonly CheckResult[];
 }
 

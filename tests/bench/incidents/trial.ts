@@ -24,10 +24,7 @@ const SETTLED_AFTER = 3000;
  * delayed or second outage is also measured.
  */
 const RECOVERED_AFTER = 10_000;
-/**
- * Milliseconds allowed for the HTTP client to start. The wait during an incident's outage is
- * shortened by this time.
- */
+/** The milliseconds allowed for the HTTP client to start before the fault is injected. */
 export const CLIENT_START_TIME = 2000;
 /**
  * The fault is delayed by a random time of up to this many milliseconds, so that it falls anywhere

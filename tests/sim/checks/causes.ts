@@ -25,8 +25,8 @@ export interface DisruptionCause {
 }
 
 /**
- * The longest daemon restart during which the previous daemon's lease stays valid. It has a margin,
- * because the lease file lags behind the last acknowledged heartbeat.
+ * The longest time that a daemon restart may take without losing the previous daemon's lease. It
+ * includes a safety margin, because the saved lease lags behind the last acknowledged heartbeat.
  */
 const maxCoveredRestart = (
   { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
@@ -34,8 +34,9 @@ const maxCoveredRestart = (
   Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
 
 /**
- * Returns the stops and fencing that a fault can justify, or null if it justifies none. A result
- * that names no node or resource can justify only moves due to changed scores.
+ * Returns the stops and fencing that a fault can justify, or null if it justifies none. If the
+ * result names no node or resource, the fault justifies only the moves that follow from changed
+ * scores.
  */
 export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {
   const lasts = "for" in fault ? { for: fault.for } : {};
@@ -44,7 +45,8 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
       return fault.for <= maxCoveredRestart(cluster)
         ? null
         : { unreliable: [fault.node], ...lasts };
-    // `HarmChecker` observes absent daemons, failed agents and dead services directly on the hosts.
+    // These faults need no entry, because `HarmChecker` sees their effects directly on the hosts:
+    // absent daemons, failed agents and dead services.
     case "crash":
     case "mishap":
     case "startsFail":

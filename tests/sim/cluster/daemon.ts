@@ -23,7 +23,9 @@ export interface SimulatedDaemon {
   readonly cancelled: Set<number>;
   /** The agent operations that the daemon has started, by operation id. */
   readonly agents: Map<number, Operation>;
-  /** The configuration that the daemon's I/O layer uses. */
+  /**
+   * The configuration from which the daemon sets up its links and its connection to the arbiter.
+   */
   working: ClusterConfig;
   /** The deadline for which the engine's next timer event (`wake`) is queued. */
   wakeAt: Instant;

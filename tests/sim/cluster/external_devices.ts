@@ -192,8 +192,8 @@ export class ExternalDevices {
   }
 
   /**
-   * Sends a request to the arbiter. The store executes it on arrival, even if the response is then
-   * lost or late.
+   * Sends a request to the arbiter. The simulated etcd store executes it on arrival, even if the
+   * response is then lost or late.
    */
   askArbiter(name: NodeName, daemon: SimulatedDaemon, request: ArbiterRequest): void {
     const { timeout = 0, key = "" } = daemon.working.arbiter ?? {};

@@ -56,8 +56,8 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Sch
   const pingsFor = hasPing ? random.pick([0, random.between(1, length), length, length]) : 0;
   const deaf: ScheduledFault = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
   if (length < LONG_FAULT || random.chance(0.3)) return [deaf];
-  // Reboot a host only if the node that receives no heartbeats cannot gain quorum as a result,
-  // which would be unsafe.
+  // A reboot must not give quorum to the node that receives no heartbeats, because that would be
+  // unsafe. So only some hosts may be rebooted.
   const mayReboot = pingsFor === length ? NAMES : pingsFor === 0 ? [peerOf(node)] : [];
   const fault = random.pick<Fault>([
     { kind: "kill", node: random.pick(NAMES), for: 50 },
@@ -82,8 +82,8 @@ export function expectPeerToServe(
     cluster.at(later(cluster.now, after), () => {
       if (isWrong()) throw new Violation(`${peer} ${what} while ${fault.node} is isolated`);
     });
-  // If the isolated node's daemon ends before its lease expires, it may not have told its peer that
-  // it is isolated, so the peer may stop resources.
+  // The isolated node's daemon may end before its lease expires, and so before it has told its peer
+  // that it is isolated. In that case the peer is allowed to stop resources.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
   cluster.at(later(cluster.now, DEADTIME * LEASE_FRACTION), () => {

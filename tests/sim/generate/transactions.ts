@@ -93,8 +93,8 @@ function drawFault({ random, names }: EpisodeContext, node: NodeName): Fault {
 }
 
 /**
- * Returns `hb set` commands and faults that interrupt them. A two-node cluster gets only one fault,
- * because its configurations may diverge if each node runs alone in turn.
+ * Returns `hb set` commands and faults that interrupt them. A two-node cluster gets only one fault.
+ * With more faults, each node could run alone in turn, and their configurations could diverge.
  */
 function interruption(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;
@@ -136,8 +136,9 @@ function rollout(draw: EpisodeContext): ScheduledFault[] {
 }
 
 /**
- * Reinstalls a host, usually during `hb set` commands. No other fault is added, because a change
- * may be saved only on a bare majority that includes the reinstalled host.
+ * Reinstalls a host, usually during `hb set` commands. No other fault is added. A change may be
+ * saved on only a bare majority that includes the reinstalled host, so a second fault could lose
+ * it.
  */
 function reinstallation(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;

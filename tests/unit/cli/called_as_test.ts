@@ -42,7 +42,7 @@ Deno.test("an emulated tool such as crm runs hb commands, but keeps the original
   assertEquals([verified.status, verified.printed, verified.complaints.length], [78, [], 1]);
 });
 
-Deno.test("crm_mon prints Pacemaker's error if hb is stopped, and otherwise the actual cause", async () => {
+Deno.test("crm_mon prints Pacemaker's connection error if hb is stopped, and the actual cause for any other connection failure", async () => {
   const stopped = await called("crm_mon", "-1", []);
   assertEquals(stopped.complaints[0], "error: Could not connect to launcher: Connection refused");
   for (const kind of ["refused", "broken"] as const) {

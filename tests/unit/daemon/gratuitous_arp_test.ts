@@ -30,7 +30,7 @@ function addressOf(onSend: () => void): VipAddress {
   };
 }
 
-Deno.test("periodic gratuitous ARP is sent only while the engine allows it", async () => {
+Deno.test("periodic gratuitous ARP is sent only while the isAllowed callback returns true", async () => {
   const announcer = new GratuitousArpSender();
   let sentCount = 0;
   const address = addressOf(() => sentCount += 1);

@@ -50,12 +50,15 @@ export function helperCommandLine(
   ];
 }
 
-/** Like `helperCommandLine`, but at real-time priority, for helpers that measure time. */
+/**
+ * Returns the command line that runs hb as the named child process at real-time priority. Use it
+ * for processes that measure time.
+ */
 export const realTimeHelperCommandLine = (
   ...part: Parameters<typeof helperCommandLine>
 ): readonly string[] => withRealTimePriority(helperCommandLine(...part));
 
-/** Returns the arguments of the current helper process. */
+/** Returns the arguments that the parent passed to this child process in the environment. */
 export function helperArguments(): readonly string[] {
   return JSON.parse(Deno.env.get(ARGUMENTS) ?? "[]");
 }
@@ -97,7 +100,7 @@ export class HelperProcess<Message> {
     writer.releaseLock();
   }
 
-  /** Kills the helper. Its earlier reports remain readable. */
+  /** Kills the child process. The JSON lines that it has already printed remain readable. */
   async end(): Promise<void> {
     try {
       this.#child.kill("SIGKILL");

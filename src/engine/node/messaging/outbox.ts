@@ -45,9 +45,9 @@ import {
 const REQUEST_INTERVAL_FRACTION = 0.25;
 
 /**
- * At a cold start each node discovers all peers within milliseconds, and each discovery changes its
- * heartbeat. Above this cluster size, changed heartbeats are batched for one millisecond per
- * additional node.
+ * The largest cluster in which a changed heartbeat is sent immediately. In a larger cluster,
+ * changes are batched for one millisecond per additional node. This matters at a cold start: a node
+ * discovers all peers within milliseconds, and each discovery changes its heartbeat.
  */
 const MAX_UNBATCHED_NODES = 8;
 
@@ -58,9 +58,9 @@ const MAX_UNBATCHED_NODES = 8;
  */
 const RESULT_WITHIN: Millis = 5;
 /**
- * The time per changed resource for which a report waits for operation results, if the total
- * exceeds `RESULT_WITHIN`. Many concurrent operations take longer, and sending a large report would
- * delay them.
+ * How long a report waits for operation results, per changed resource. The total wait is at least
+ * `RESULT_WITHIN`. The wait grows because many concurrent operations take longer, and sending a
+ * large report would delay them.
  */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
@@ -71,7 +71,10 @@ const REQUEST_BATCH_WINDOW: Millis = 20;
 const REPEAT_AFTER = 5;
 
 export class Outbox {
-  /** Counts the report's changes that do not come from the executor. */
+  /**
+   * Counts the changes to this node's report other than those of resource states, which the
+   * executor counts.
+   */
   #otherChanges = 0;
   #lastReport: LastReport | null = null;
   /** When the oldest unreported operation began, or null if there is none. */
@@ -156,8 +159,8 @@ export class Outbox {
     const isDue = this.#shouldSendHeartbeat(message, now);
     this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
-    // The heartbeat is sent after the reports, so its acknowledgements make peers accept only later
-    // reports.
+    // Peers verify this daemon by the acknowledgements in its heartbeat. The heartbeat is sent
+    // after the reports above, so peers can accept only later reports.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,
@@ -181,8 +184,8 @@ export class Outbox {
       areReportedFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
-    // Delay a report that only announces new operations. Saving a command's settings finishes
-    // during the command's first operation, so both results then share one report.
+    // Delay a report whose only news is that operations have begun. A command's runtime settings
+    // are saved while its first operation runs, so one later report can carry both results.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
       this.executor.hasOnlyPendingSince(last.executor);
     if (hasOnlyBegun && !heartbeatFollows) {
@@ -394,8 +397,8 @@ export class Outbox {
     if (before !== undefined && since(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
-    // At a cold start of a large cluster all reports are missing, so the second request is
-    // broadcast.
+    // In a large cluster, a second request within a short time suggests a cold start, at which the
+    // reports of all nodes are missing. So broadcast that request to all nodes.
     const isForAll = lost.length === 0 && this.membership.names.length >= MAX_UNBATCHED_NODES &&
       [...this.#requestedAt.values()].some((at) => since(at, now) < REQUEST_BATCH_WINDOW);
     const asked = isForAll ? this.membership.names : [from];
@@ -460,9 +463,10 @@ export class Outbox {
    */
   #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
     const recipient = to === null ? null : this.#generationOf(to);
-    // An abbreviated heartbeat refers to the last full heartbeat, so it is allowed only if every
-    // peer can request the full one. A node that has shut down answers no requests, and an
-    // unverified sender, such as a second host with a node's name, cannot make any.
+    // An abbreviated heartbeat refers to the last full heartbeat, so a peer that missed the full
+    // one must be able to request it. That fails if this node has shut down, because it then
+    // answers no requests. It also fails for an unverified peer, such as a second host with a
+    // node's name, which cannot make requests.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
       this.membership.areAllMutual && this.membership.identity.unverifiedEchoes().length === 0;
     const datagrams = this.codec.write({ to: recipient, at: Math.round(now), message }, mayRefer);

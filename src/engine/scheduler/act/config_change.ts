@@ -44,8 +44,8 @@ export function applyConfigChanges(working: WorkingSet): void {
 }
 
 /**
- * Returns the name under which operation histories record the resource, or null if that is its id.
- * All instances of an anonymous clone are recorded under the same name.
+ * Returns the name under which operation histories record the resource, or null if they use the
+ * resource's id. All instances of an anonymous clone are recorded under the same name.
  */
 function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): string | null {
   if (recordedAs !== null && recordedAs !== id) return recordedAs;

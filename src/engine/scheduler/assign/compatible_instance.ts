@@ -33,7 +33,10 @@ export function findCompatibleCloneInstance(
   return null;
 }
 
-/** The clone's instance on this node (`now` or `next`), unless it is blocked. */
+/**
+ * Returns the clone's instance whose current (`now`) or assigned (`next`) node is `node`. Blocked
+ * instances are skipped.
+ */
 function instanceOn(
   clone: Clone,
   node: SchedulerNode,

@@ -386,8 +386,8 @@ const isStart = ({ event }: RecordedEvent): boolean =>
   event.kind === "operation" && event.good && event.action === "start";
 
 /**
- * Returns the incident's last successful start, as a substitute for the time of recovery. Undefined
- * if the incident has the DC's own record of the recovery, a `serves` event.
+ * Returns the incident's last successful start, whose time approximates the time of recovery.
+ * Returns undefined if the DC has recorded the recovery itself, in a `serves` event.
  */
 const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
   incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);
@@ -406,7 +406,8 @@ function endingWith(
 }
 
 /**
- * Returns when and how this event interrupted the unit with these resources. Null if it did not.
+ * Returns when and how this event interrupted the group, clone or standalone resource that consists
+ * of `resources`. Null if it did not.
  */
 function interruptionBy(
   one: Entry,

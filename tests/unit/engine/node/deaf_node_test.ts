@@ -191,7 +191,7 @@ Deno.test("a rebooted node delays its takeover while the active node sends heart
   assertEquals(warnings(rig, N2), "");
 });
 
-Deno.test("a daemon restart does not extend the lease from a standby that receives no heartbeats", () => {
+Deno.test("restarting the active node's daemon does not extend its lease if the standby receives no heartbeats", () => {
   const rig = pair();
   dropInput(rig, N2);
   rig.run(DEADTIME * 0.4);

@@ -1,4 +1,4 @@
-/** A failing health check moves a service, but never stops its last copy. */
+/** Tests that a failing health check moves a service, but never leaves it stopped on all nodes. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { Operation } from "../../../../src/engine/executor/mod.ts";
@@ -105,7 +105,7 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   ]);
 });
 
-Deno.test("a health check outage on all nodes leaves no warning if it ends while the service starts on the standby", () => {
+Deno.test("no warning remains if a health check that failed on all nodes recovers while the service is starting on the standby", () => {
   const rig = cluster();
   failOn(rig, rig.names, WARMING_UP);
   assertEquals(rig.during(15_000), move(n1, n2));
@@ -129,7 +129,7 @@ Deno.test("a flapping backend moves the service less and less often", () => {
   assert(movesPerMinute[0]! > 2 && movesPerMinute[3]! <= 2, movesPerMinute.join());
 });
 
-Deno.test("after a check has failed everywhere, a repaired standby is found without an operator", () => {
+Deno.test("after a health check has failed on all nodes, retry_failed moves the service to a repaired standby without an operator", () => {
   for (const retries of [true, false]) {
     const rig = cluster({ cluster: [`retry_failed = ${retries}`] });
     failOn(rig, rig.names);

@@ -143,7 +143,7 @@ Deno.test("a quorum override ends when the arbiter returns", () => {
   assertUndisturbed(rig);
 });
 
-Deno.test("when a quorum override ends, a member keeps its resources even if it reaches the returning nodes late", () => {
+Deno.test("when returning nodes end a quorum override, a member keeps its resources even if their heartbeats reach it late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -167,7 +167,7 @@ Deno.test("a quorum override does not resume if quorum returns and is lost again
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("a returning node that does not restore quorum is removed from the quorum override, which continues", () => {
+Deno.test("a quorum override continues if a returning node does not restore quorum, but no longer covers that node", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -216,7 +216,7 @@ Deno.test("under a quorum override, a member runs resources only while it has a 
   }
 });
 
-Deno.test("under a quorum override, the DC does not take over from a member that still reaches the node that issued the override", () => {
+Deno.test("under a quorum override, a member that loses the DC keeps its resources while it reaches the node that issued the override", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);

@@ -93,8 +93,8 @@ function translate(
     const mayBeNew = node.standing === "online" && lastActiveNode(id, input) === undefined;
     if (!mayBeNew) reports[id] = report;
   }
-  // A resource that the node runs under another name would seem absent, and its group would move.
-  // Report its state as unknown instead.
+  // The node's cluster.toml may define this resource under another name. Give the resource an
+  // unknown state, because it would otherwise seem absent and its group would move.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
     if (!Object.hasOwn(reports, id) && foreign.some((other) => sameDigest(digest, other))) {
       reports[id] = { ...STOPPED_REPORT, state: "unknown" };
