@@ -1,4 +1,7 @@
-/** The simulator must notice a resource that only a cleanup would start again. */
+/**
+ * Tests that the simulator detects a resource that stays stopped until an administrator runs a
+ * cleanup.
+ */
 import { assertEquals } from "@std/assert";
 import { resourceId } from "../../src/model/mod.ts";
 import { generateFocusedRun } from "./generate/focused.ts";

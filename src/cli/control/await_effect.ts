@@ -150,8 +150,8 @@ export interface AwaitedRequest {
    */
   readonly needsChecks?: boolean;
   /**
-   * True if the DC drops the request when it cannot carry it out, as with a move. Otherwise the
-   * request stays in effect.
+   * True if the DC discards the request when it cannot carry it out, as it does with a move. False
+   * or absent if the request stays in effect.
    */
   readonly isOneShot?: boolean;
   /**
@@ -169,9 +169,11 @@ export const resourceRequest = (name: string, verb: string) => ({
 });
 
 /**
- * Builds the `run` function of a command whose request depends on the current status. If there is
- * nothing to wait for, `requestOf` returns a `Conclusion`, or prints its own message and returns
- * the exit status.
+ * Builds the `run` function of a CLI command that first fetches the cluster status and derives its
+ * request from it. `requestOf` returns one of:
+ * - a request to send and wait for;
+ * - a result to print (`Conclusion`), if there is nothing to wait for;
+ * - an exit status, if it has already printed its own message.
  */
 export const defineStatusBasedRun = (
   requestOf: (
@@ -275,8 +277,8 @@ async function isIdle(
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
   const answer = await fetchClusterState(given, world);
-  // Treat the cluster state as unknown without quorum, because it is stale then. A failed fetch
-  // needs no error here, because the next status query reports an unreachable daemon.
+  // Without quorum the fetched cluster state is stale, so treat it as unknown. A failed fetch is
+  // ignored here, because the next status query will report the unreachable daemon.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;

@@ -1,4 +1,4 @@
-/** Finds the secrets that must not appear in a report. */
+/** Finds the secrets that must not appear in the output of `hb report`. */
 import { secretsForDiagnosticReport } from "../../config/mod.ts";
 import { type ClusterConfig, secretsAmong } from "../../model/mod.ts";
 import type { MetadataByAgent } from "../check/agent_metadata.ts";

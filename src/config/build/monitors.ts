@@ -65,8 +65,8 @@ function buildMonitor(
   { onFail: usual }: MonitorDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (allowsOnFail("monitor", role, usual) ? usual : null);
-  // The monitor with depth 0 and no role shares its timeout with probes, so that timeout is stored
-  // in the resource's `timeouts` instead of here.
+  // The plain monitor (depth 0, no role) shares its timeout with probes. That timeout is stored in
+  // the resource's `timeouts`, so this monitor gets none of its own.
   const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
   return {
     interval,

@@ -14,15 +14,16 @@ export interface DaemonOptions {
   readonly version: string;
   /** This node's name. The default is the host name. */
   readonly node?: string;
-  /** True if `node` was the host's name, rather than the value of --node. */
+  /** True if the `node` field was taken from the host name, rather than from --node. */
   readonly isNamedByHost?: true;
   /** The state directory. */
   readonly state?: string;
   /** The control socket. */
   readonly socket?: string;
   /**
-   * Only stop the resources that a previous daemon left running. `handover` joins the cluster and
-   * leaves it in an orderly way; `local` does not contact other nodes.
+   * If set, the daemon only stops the resources that a previous daemon left running. With
+   * `handover`, it joins the cluster and then leaves it cleanly. With `local`, it does not contact
+   * other nodes.
    */
   readonly cleanup?: "handover" | "local";
 }

@@ -88,8 +88,9 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
     const { follower, coordinator } = followerOfUnreachableDc;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
-  // Wait if a peer follows a DC with a later epoch whose own heartbeat has not arrived yet, perhaps
-  // because it is relayed. Claiming a still higher epoch could cause endless elections.
+  // Wait if a peer already follows a DC with a later epoch. That DC's own heartbeat has not arrived
+  // here yet, perhaps because it is relayed. If this node claimed a still higher epoch, the
+  // elections might never end.
   const followerOfLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
@@ -107,16 +108,18 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
 }
 
 /**
- * Whether this node should take over from a DC that cannot plan, because that DC lacks reports or
- * the latest configuration revision and this node has both. The DC does not resign on its own: it
- * could be elected again, or no other node might do better.
+ * Whether this node should replace a DC that cannot plan. A DC cannot plan if it lacks some nodes'
+ * reports or the latest configuration revision. This node must have both.
+ *
+ * Such a DC does not resign on its own, because it could be elected again, and because the other
+ * nodes may be unable to plan too.
  */
 function shouldReplace(dc: NodeName, view: ElectionView): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
   const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
   const { missingReports = [], leads, lent } = heartbeat ?? {};
-  // A DC that has the arbiter's vote is not replaced for an outdated revision, because it would
-  // claim the role back.
+  // A DC that has the arbiter's vote is not replaced merely because its configuration is outdated.
+  // With that vote, it would immediately become DC again.
   const cannotPlan = missingReports.length > 0 || (heartbeat?.lacksRevision && lent === null);
   return cannotPlan === true && phase === "ready" && able && hasAllReports && !lacksRevision &&
     [...missingReports, ...leads?.members ?? []].every((node) =>

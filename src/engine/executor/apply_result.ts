@@ -210,9 +210,9 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
 };
 
 /**
- * Whether the resource has failed repeatedly and has again exited soon after its start. Unlike
- * `crashedAtStart`, this also covers SIGKILL and a clean exit. 1 is added because the fail count
- * does not include the current failure yet.
+ * Whether the resource has failed repeatedly and has again exited soon after its start. Any exit
+ * counts, including SIGKILL and a clean exit, which `crashedAtStart` ignores. The fail count does
+ * not include the current failure yet, so the code adds 1.
  */
 const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
@@ -289,8 +289,8 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       return [{ kind: "adopted", resource: record.id }];
     case "stopped":
       noteStopped(record);
-      // The software is not installed on this node. Counting the failure now avoids a failed
-      // takeover later.
+      // A hard failure of a probe means that the software is not installed on this node. Count the
+      // failure now, so that the resource is not moved here later only to fail.
       if (isHardFailure(meaning)) noteFailure(record, entry, true, now);
       return [];
     case "failed":
@@ -356,9 +356,11 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
 }
 
 /**
- * After a failed demotion the resource counts as demoted, unless `on_fail` blocks it. The next
- * action is then a stop; otherwise the demotion would repeat forever. A successful demotion ends an
- * earlier failure only if that failure's `on_fail` is "demote".
+ * Applies the result of a demotion.
+ *
+ * After a failed demotion, the resource counts as demoted unless `on_fail` is "block". This makes a
+ * stop the next action, instead of endless further demotions. A successful demotion clears an
+ * earlier failed state only if `on_fail` is "demote" for that failure.
  */
 function applyDemote(record: ResourceRecord, result: Result): void {
   const { meaning, entry, ended: { now } } = result;

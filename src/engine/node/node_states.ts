@@ -86,8 +86,9 @@ function ownNodeState(sources: Sources): ObservedNodeState {
 }
 
 /**
- * Returns the node's unfencing state, unless unfencing is done. `wasFenced` overrides the node's
- * own report, because a node that has not learned of its fencing still reports that it is unfenced.
+ * Returns the node's unfencing state, or an empty object if unfencing is done or not needed. If
+ * `wasFenced` is true, the state is "blocked" whatever the node reports, because the node may not
+ * know yet that it was fenced.
  */
 function unfencingState(
   name: NodeName,
@@ -233,10 +234,12 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * The state of a reachable peer (Current reports, in docs/internals/safety.md). A report is usable
- * only while nothing but this DC's orders can invalidate it. A member must therefore have written
- * it while following this DC in this epoch. For a node that follows no DC, only the latest report
- * is usable.
+ * The state of a reachable peer. Its report is used only if no other DC can have ordered actions on
+ * the peer since the report was written:
+ * - A member must have written the report while following the current DC in the current epoch.
+ * - For a peer that follows no DC, the report must be the peer's latest.
+ *
+ * See "Current reports" in docs/internals/safety.md.
  */
 function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
@@ -277,7 +280,10 @@ function withoutOutdatedProbes(
     : { ...report.resources, ...Object.fromEntries(outdated) };
 }
 
-/** True if the node followed this node's DC, in the current epoch, when it wrote its report. */
+/**
+ * True if a peer's report was written under the DC and epoch that this node currently accepts.
+ * `followed` is the DC and epoch that the report names.
+ */
 const isInThisEpoch = (
   followed: FollowedDc | null,
   { leadership: { coordinator, accepted } }: Sources,
@@ -296,8 +302,8 @@ const isFollower = (
     : membership.isMutual(name) && followsCoordinator(keepalive, self, coordinating.epoch);
 
 /**
- * Returns whether an absent node's lease has expired and its shutdown is final. Only the DC
- * measures this; any other node assumes both while it has quorum.
+ * Returns whether an absent node's lease has expired, and whether its shutdown is final. Only the
+ * DC tracks these two facts. Every other node assumes that both are true as long as it has quorum.
  */
 function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidence {
   const { coordinating, absences, quorum } = leadership;
@@ -340,8 +346,8 @@ export function resourcesLeftRunningOn(
 }
 
 /**
- * True if the node has shut down, no stop failed, and it left only resources running that it had
- * declared exempt from its lease.
+ * True if the node has shut down without a failed stop. Any resource that it left running must be
+ * one that it had declared it would keep running without a lease.
  */
 export function hasLeftCleanly(
   name: NodeName,
@@ -376,9 +382,9 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * Returns the state of an absent node. Its resources count as stopped, except those that it may run
- * without a lease. If its stop is only `assumed` and one of its virtual IPs still answers pings,
- * none count as stopped.
+ * Returns the state of an absent node. Its resources count as stopped, except those that it may
+ * keep running without a lease. No resource counts as stopped if hb only assumes that the node has
+ * stopped, and one of the node's virtual IPs still answers pings.
  */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;

@@ -27,9 +27,11 @@ export const NO_OVERRIDES: Overrides = {
 };
 
 /**
- * Applies runtime overrides to `meta`, the configured meta attributes of `names[0]`. The other
- * names are its group and clone, innermost first. Stopping or unmanaging a group or clone applies
- * to all its members, regardless of their own settings.
+ * Applies an administrator's runtime settings, such as `hb stop`, to a resource's configured meta
+ * attributes. Stopping or unmanaging a group or clone applies to all its members, regardless of
+ * their own settings.
+ *
+ * @param names the name of the resource, followed by those of its group and clone, innermost first.
  */
 export function applyOverrides(
   meta: ResourceMeta,

@@ -79,11 +79,14 @@ export const historyEntrySchema = ({ sentence, number, duration, addedLater }: F
     reason: sentence,
     wall: WALL_TIME_SCHEMA,
     took: number,
-    /** The agent is missing or not executable, so `status` is not its own. */
+    /**
+     * True if the agent is missing or not executable. The exit status in `status` then comes from
+     * hb, not from the agent.
+     */
     notExecuted: v.optional(v.boolean()),
     /**
-     * Present if a health check failed: the check's interval. `interval` is then that of the
-     * monitor to which the failure is attributed.
+     * The interval of the health check that failed. Absent for other entries. A failed health check
+     * is recorded as a monitor failure, so the `interval` field holds that monitor's interval.
      */
     checkInterval: v.optional(duration),
   });
@@ -120,7 +123,10 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   migration: v.nullable(migrationSchema(WIRE_FIELD_SCHEMAS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
-  /** The last order accepted for the resource, and whether it has finished. */
+  /**
+   * The last action that the DC ordered for the resource and that this node accepted, and whether
+   * it has finished.
+   */
   instruction: v.nullable(
     v.object({ ...orderIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
   ),
@@ -134,7 +140,9 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * changes.
    */
   history: v.array(HISTORY_ENTRY_SCHEMA),
-  /** The digest of the definition that started the resource. Null while it is stopped. */
+  /**
+   * The digest of the resource's definition at the time it was started. Null while it is stopped.
+   */
   definition: v.nullable(NAME_SCHEMA),
   /** The digest of the definition that a reload would apply without a restart, or null. */
   reloadsTo: v.nullable(NAME_SCHEMA),
@@ -147,14 +155,17 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** The back-off before hb retries the failed resource. Absent if there is no such failure. */
   retry: v.optional(RETRY_STATUS_SCHEMA),
   /**
-   * A token that is present if an administrator may have started or stopped the resource unnoticed
-   * (`engine/node/resources/manual_control.ts`).
+   * Present if an administrator may have started or stopped the resource manually without hb
+   * noticing. `engine/node/resources/manual_control.ts` explains the value.
    */
   manualControl: v.optional(NAME_SCHEMA),
 });
 export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
 
-/** True if the resource runs or has run on the node. A failed probe alone does not show that. */
+/**
+ * True if the resource runs or has run on the node. False if the only sign of activity is a failed
+ * probe.
+ */
 export const isKnownToRun = (
   { state, history }: Pick<ResourceReport, "state" | "history">,
 ): boolean =>
@@ -231,7 +242,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   ),
   fencing: FENCING_REPORT_SCHEMA,
   /**
-   * The nodes that were fenced or confirmed off, each with the last generation that this covers.
+   * Maps each node that was fenced or confirmed off to the last of its generations that is thereby
+   * known to have ended.
    */
   fenced: recordByName(GENERATION_SCHEMA, nameSchema<NodeName>()),
   /**

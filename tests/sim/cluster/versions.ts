@@ -21,8 +21,8 @@ export const NEWER_RELEASE: Release = {
 };
 
 /**
- * The simulated newer hb version gives one in this many datagrams a message kind that the older
- * version does not know.
+ * The period of unknown messages: one in every 50 datagrams from the newer hb version has a message
+ * kind that the older version does not know.
  */
 const UNKNOWN_KIND_PERIOD = 50;
 

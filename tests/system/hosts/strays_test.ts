@@ -1,6 +1,6 @@
 /**
- * Tests stray copies: a service, a socket and a virtual IP that an administrator activates on the
- * standby.
+ * Tests how hb treats a service, a socket and a virtual IP that an administrator starts manually on
+ * the standby node.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";

@@ -144,7 +144,7 @@ Deno.test("the status port's listen key accepts a port, an address with a port, 
   assertEquals(listen("off"), undefined);
 });
 
-Deno.test("links that share an interface get the port in their names", () => {
+Deno.test("if two links share an interface, their names include the port number", () => {
   const text = BASE.replace(
     '"bcast"\ninterface = "eth0"',
     '"ucast"\ninterface = "eth1"\nport = 695\n' +

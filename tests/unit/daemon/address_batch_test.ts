@@ -14,7 +14,7 @@ const assigned = async (spaces: TestNamespaces) =>
   (await spaces.sh(["ip -n host -o addr show eth0 scope global | awk '{print $4}'"])).trim();
 
 namespaceTest(
-  "a batch of virtual IP operations changes all addresses before its first operation completes",
+  "when many virtual IPs start or stop together, all addresses are changed before the first result is reported",
   async () => {
     await using spaces = await TestNamespaces.open(["host"], LAN);
     await using host = new NamespaceChild(spaces, "host");

@@ -113,7 +113,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
     }
   }));
 
-Deno.test("a generation reserved for the next daemon is saved, and a next daemon that does not use it gets a greater one", () =>
+Deno.test("a generation number reserved for the next daemon is saved to disk, and a daemon that starts without the reservation gets a greater number", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.reserveNextGeneration(), WALL + 1);
@@ -126,7 +126,7 @@ Deno.test("a generation reserved for the next daemon is saved, and a next daemon
     await next.store.close();
   }));
 
-Deno.test("a daemon that sent a heartbeat before opening its state keeps that heartbeat's generation and loads the saved state", () =>
+Deno.test("a daemon that sends a heartbeat before it opens the state directory keeps the generation from that heartbeat, and still loads the saved state", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.reserveNextGeneration();

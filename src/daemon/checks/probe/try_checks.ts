@@ -9,14 +9,15 @@ import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalCheck } from "./local_check.ts";
 
 /**
- * The time limit for trying all changed checks: half of the time for which the node that proposes
- * the configuration waits for this node's vote.
+ * The time limit for test-running all changed health checks. The node that proposes the
+ * configuration waits twice this long for this node's vote.
  */
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;
 /**
- * A configured check tolerates `fall - 1` failures, so a check that is being tried also gets `fall`
- * attempts, up to this limit.
+ * The maximum number of attempts in the test run of a health check. Below this limit, a check gets
+ * as many attempts as its `fall` setting, because in normal operation it also fails only after that
+ * many failures.
  */
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY: Millis = 200;

@@ -45,14 +45,14 @@ import { needsFreshReadiness } from "../readiness/planned_move.ts";
 type Command = Input & { readonly kind: "request" };
 
 /**
- * The timeouts for reaching a quorum and for the reply. Both count from the command's arrival, and
- * a client waits 10 s.
+ * The time limits for a command to reach a quorum of nodes, and for the daemon to reply to it. Both
+ * count from the command's arrival. The client waits 10 s for the reply.
  */
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 /**
- * The time that a command waits for a quorum to save it to disk, if a late save causes only a
- * warning.
+ * How long a command waits for a quorum of nodes to save its setting to disk. This limit applies
+ * only to commands for which a late save is a warning, not an error.
  */
 const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
@@ -63,7 +63,10 @@ interface Waiting {
   readonly command: Command;
   readonly needs: ConfirmationRequirements;
   readonly arrived: Instant;
-  /** The number of the readiness verification that the command waits for, or null. */
+  /**
+   * The number that identifies the readiness check (whether nodes could start the resources) that
+   * the command waits for, or null.
+   */
   readonly verification: number | null;
 }
 
@@ -94,12 +97,13 @@ function requirementsOf(
         ...request.replaces === undefined ? {} : { allMembers: true },
       };
     case "fence":
-      // Without a DC there is nothing to wait for, because `acceptFence` refuses the request.
+      // Without a DC, `acceptFence` will refuse the fencing request, so the request need not wait
+      // for any confirmation.
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
     case "overrideQuorum":
-      // Wait for the peers' reports, because only they may know the last generation of the node
-      // that is confirmed off.
+      // Confirming that a node is off requires that node's last generation. Only the peers may know
+      // it, so wait for their reports.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
       if (request.node !== self) return ADVISED;
@@ -205,7 +209,8 @@ export class CommandQueue {
     const changed = Object.entries(runtimeSettings.settings).filter(([key, one]) =>
       one !== before[key]
     );
-    // A repeated command changes nothing, but its first attempt may still be unsaved.
+    // A command that the administrator repeats changes no setting. It must still wait for the
+    // disks, because the setting from the first attempt may not be saved yet.
     const isRepeated = changed.length === 0 && waiting.needs.save === "required";
     if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];
     const changes = isRepeated ? before : Object.fromEntries(changed);

@@ -26,8 +26,8 @@ interface SettingWrite {
 
 export class RuntimeSettings {
   /**
-   * For each one-shot runtime setting, such as a cleanup, the logical timestamp of the last write
-   * that this node has executed.
+   * The logical timestamp of the last write that this node has executed, for each runtime setting
+   * that triggers a single action (such as a cleanup).
    */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();

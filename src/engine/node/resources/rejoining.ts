@@ -1,15 +1,15 @@
 /**
- * Keeps resources off a node that has returned, while other nodes' disks still record it as shut
- * down or fenced. After a power loss, those obsolete records could spare the running node from
- * fencing.
+ * Keeps resources off a node that has rejoined, until enough nodes have saved its return to disk.
+ * Their disks may still record the node as shut down or fenced. After a power loss they would trust
+ * those obsolete records, and would not fence the node although it runs resources.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
 import { isTestimonySufficient, type NodeEntriesDependencies } from "../node_entries.ts";
 
 export class RejoiningNodes {
   /**
-   * For each node that may run resources again, the generation whose return enough nodes have saved
-   * to disk.
+   * Maps each rejoined node to the generation in which it rejoined. A node is added once enough
+   * nodes have saved its return to disk, and may then run resources again.
    */
   readonly #rejoined = new Map<NodeName, number>();
   #waiting: readonly NodeName[] = [];
@@ -50,8 +50,8 @@ export class RejoiningNodes {
       if (outdated.length > 0 && isTestimonySufficient([...outdated, ...absent], config)) {
         return node;
       }
-      // Treat the rejoin as final only with quorum. Without it, absent nodes may still have
-      // obsolete records on their disks.
+      // Remember the node as rejoined only if this node has quorum. Without quorum, unreachable
+      // nodes may still record it as shut down or fenced on their disks.
       if (leadership.quorum.held) this.#rejoined.set(node, current);
       return [];
     });

@@ -30,8 +30,8 @@ export function orderActions(first: GraphAction, then: GraphAction, flags: numbe
 }
 
 /**
- * Returns the union of the `ORDERING_FLAGS` flags with which the edges from `first` to `then` were
- * created.
+ * Returns the combined `ORDERING_FLAGS` of all edges from `first` to `then`. It uses the flags that
+ * each edge had when it was created.
  */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
   if (first.after.length <= MAX_UNINDEXED_EDGES) return kindsAmong(first.after, then);

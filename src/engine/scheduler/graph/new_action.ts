@@ -9,8 +9,9 @@ interface ActionSpec extends ActionIdentity {
 }
 
 /**
- * Finds or creates a resource action. A request with `optional: false` makes it required. It never
- * becomes optional again here, unless its resource is unmanaged.
+ * Finds or creates a resource action. If `spec.optional` is false, the action becomes required, and
+ * a later call does not make it optional again. The exception is an unmanaged resource, whose
+ * non-recurring actions on a node are always optional.
  */
 export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   const { resource, optional } = spec;

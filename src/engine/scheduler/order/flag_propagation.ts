@@ -42,7 +42,8 @@ export class FlagPropagation {
   /** The number of flag changes within each group or clone, by resource index. */
   readonly #resources: Uint32Array;
   /**
-   * By action id: the value of `clock` when evaluating the action's orderings last changed nothing.
+   * For each action id, the value of `clock` at the last evaluation of its orderings that changed
+   * no flag. The evaluation is skipped while `clock` still has that value.
    */
   readonly #settled: Float64Array;
   readonly #wholeFlags = new Map<GraphAction, CachedFlags>();
@@ -80,7 +81,10 @@ export class FlagPropagation {
     return own + (this.#resources[resource.index] as number);
   }
 
-  /** Returns `actionFlags`, cached for groups and clones. */
+  /**
+   * Returns the action's flags, such as `optional` and `runnable`. For groups and clones, the
+   * result is cached.
+   */
   flagsOf(action: GraphAction, node: SchedulerNode | null): number {
     if (action.resource === null || action.resource.kind === "primitive") {
       return ownActionFlags(action);

@@ -85,8 +85,11 @@ type Mode = LocationScores["discovery"];
 
 /**
  * The resource-discovery settings from the location constraints of the resource and its parents, or
- * null if there are none. The result is cached on first use, right after locations are applied, so
- * role-specific constraints use the next role at that time.
+ * null if there are none.
+ *
+ * The result is cached on first use, which is right after location constraints are applied. A
+ * role-specific constraint is therefore matched against the next role that the resource had at that
+ * time.
  */
 export function resourceDiscoveryOf(resource: Resource): ResourceDiscovery | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);

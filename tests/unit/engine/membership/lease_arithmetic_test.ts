@@ -103,8 +103,8 @@ const happen: Record<
 };
 
 /**
- * Describes the first moment at which a node could take over from one that still runs resources, or
- * returns null.
+ * Runs a random scenario and describes its first unsafe moment: a node could take over from another
+ * node that still runs resources. Returns null if there is no such moment.
  */
 function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;
@@ -151,8 +151,9 @@ Deno.test("the simulation finds an unsafe takeover if the lease is 0.95 deadtime
 });
 
 /**
- * Whether n1 could take over from n2 while n3 still renews n2's lease. First n3 and then n1 lose
- * contact with n2. After `silence`, n3 regains it, but its heartbeats no longer reach n1.
+ * Whether n1 could take over from n2 while n3 still renews n2's lease. First n3 loses contact with
+ * n2, and then n1 does. After `silence` milliseconds, n3 reaches n2 again, but n3's heartbeats no
+ * longer reach n1.
  */
 function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   const shape = {
@@ -178,7 +179,7 @@ function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   return could;
 }
 
-Deno.test("a takeover is unsafe if the DC trusts outdated heartbeats, and safe if the members confirm that they lost the node during the same interval", () => {
+Deno.test("a takeover based on outdated heartbeats is unsafe, but one that all members confirm for the same time interval is safe", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
   assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));

@@ -29,7 +29,7 @@ for (const nodes of [2, 3]) {
   for (const [how, restart] of Object.entries(RESTARTS)) {
     if (nodes === 2 && how === "a power loss") continue;
 
-    Deno.test(`a clean shutdown of one of ${nodes} nodes is remembered after ${how}`, () => {
+    Deno.test(`in a cluster of ${nodes} nodes, the others still know of one node's clean shutdown after ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: FENCING });
       rig.shutDown(n1);
       restart(rig, rig.names.slice(1));
@@ -37,7 +37,7 @@ for (const nodes of [2, 3]) {
       assertEquals(rig.snapshot(n2).nodes[0]?.because, "left");
     });
 
-    Deno.test(`the fencing of one of ${nodes} nodes is not repeated after ${how}`, () => {
+    Deno.test(`in a cluster of ${nodes} nodes, a fenced node is not fenced again after ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: FENCING });
       rig.crash(n1);
       rig.settle();
@@ -45,7 +45,7 @@ for (const nodes of [2, 3]) {
       assertEquals([rig.fenced, rig.active.length], [[n1], 1]);
     });
 
-    Deno.test(`a fence confirmation for one of ${nodes} nodes still holds after ${how}`, () => {
+    Deno.test(`in a cluster of ${nodes} nodes, a node that was confirmed off still counts as offline after ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: MANUAL });
       rig.crashPermanently(n1);
       rig.settle();
@@ -74,7 +74,7 @@ Deno.test("a node that is recorded as shut down is not declared dead after initd
   }
 });
 
-Deno.test("a node that shut down in maintenance and left its resources running is neither fenced nor taken over", () => {
+Deno.test("if a node shuts down in maintenance mode with its resources running, it is not fenced and no other node starts them", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.command(n1, { kind: "maintenance", node: n1, on: true });
   rig.shutDown(n1);
@@ -100,7 +100,7 @@ function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): voi
   assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
 }
 
-Deno.test("the record of a node's clean shutdown is not trusted if the only node that has it missed the node's return", () => {
+Deno.test("a node that returned after a clean shutdown is fenced when it hangs, even if one peer still has the old shutdown record", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1, n2);
   rejoin(rig);
@@ -108,7 +108,7 @@ Deno.test("the record of a node's clean shutdown is not trusted if the only node
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("full disks on the peers neither delay a returning node nor leave it recorded as shut down", () => {
+Deno.test("if the peers' disks are full, a node that returns after a shutdown still gets resources, and is still fenced if it hangs", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
@@ -116,7 +116,7 @@ Deno.test("full disks on the peers neither delay a returning node nor leave it r
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("a returning node gets no resources until a peer has saved its return", () => {
+Deno.test("a node that rejoins gets no resources until a peer has recorded on disk that it is back", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
@@ -138,7 +138,7 @@ Deno.test("fencing that causes a loss of quorum is not reported as ineffective",
   assertEquals([rig.fenced, alarms], [[n2], []]);
 });
 
-Deno.test("after a reboot, one of two nodes does not trust its saved record that the peer shut down cleanly", () => {
+Deno.test("in a two-node cluster, a rebooted node fences its absent peer even if it had recorded the peer's clean shutdown", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = false"], more: FENCING });
   rig.shutDown(n1, n2);
   rig.startAll(n1);
@@ -147,7 +147,7 @@ Deno.test("after a reboot, one of two nodes does not trust its saved record that
   assertFencedAfterHang(rig, [n2]);
 });
 
-Deno.test("a node that was offline while a new node was added fences the new node when it hangs", () => {
+Deno.test("a node that was offline when a new node was added still fences that new node if it hangs", () => {
   const [two, three] = [2, 3].map((nodes) => configOf({ nodes, more: FENCING }));
   const rig = new RecordRig(three!);
   for (const name of [n1, n2]) rig.host(name).file = two!;
@@ -186,7 +186,7 @@ Deno.test("an added node that has never started is not fenced, even after restar
   assertEquals([rig.snapshot(n1).nodes.length, rig.fenced, rig.active], [3, [], [n1]]);
 });
 
-Deno.test("wait_for_all does not wait again for a peer that was confirmed off in this boot", () => {
+Deno.test("after a daemon restart, wait_for_all does not wait for a peer that was confirmed off, but after a reboot it does", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = true"], more: MANUAL });
   rig.crashPermanently(n1);
   rig.settle();

@@ -17,7 +17,7 @@ function withFailedWrite() {
 const saveEvents = (rig: Rig) =>
   rig.reports(n2).map(({ kind }) => kind).filter((kind) => /^state(Not)?Saved$/.test(kind));
 
-Deno.test("a failed write of the state is repeated without a further change", () => {
+Deno.test("a failed write of the saved state is retried even if the state does not change again", () => {
   const rig = withFailedWrite();
   const { disk, runtime } = rig.host(n2);
   assert(disk.saved!.settings !== runtime.saved!.settings);

@@ -233,9 +233,11 @@ export const failureInputsOf = (node: ClusterNodeState): readonly FailureInput[]
 
 /**
  * The resources that may be active on an unclean node, according to its last report. Fencing will
- * stop them. A resource counts as stopped there if its start does not wait for that fencing, or if
- * it is already active elsewhere, because the scheduler would otherwise treat it as multiply
- * active.
+ * stop them.
+ *
+ * A resource counts as already stopped on that node in two cases: its start does not wait for the
+ * fencing, or it is active on another node. This keeps the scheduler from treating it as active on
+ * several nodes.
  */
 export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,

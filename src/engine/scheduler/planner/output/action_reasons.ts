@@ -168,7 +168,10 @@ export class ActionReasons {
     return unit === undefined ? null : this.input.kept[unit.name] ?? null;
   }
 
-  /** The reason why the resource's unit cannot run on the node, or null. */
+  /**
+   * The reason why the resource (or the group or clone that contains it) cannot run on the node, or
+   * null.
+   */
   #objection({ baseId }: Primitive, node: string): Reason | null {
     const unit = this.#unitOf.get(baseId);
     const placement = this.#placements.get(unit?.name);
@@ -176,8 +179,8 @@ export class ActionReasons {
   }
 
   /**
-   * Returns a reason if the health check of any member of the resource's unit has failed on the
-   * node.
+   * Returns a reason if a health check has failed on the node, for the resource or any other member
+   * of its group or clone.
    */
   #checkFailure({ baseId }: Primitive, node: NodeName): Reason | null {
     const members = this.#unitOf.get(baseId)?.members ?? [];
