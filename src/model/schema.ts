@@ -54,8 +54,9 @@ export const recordByName = <Value, Name extends string = string>(
   );
 
 /**
- * The schemas that differ between the wire and the saved state. An invalid message from a peer is
- * rejected, but as much as possible of the saved state is recovered.
+ * The field schemas that differ between network messages and the saved state. They are strict for a
+ * peer's message, which is rejected if it is invalid. They are lenient for the saved state, to
+ * recover as much of it as possible.
  */
 export interface FieldSchemas {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;

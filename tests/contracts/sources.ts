@@ -18,7 +18,10 @@ export interface SourceFile {
   readonly code: string;
   readonly links: readonly Link[];
   readonly imports: readonly string[];
-  /** The imports that are loaded before the file runs, which excludes type and dynamic imports. */
+  /**
+   * The imports that are loaded before the file runs. Type imports and dynamic imports are
+   * excluded.
+   */
   readonly eagerImports: readonly string[];
 }
 

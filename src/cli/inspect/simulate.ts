@@ -63,7 +63,8 @@ export const simulateCommand: Command = {
 };
 
 /**
- * Returns a `World` in which reading the file "running" yields the daemon's active configuration.
+ * Returns a copy of the CLI's I/O interface (`World`) in which the file name "running" stands for
+ * the daemon's active configuration.
  */
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,

@@ -147,8 +147,8 @@ async function execute(
 }
 
 /**
- * Polls until `obstacle` returns null instead of a reason to keep waiting. After `timeout`, it
- * aborts the command with the last reason.
+ * Calls `obstacle` repeatedly until it returns null. A string result is the reason to keep waiting.
+ * After `timeout`, the command is aborted with the last reason.
  */
 export async function pollUntilNoProblem(
   obstacle: () => Promise<string | null>,

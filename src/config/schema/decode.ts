@@ -15,7 +15,7 @@ import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.
 export interface ValueReader<Value> {
   (tree: TomlTree, reading: ReadContext): Value | undefined;
   /**
-   * Encodes the value for the file. Absent if the value has the same representation in the file and
+   * Encodes the value for cluster.toml. Absent if the value has the same representation in TOML and
    * in `ClusterConfig`.
    */
   readonly write?: Writer;
@@ -76,8 +76,8 @@ export interface ReadContext {
 export interface SchemaField<Value> {
   readonly read: ValueReader<Value>;
   /**
-   * Applies if the key is absent: the default value or, for a required key, the line that the error
-   * message suggests adding.
+   * What to do if the key is absent. An optional key has a default `value`. A required key has
+   * `add`, the line that the error message suggests adding.
    */
   readonly absent: { readonly value: Value } | { readonly add: string };
   /** The description in `hb help config`. */
@@ -193,7 +193,7 @@ export function tableReader<S extends TableSchema>(
 }
 
 /**
- * Encodes the keys of `schema` as a TOML table, from `values`, which uses the field names of
+ * Encodes `values` as a TOML table with the keys of `schema`. `values` uses the field names of
  * `ClusterConfig`. Returns undefined if no key has a value.
  */
 export function writeTable(schema: TableSchema, values: object): TomlTable | undefined {
@@ -205,7 +205,10 @@ export function writeTable(schema: TableSchema, values: object): TomlTable | und
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
 }
 
-/** Encodes one value for the file. Null and undefined both give undefined, which omits the key. */
+/**
+ * Encodes one value for cluster.toml. Returns undefined for null or undefined, so that the key is
+ * omitted.
+ */
 export const encodeValue = (read: ValueReader<unknown>, value: unknown): TomlValue | undefined =>
   value === undefined || value === null
     ? undefined
@@ -255,7 +258,8 @@ export function tableArrayReader<Value>(
 }
 
 /**
- * Reads a table with arbitrary keys. `refusal` validates each key, and `read` decodes each value.
+ * Returns a reader for a table with arbitrary keys. `refusal` returns the reason why a key is
+ * invalid, or null. `read` decodes each value.
  */
 export function recordReader<Value>(
   read: ValueReader<Value>,

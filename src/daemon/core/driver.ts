@@ -84,8 +84,8 @@ export interface DriverHost {
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
   /**
-   * True if the next daemon would trust the records now on disk that certain nodes are safely down
-   * and need no fencing.
+   * True if the next daemon process would trust the saved records of offline nodes. Those records
+   * state that a node is safely down and needs no fencing.
    */
   keepsEntries(): boolean;
   /**
@@ -172,8 +172,8 @@ export class Driver {
   }
 
   /**
-   * Queues an input for batch processing. Use it for inputs that all resources may produce at once,
-   * so that they share a step.
+   * Queues an input so that the engine processes it in one step with other queued inputs. Use it
+   * for inputs that all resources may produce at the same time.
    */
   post(input: Input): void {
     this.#posted.push(input);
@@ -209,8 +209,8 @@ export class Driver {
   }
 
   /**
-   * Asks the engine whether this node may claim a virtual IP. An overdue engine is woken first, so
-   * that it sees the queued heartbeats.
+   * Asks the engine whether this node may claim a virtual IP. If the engine's deadline has passed,
+   * the engine is woken first, so that it sees the queued heartbeats.
    */
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;
@@ -222,7 +222,10 @@ export class Driver {
     return this.engine.snapshot(this.world.now());
   }
 
-  /** Returns a snapshot that is cached until the next step, for use by effect handlers. */
+  /**
+   * Returns a snapshot of the engine's state for the code that executes effects. It is cached until
+   * the engine's next step.
+   */
   snapshotOfStep(): Snapshot {
     return this.#snapshot ??= this.snapshot();
   }
@@ -337,9 +340,9 @@ export class Driver {
   }
 
   /**
-   * Wakes the engine after a pause, and returns the pending effects that are still valid, followed
-   * by the new ones. It drops stale messages, watchdog feeds, fencing actions, and agent operations
-   * that the engine now cancels.
+   * Wakes the engine after the process was paused. Returns the pending effects that are still
+   * valid, followed by the engine's new effects. Pending messages, watchdog feeds and fencing
+   * actions are dropped as stale. So are agent operations that the engine now cancels.
    */
   #reconsider(effects: readonly Effect[]): Effect[] {
     if (effects.some(({ kind }) => kind === "exit")) {

@@ -24,7 +24,9 @@ export const addRoutes = (
 
 /**
  * Removes a virtual IP's routes, and returns any error messages. A route whose interface is gone
- * counts as removed. Without `place`, the virtual IP's interface, a route may be on any interface.
+ * counts as removed.
+ *
+ * @param place the virtual IP's interface. If it is omitted, a route may be on any interface.
  */
 export const removeRoutes = (
   routes: readonly VipRoute[],

@@ -53,8 +53,8 @@ interface ActiveConfigInit {
   /** True if quorum requires a majority under both configurations (joint consensus). */
   readonly joint: boolean;
   /**
-   * True if other nodes have activated a later quorum configuration, so that this node's
-   * configuration can no longer give it quorum.
+   * True if other nodes have activated a newer quorum configuration. This node can then no longer
+   * gain quorum with its own configuration.
    */
   readonly outdated: boolean;
   readonly self: NodeName;

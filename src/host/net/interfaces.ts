@@ -38,8 +38,8 @@ export function addAddress(
 }
 
 /**
- * Removes an address, and keeps the others of its IPv4 subnet. If the kernel does not promote them,
- * they are added again.
+ * Removes an address but keeps the other addresses in its IPv4 subnet. If the kernel deletes those
+ * secondary addresses instead of promoting them, they are added again.
  */
 export function removeAddress(
   from: NetworkInterface,

@@ -16,9 +16,9 @@ export interface ProcessOptions {
   /** Called when the process has been spawned. */
   readonly spawned?: (child: SpawnedChild) => void;
   /**
-   * The value of HB_RUN, the environment variable that identifies this run's descendants. If it is
-   * given, a timeout spares descendants that have left the process group, because after a `start`
-   * they may be the service. Otherwise all descendants are killed.
+   * The value for HB_RUN, an environment variable that identifies the program's descendants. If
+   * this option is set, a timeout does not kill descendants that have left the process group: after
+   * a `start`, they may be the service itself. If it is not set, a timeout kills all descendants.
    */
   readonly sparedMark?: string;
   /** The text for standard input, if any. */
@@ -140,12 +140,16 @@ trap 'kill -USR2 $$' EXIT
 [ -n "$program" ] || exit
 exec "$program" "$@"`;
 
-/** The status 128 + SIGUSR2, which means that the wrapper could not execute any of the programs. */
+/**
+ * The exit status of hb's wrapper shell script if it could not execute any candidate program: 128 +
+ * SIGUSR2.
+ */
 const NOT_BEGUN = 128 + 12;
 
 /**
- * True if the result may mean that the program never ran: `env` did not find the interpreter (126,
- * 127), or the shell rejected a `#!/bin/sh -e` line that ends in a carriage return.
+ * True if the exit status may mean that the program never ran. Status 126 or 127 can mean that
+ * `env` could not run the interpreter. Status 1 or 2 can mean that the shell rejected a `#!/bin/sh
+ * -e` line that ends in a carriage return.
  */
 const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
@@ -215,7 +219,8 @@ async function whyNotBegun(
   if (program === undefined) return { kind: "notSpawned", why: whyNowhere(programs) };
   const known = await execProblem(program, env["PATH"] ?? "");
   if (known !== null) return { kind: "notSpawned", ...known };
-  // Without an error from the shell, the program itself was killed by SIGUSR2.
+  // The wrapper shell uses SIGUSR2 to signal a failed exec. If the shell printed no error, the
+  // program did run and was itself killed by SIGUSR2.
   const refusal = output.split("\n").find((line) => line.startsWith("sh: "));
   if (status !== NOT_BEGUN || refusal === undefined) return null;
   const why = `${program} cannot be executed: ${refusal.slice(refusal.lastIndexOf(": ") + 2)}`;

@@ -1,6 +1,6 @@
 /**
- * Lets periodic callers share a pending call. A name lookup or a file access cannot be cancelled,
- * and occupies one of the runtime's few I/O threads while it blocks.
+ * Lets callers with the same key share one pending call. A blocked name lookup or file access
+ * cannot be cancelled, so repeating it periodically would use up the runtime's few I/O threads.
  */
 export class SingleFlight<Value> {
   readonly #pending = new Map<string, Promise<Value>>();

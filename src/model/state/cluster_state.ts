@@ -36,7 +36,8 @@ export interface ClusterState {
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
    * For each resource, the node on which it was last active in this DC's epoch. No other node can
-   * have started it since, so a node in an unknown state does not block it.
+   * have started the resource since then. So another node whose state is unknown does not block the
+   * resource.
    */
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
   /** The units whose active node must send gratuitous ARP once their split brain is resolved. */
@@ -58,7 +59,7 @@ export interface PendingMove {
 export interface ClusterNodeState {
   readonly name: NodeName;
   readonly standing: NodeState;
-  /** True if the node has the same configuration as the observing node. */
+  /** True if the node has the same configuration as the node that built this cluster state. */
   readonly sameConfig: boolean;
   /**
    * The node's configuration is older than the committed revision, so it must not start resources.

@@ -50,7 +50,10 @@ const STATES: Readonly<
 interface Difference {
   readonly reason: string;
   readonly applies: (action: AgentAction, status: number, test: AgentResultCase) => boolean;
-  /** The exit status for which Pacemaker makes the plan that hb is expected to make. */
+  /**
+   * The exit status that hb treats the result as. hb's plan must equal Pacemaker's plan for this
+   * status.
+   */
   readonly treatedAs: number;
 }
 

@@ -41,7 +41,8 @@ export class AvailabilityChecker {
   readonly #service: ResourceConfig;
   readonly #group: readonly ResourceId[];
   /**
-   * For each availability condition, the last time at which it held or no host could have met it.
+   * For each availability condition, the last time at which it was either satisfied or impossible
+   * for any host to satisfy.
    */
   readonly #metAt = new Map<string, Instant>();
   #startFailedAt = -Infinity;

@@ -58,7 +58,7 @@ export class Administrator {
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after an acknowledged `hb fence confirm`. */
   onConfirmed: (node: NodeName) => void = () => {};
-  /** Called after an acknowledged quorum override. */
+  /** Called after hb has acknowledged a command that forces quorum. */
   onOverridden: (proxy: NodeName) => void = () => {};
   readonly #replies = new Map<number, Reply>();
   #lastId = 0;

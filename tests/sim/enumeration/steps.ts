@@ -42,7 +42,10 @@ export function applicableSteps(
   ];
 }
 
-/** The administrator overrides quorum only if the other hosts are really off. */
+/**
+ * True if the administrator would force quorum: the connected nodes lack it, and all absent hosts
+ * are really powered off.
+ */
 const needsOverride = ({ hasVotes, connected, absent, cluster }: SimulatedSite): boolean =>
   !hasVotes && connected.length > 0 && absent.every((name) => !cluster.host(name).powered);
 
@@ -150,8 +153,8 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
 function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
-    // The `set` step also enables fencing, because a node that misses that change can cause a split
-    // brain.
+    // The `set` step also enables fencing. That makes the change safety-critical: a node that
+    // misses it can cause a split brain.
     ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
     ...commandIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
   ];

@@ -49,8 +49,9 @@ function withFewerFaults(
 }
 
 /**
- * Returns the simplifications to try. Each removes a failed path, a unit, a node, a file, packet
- * loss, clock drift or random agent failures.
+ * Returns the simplifications to try on a failing run. Each removes one thing: a permanently failed
+ * path, a unit, a node, a version of cluster.toml, packet loss, clock drift or random agent
+ * failures.
  */
 function simplifications(
   { config, permanentFaults, files }: RunSpec,
@@ -77,7 +78,7 @@ const withFiles = (spec: RunSpec, change: (file: ClusterConfig) => ClusterConfig
   ...spec.files === undefined ? {} : { files: spec.files.map(change) },
 });
 
-/** Replaces one configuration file with its predecessor. */
+/** Replaces one version of the run's cluster.toml with the previous version. */
 function withoutFile(spec: RunSpec, gone: ClusterConfig): RunSpec {
   const files = spec.files ?? [];
   return {

@@ -78,7 +78,7 @@ scenario(
     }
     assertStringIncludes(await Deno.readTextFile(n2.logFile), "Cannot install the tool client");
 
-    // pgsql bans a standby whose data is newer than the primary's.
+    // Imitate the pgsql agent, which bans a standby whose data is newer than the primary's.
     await prints(n2, "ls /run/hb/agents", "Stateful-db");
     assertEquals(await asAgent(n2, "crm_resource -B -r db -N n2 -Q"), "");
     await prints(n2, "ls /run/hb/agents/Stateful-*", "No such file");

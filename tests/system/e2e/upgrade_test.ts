@@ -139,8 +139,8 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
 }
 
 /**
- * Asserts that the current version counts the future version's unknown messages, and that neither
- * rejects anything else.
+ * Asserts that the current version counts the future version's new message kinds as unknown, and
+ * that neither node rejects any other message.
  */
 async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): Promise<void> {
   const refused = async (node: LabNode) =>

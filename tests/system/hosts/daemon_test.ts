@@ -41,22 +41,26 @@ hostScenario("systemctl restart of hb does not move the service", SETUP_TIMERS, 
   await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
 });
 
-hostScenario("the last node keeps the service across a restart and a crash", {}, async (hosts) => {
-  const { n1, n2, probe } = hosts;
-  await n2.shell("systemctl stop hb");
-  const began = labNow();
-  await n1.shell("systemctl restart hb");
-  await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
-  // Wait longer than a lease, to show that n1 keeps its resources without acknowledgements while
-  // its peer is stopped.
-  await pause(2500);
-  await n2.shell("systemctl start hb");
-  await awaitBothReportActive(hosts, "n1");
-  assertLess(
-    printDowntime(probe, began, "restart and kill -9 on the last node"),
-    MAX_UNDISTURBED_GAP,
-  );
-});
+hostScenario(
+  "the only running node keeps the service when its daemon restarts or crashes",
+  {},
+  async (hosts) => {
+    const { n1, n2, probe } = hosts;
+    await n2.shell("systemctl stop hb");
+    const began = labNow();
+    await n1.shell("systemctl restart hb");
+    await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
+    // Wait longer than a lease, to show that n1 keeps its resources without acknowledgements while
+    // its peer is stopped.
+    await pause(2500);
+    await n2.shell("systemctl start hb");
+    await awaitBothReportActive(hosts, "n1");
+    assertLess(
+      printDowntime(probe, began, "restart and kill -9 on the last node"),
+      MAX_UNDISTURBED_GAP,
+    );
+  },
+);
 
 async function staysWhile(hosts: BootedCluster, what: string, command: string): Promise<void> {
   const { n1, probe, holding } = hosts;

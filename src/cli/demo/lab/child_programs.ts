@@ -1,4 +1,4 @@
-/** The entry points of the lab's helper processes, by name. */
+/** The entry points of the programs that the demo lab runs as child processes, by name. */
 import { HELPER_NAME_ENV_VARIABLE } from "./child_process.ts";
 import { runHttpProbe } from "./probe.ts";
 import { runPortForwarder } from "./relay.ts";
@@ -10,7 +10,10 @@ const PARTS: Readonly<Record<string, () => Promise<void>>> = {
   web: runWebServer,
 };
 
-/** Runs the helper that the environment names. Returns false if this process is not a helper. */
+/**
+ * Runs the demo lab's child program (HTTP probe, port forwarder or web server) that an environment
+ * variable names. Returns false if the variable names none.
+ */
 export async function runLabHelper(): Promise<boolean> {
   const play = PARTS[Deno.env.get(HELPER_NAME_ENV_VARIABLE) ?? ""];
   if (play === undefined) return false;

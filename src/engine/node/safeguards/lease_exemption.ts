@@ -47,8 +47,8 @@ export interface PreviousExemptionState {
 
 export class LeaseExemption {
   /**
-   * The resources that are published as exempt from the lease, but that peers have not acknowledged
-   * yet. The array is replaced only if its content changes.
+   * The resources that this node has asked to keep running without a lease, and for which the
+   * peers' acknowledgement is still missing. The array is replaced only if its content changes.
    */
   unacknowledged: readonly ResourceId[] = [];
   #published: readonly ResourceId[] = [];
@@ -73,31 +73,37 @@ export class LeaseExemption {
   readonly covers = (id: ResourceId): boolean => this.#granted.has(id);
 
   /**
-   * Recomputes the resources that may keep running without a lease, from maintenance mode,
-   * unmanaged resources and failed stops.
+   * Recomputes which resources may keep running without a lease. The result depends on maintenance
+   * mode, unmanaged resources and failed stops.
    */
   update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, runtimeSettings: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
-    // Keep existing exemptions while this node has no lease; otherwise it would stop a resource
-    // that the other nodes cannot take over. Also keep them until the probes at the end of
-    // maintenance have finished.
+    // While this node has no lease, a resource that may already run without one keeps that
+    // permission. Otherwise this node would stop a resource that the other nodes cannot take over.
+    // The permission also lasts until the probes at the end of maintenance have finished.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
-    // An administrator may start an unmanaged resource manually, so stopped ones are included.
+    // Include unmanaged resources even if they are stopped, because an administrator may start them
+    // manually.
     const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
     this.#countAcknowledgements(config);
   }
 
-  /** Publishes exactly the resources that the daemon is about to leave running. */
+  /**
+   * At shutdown, tells the peers exactly which resources the daemon will leave running without a
+   * lease.
+   */
   updateForShutdown(config: ClusterConfig): void {
     this.#publish(this.executor.notStopped(), false);
     this.#countAcknowledgements(config);
   }
 
-  /** Removes the exemptions of the peers that are known to be off. */
+  /**
+   * For each peer that is known to be off, revokes its permission to run resources without a lease.
+   */
   revoke(isOff: (peer: NodeName) => boolean): void {
     const { self, membership, runtimeSettings } = this;
     for (const peer of membership.names) {
@@ -107,9 +113,9 @@ export class LeaseExemption {
   }
 
   /**
-   * Restores the exemption at start-up, because a daemon that starts in maintenance mode has no
-   * lease yet and must not stop the resources that it finds. After a crash, only the resources that
-   * peers had acknowledged stay exempt.
+   * Restores, at start-up, the set of resources that may run without a lease. A daemon that starts
+   * in maintenance mode has no lease yet, but must not stop the resources that it finds. After a
+   * crash, only the resources that peers had acknowledged are restored.
    */
   #restore({ unacknowledged, shutDownCleanly }: PreviousExemptionState): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;
@@ -158,8 +164,8 @@ export class LeaseExemption {
     const peers = membership.names.filter((peer) =>
       leaseExemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
-    // If the peer in a two-node cluster is off, it cannot acknowledge, so the exemption takes
-    // effect anyway. The command that enables maintenance warns of that.
+    // In a two-node cluster whose peer is off, resources may run without a lease although the peer
+    // has not acknowledged that. The command that enables maintenance mode warns about this case.
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||

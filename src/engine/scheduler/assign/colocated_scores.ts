@@ -23,11 +23,14 @@ interface MergeOptions {
    * negative for an anti-colocation.
    */
   readonly factor: number;
-  /** Follow colocations to their primaries instead of to their dependents. */
+  /**
+   * If true, each colocation is followed to its primary resource. If false, it is followed to its
+   * dependent resource.
+   */
   readonly onward: boolean;
-  /** Merging must not turn a non-negative score into a negative one. */
+  /** If true, merging must not turn a non-negative score into a negative one. */
   readonly positive: boolean;
-  /** Undo the merge if it would leave no eligible node. */
+  /** If true, the merge of scores is undone if it would leave no eligible node. */
   readonly revertible: boolean;
 }
 
@@ -185,9 +188,9 @@ function scaledScore(score: number, factor: number): number {
 }
 
 /**
- * Returns `scores` plus the node scores of one `side` of the colocation, and of the resources
- * colocated with that side. By default, a dependent's scores cannot turn a non-negative score
- * negative.
+ * Returns `scores` plus the node scores of the colocation's dependent or primary, as `side`
+ * selects. The scores of the resources colocated with that resource are added too. By default, a
+ * dependent's scores cannot turn a non-negative score negative.
  */
 export const mergeColocationScores = (
   a: AssignmentState,

@@ -18,7 +18,7 @@ export interface VrrpUnit {
 }
 
 export interface SyncGroup {
-  /** The group's own directives, parsed like those of an instance. */
+  /** The sync group's own keepalived.conf directives, parsed like those of a `vrrp_instance`. */
   readonly shared: VrrpInstance;
   /** The lines that list the group's instances. */
   readonly lines: readonly KeepalivedEntry[];

@@ -28,8 +28,8 @@ export type SubmitRequest = (request: Request, by: string | null) => Promise<Con
 export const CONFIG_URL_PATH = "/control/config";
 export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
 /**
- * The status URL that makes the daemon reassess whether resources could fail over before it
- * replies. Commands that poll the status do not use it.
+ * The URL of a status with up-to-date failover readiness: before it replies, the daemon checks
+ * again whether resources could fail over. Commands that poll the status do not use this URL.
  */
 export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
 export const CLUSTER_STATE_PATH = "/control/picture";

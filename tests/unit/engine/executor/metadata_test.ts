@@ -176,7 +176,7 @@ Deno.test("traitsOfScript finds the PID file in an init script's comments and va
   assertEquals(pidFilesIn("PIDFILE=/run/$NAME.pid", "# no pidfile"), []);
 });
 
-Deno.test("since OCF 1.1, the reload action does not apply parameters", () => {
+Deno.test("for an OCF 1.1 agent, changed parameters are applied with reload-agent and not with reload", () => {
   const reloadOf = (ocf: string, action: string): string | undefined =>
     agentTraitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
       <actions><action name="${action}"/></actions></resource-agent>`)).reload?.action;

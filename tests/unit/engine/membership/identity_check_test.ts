@@ -71,7 +71,7 @@ Deno.test("a peer's new generation is trusted only if it acknowledges a recent m
   assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("a peer's untrusted generations are acknowledged for a limited time, and the highest is never evicted", () => {
+Deno.test("heartbeats of a peer's unverified generations are acknowledged for a limited time, and newer arrivals do not evict the highest generation", () => {
   const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
     isVerified(identity, { generation, fields: { hears: [] } });
@@ -86,7 +86,7 @@ Deno.test("a peer's untrusted generations are acknowledged for a limited time, a
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
-Deno.test("a peer's live generation is replaced only by one that names it as predecessor, which need not acknowledge any message", () => {
+Deno.test("a peer's live generation is replaced only by a generation that names it as predecessor, even without an acknowledgement", () => {
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
@@ -116,7 +116,7 @@ Deno.test("a duplicate node name is reported once, after both hosts have proved 
   assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
 });
 
-Deno.test("a snapshot rollback of this host is detected if a peer acknowledges an unsent message or reports a cloned host", () => {
+Deno.test("a node detects that it was restored from a snapshot if a peer acknowledges a message that it has not sent, or reports it as cloned", () => {
   for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
     const identity = newCheck();
     identity.detectRollback(keepalive(heard));

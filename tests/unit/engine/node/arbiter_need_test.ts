@@ -100,7 +100,7 @@ Deno.test("while the arbiter is down, two connected nodes keep quorum but a sing
   assert(rig.until(() => rig.runsOn(N1).length > 0, 2 * TTL) !== null);
 });
 
-Deno.test("a standby whose heartbeats are lost takes over after the active node stops for lack of the arbiter", () => {
+Deno.test("the active node stops its resources if it neither hears the standby nor reaches the arbiter, and the standby takes over", () => {
   const rig = settled();
   rig.external.arbiter.unreachableFrom.add(N1);
   rig.network.cut(N2, N1);

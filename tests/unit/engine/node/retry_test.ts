@@ -161,8 +161,8 @@ Deno.test("a service that failed to start without its virtual IP starts when the
   const setCarrier = (node: NodeName, value: string | null) =>
     rig.sendRequest(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
   for (const node of [n1, n2]) setCarrier(node, "out");
-  // After this wait, the next regular retry is half a minute away, so it cannot cause the start
-  // below.
+  // After this wait, the next regular retry is half a minute away. So only the returning carrier
+  // can cause the start that the test expects.
   rig.during(1.5 * MINUTE);
   failOn(rig, []);
   for (const node of [n1, n2]) setCarrier(node, null);

@@ -39,7 +39,7 @@ class BatchingRig extends Rig {
   }
 }
 
-Deno.test("a lost carrier moves more virtual IPs than a node may have attributes, and needs at most 6 plans and 8 state file writes", () => {
+Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over with at most 6 plans and 8 state file writes", () => {
   const alone = Array.from({ length: MAX_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [
     'agent = "hb:vip"',
@@ -124,7 +124,8 @@ Deno.test("relaying a message fragment does not make the engine iterate over its
   const datagrams = rig.effects(N2, "send").slice(from).filter(({ messageKind }) =>
     messageKind === "report"
   );
-  // Only the last fragment of a report completes a message, and all others are full.
+  // Pick a fragment that does not complete the report. Every fragment except the last has the
+  // maximum length.
   const full = Math.max(...datagrams.map(({ datagram }) => datagram.length));
   const first = datagrams.find(({ datagram }) => datagram.length === full);
   const before = rig.effects(N1, "send").length;

@@ -58,8 +58,8 @@ export function planViolations(transition: Transition, input: ScheduleInput): re
 }
 
 /**
- * Reports units that are paused for a scheduling cycle although no resources depend on each other,
- * in which case no cycle is possible.
+ * Reports units that the plan wrongly pauses because of a scheduling loop. No loop is possible if
+ * no resources depend on each other.
  */
 function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
   const { clones, colocations, colocationSets, orders, orderSets, options } = config;
@@ -212,7 +212,10 @@ function fencingViolations(
   ];
 }
 
-/** Whether an earlier plan already dispatched the action, so that it was checked then. */
+/**
+ * True if an earlier plan already dispatched the action. Such an action was verified as part of
+ * that plan.
+ */
 const isUnderWay = ({ resource, node, waits }: PlannedAction, { nodes }: ScheduleInput): boolean =>
   waits && nodes.some((one) => one.name === node && resourceStatusOn(one, { id: resource }).busy);
 
@@ -292,8 +295,8 @@ const instanceLimitViolations = (
   resourceInstancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
-    // A resource with `overlap` may exceed its limit, because it is stopped on its old node only
-    // when that node accepts actions again.
+    // A resource with `overlap = true` may exceed its instance limit. Its old copy is stopped only
+    // when the old node accepts actions again.
     if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
     const copies = clone === null || clone.unique ? 1 : clone.max;
     const promoted = clone?.promoted?.max ?? 0;
@@ -319,16 +322,16 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
-  // Waiting actions are checked in the next plan, and running actions were checked in an earlier
-  // one.
+  // Ignore actions that must still wait, because the next plan's check covers them. Also ignore
+  // running actions, because an earlier plan's check covered them.
   const adds = (...kinds: readonly PlannedAction["kind"][]) =>
     mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
   return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
 }
 
 /**
- * Whether the previous group member already runs on the node, so that the action completes an
- * instance instead of adding one.
+ * True if the previous group member already runs on the node. The action then continues an existing
+ * instance of the group, and does not add a new one.
  */
 function isBegun({ resource, node }: PlannedAction, { units, nodes }: ScheduleInput): boolean {
   const unit = units.find((one) => one.members.some(({ id }) => id === resource));

@@ -1,4 +1,7 @@
-/** Tests that short heartbeats are transparent outside the codec. */
+/**
+ * Tests that the codec expands a short heartbeat, which omits unchanged fields, so that other code
+ * sees only full heartbeats.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
@@ -14,8 +17,8 @@ const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 const LATER = 6000;
 
 /**
- * The codecs of two nodes, a and b, that trust each other. Node a writes the highest protocol
- * level.
+ * The message codecs of two nodes, a and b, that trust each other. Node a encodes messages with the
+ * newest protocol version.
  */
 class Pair {
   readonly a = new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE);
@@ -117,7 +120,7 @@ Deno.test("a short heartbeat that arrives after a newer full one requests no ret
   assertEquals([heartbeat, lacks, first], [null, [], true]);
 });
 
-Deno.test("short heartbeats are not sent while a peer's protocol level is unknown", () => {
+Deno.test("short heartbeats are not sent while a peer's protocol version is unknown", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
@@ -125,7 +128,7 @@ Deno.test("short heartbeats are not sent while a peer's protocol level is unknow
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("a short heartbeat can refer to the full heartbeat with which its sender passed the replay check", () => {
+Deno.test("a short heartbeat is decoded using the full heartbeat that arrived before its sender was trusted", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);

@@ -266,7 +266,7 @@ Deno.test("pcs listings show the ids that other pcs commands accept, and no secr
   assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
 });
 
-Deno.test("a batch file may be incomplete between commands, but the live configuration may not", async () => {
+Deno.test("a pcs -f file may hold an incomplete configuration between commands, but the live configuration must stay valid", async () => {
   const cluster = new Cluster();
   const create = (node: string): string =>
     `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
@@ -279,7 +279,7 @@ Deno.test("a batch file may be incomplete between commands, but the live configu
   await cluster.refuses("stonith delete ipmi-n2", /n2.*use pcs cluster cib FILE/);
 });
 
-/** Returns a batch file in the plain TOML format of hb 0.2.0. */
+/** Returns a file for `pcs -f` in the plain TOML format that hb 0.2.0 used. */
 const tomlBatch = (text: string): string =>
   "# hb batch file for pcs -f, based on configuration " +
   `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
@@ -494,7 +494,7 @@ Deno.test("a location constraint with avoids bans a node from a fence device, an
   assertEquals(devicesOf(cluster), ["pn1 n1:vm-n1 level 1 from n1,n2", second]);
 });
 
-Deno.test("pcs quorum unblock confirms the nodes that wait_for_all waits for", async () => {
+Deno.test("pcs quorum unblock runs hb fence confirm for the nodes that wait_for_all is waiting for", async () => {
   const cluster = new Cluster();
   await cluster.refuses("quorum unblock --force", /not waiting for nodes/);
   await cluster.refuses("quorum expected-votes 1", /--override-quorum/);

@@ -28,8 +28,8 @@ export interface OverlapCopy {
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
   /**
-   * True if this resource and the earlier group members with `overlap` all run on the node without
-   * failure and with their current definitions.
+   * True if this resource runs on the node without failure and with its current definition. The
+   * same must hold for all earlier group members that have `overlap = true`.
    */
   readonly isGood: boolean;
 }
@@ -41,8 +41,8 @@ export interface OverlappingUnit {
 }
 
 /**
- * Returns the units with members that may run on two nodes during a move (`overlap = true`).
- * Without quorum there are none.
+ * Returns the units that have members with `overlap = true`, which may run on two nodes during a
+ * move. Returns an empty list without quorum.
  */
 export const overlappingUnits = (
   { units, config, kept, quorum }: ScheduleInput,
@@ -87,8 +87,8 @@ function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: Schedul
 }
 
 /**
- * Returns the node that counts as the unit's own while only members with `overlap` are running. It
- * prefers the unit's target node, then its last active node.
+ * Returns the node that is treated as the unit's active node if only members with `overlap = true`
+ * are running. It prefers the unit's target node, then its last active node.
  */
 function primaryNodeOf(
   unit: Unit,

@@ -1,4 +1,4 @@
-/** Keeps resources off the nodes that are not unfenced. */
+/** Keeps resources off nodes that still need unfencing. */
 import { INFINITY } from "../../../../model/mod.ts";
 import type { BlockedTask, PlannerLocationConstraint } from "../../input.ts";
 import { type ConfiguredInstance, locationConstraintForNode } from "../input/configured_input.ts";
@@ -24,9 +24,12 @@ export const tasksBlockedUntilUnfenced = (
   );
 
 /**
- * Returns bans for nodes that are not unfenced. While the unfencing is only pending, a stopped unit
- * gets no ban and waits, so that it starts on its preferred node. A unit that runs elsewhere gets a
- * ban, as does every unit that is not active on a node whose unfencing is blocked.
+ * Returns the bans that keep units off nodes that still need unfencing. A unit is never banned from
+ * a node on which it is already active.
+ *
+ * - If the node's unfencing is blocked, all other units are banned.
+ * - If it is only pending, only units that run elsewhere are banned. A stopped unit waits instead,
+ *   so that it starts on its preferred node.
  */
 export const unfencingBans = (
   { nodes, units }: ScheduleInput,
