@@ -4,7 +4,8 @@
 export const CPU_HOG_SCRIPT = "while :; do :; done";
 
 /**
- * Runs the shell `scripts` concurrently until `act` finishes. They receive `directory` as `$ROOM`.
+ * Runs the shell `scripts` concurrently until `act` finishes. The scripts find `directory` in the
+ * environment variable `ROOM`.
  */
 export async function withBackgroundLoad<Value>(
   scripts: readonly string[],

@@ -1,5 +1,5 @@
 /**
- * Measures the longest stall of this machine itself, such as a virtual machine suffers on a busy
+ * Measures the longest time for which the whole machine stalls, as a virtual machine does on a busy
  * hypervisor. Run it as a separate process. On SIGTERM, it prints the result in milliseconds.
  */
 import { becomeRealtime } from "../../src/host/system/realtime.ts";

@@ -36,7 +36,8 @@ export class LeftoverAgents {
     try {
       Deno.writeTextFileSync(this.#pathOf(resource), `${pid} ${startedAt} ${until}`);
     } catch {
-      // If the agent's PID cannot be saved, the next daemon merely does not wait for this agent.
+      // Ignore the error. The only consequence is that the next daemon does not wait for this
+      // agent.
     }
   }
 

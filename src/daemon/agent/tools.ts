@@ -31,7 +31,7 @@ const SYSTEM_PROGRAMS: readonly string[] = [
   "vgscan",
 ];
 
-/** Source: access(2). */
+/** The mode of access(2) that tests for execute permission. */
 const X_OK = 1;
 
 const PERL = "/usr/bin/perl";

@@ -1,8 +1,9 @@
 /**
  * Reports the state of this host's sbd daemon.
  *
- * A daemon that has passed the check stays trusted while it has the watchdog open, even if its
- * disks fail. sbd then resets the host, and the peers must still be able to fence it and take over.
+ * Once sbd has passed hb's check, it stays trusted while it has the watchdog open, even if its
+ * disks fail. After such a failure sbd resets the host, and the peers must still be able to fence
+ * the host and take over.
  */
 import {
   type FenceDeviceConfig,
@@ -20,8 +21,8 @@ import type { SbdProcess } from "./sbd_process.ts";
 
 const INTERVAL: Millis = 1000;
 /**
- * After sbd has failed its check, the check is repeated only this often, because it reads all of
- * /proc.
+ * The interval between checks of sbd after it has failed one. It is longer than the usual interval,
+ * because the check reads all of /proc.
  */
 const RETRY_INTERVAL: Millis = 5000;
 

@@ -148,7 +148,8 @@ export class HttpServer<Peer extends Connection> {
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );
       if (isEventStream(answer)) {
-        // An event stream counts as idle, so that a new client can evict it.
+        // Mark the event stream's connection as idle, so that it can be closed to make room for a
+        // new client.
         this.#connections.markIdle(client);
         return await sendEventStream(connection, answer, (bytes) => send(connection, bytes));
       }

@@ -26,7 +26,7 @@ const TCSANOW = 0;
  */
 const TIOCEXCL = 0x540cn;
 
-/** Source: the kernel's asm-generic/termbits.h. */
+/** Maps baud rates to their termios constants. Source: the kernel's asm-generic/termbits.h. */
 const SPEEDS: Readonly<Record<number, number>> = {
   1200: 0o11,
   2400: 0o13,

@@ -61,7 +61,7 @@ export const printError = (text: string): void => STANDARD_ERROR.write(printable
 const openFiles = new Set<LineWriter>();
 
 globalThis.addEventListener("unload", () => {
-  // Standard error is last, because it reports the errors of the files.
+  // Flush standard error last, because errors in flushing the log files are written to it.
   for (const writer of [...openFiles, STANDARD_ERROR]) writer.flushAtExit();
 });
 

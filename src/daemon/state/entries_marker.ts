@@ -25,15 +25,18 @@ export class NodeEntriesMarker {
   }
 
   /**
-   * If the marker file is missing, removes the state's records of which nodes are safely down,
-   * because they may be outdated.
+   * Returns the saved state without its records of safely stopped nodes if they may be outdated.
+   * They are up to date only while the file `entries-valid` exists.
    */
   screen(state: SavedState | null): SavedState | null {
     const isValid = state?.nodes === undefined || statOf(`${this.directory}/${NAME}`) !== null;
     return isValid ? state : { ...state, nodes: {} };
   }
 
-  /** Creates the marker file, after the state was saved. Returns the problem, or null. */
+  /**
+   * Creates the file that marks the saved node entries as up to date. Call it after the state was
+   * saved. Returns an error message, or null on success.
+   */
   async create({ nodes = {} }: SavedState): Promise<string | null> {
     if (this.#exists || Object.keys(nodes).length === 0) return null;
     this.#exists = null;

@@ -49,8 +49,8 @@ export interface VipRepairSupervisor {
 }
 
 /**
- * The steps that restoring a virtual IP has in common with starting it. Each returns a problem, or
- * an empty string.
+ * The steps that are needed both to start a virtual IP and to restore it. Each returns an error
+ * message, or an empty string on success.
  */
 interface StartSteps {
   checkConflict(address: VipAddress): Promise<string>;
@@ -64,7 +64,10 @@ interface Tracked {
    * kept because the subnet that selected them may disappear.
    */
   readonly vip: VipParams & { readonly interface: string };
-  /** The reason to report if the address is missing. */
+  /**
+   * Why the address would be missing from its interface. This reason is reported if it is found
+   * missing.
+   */
   absence: "removed" | "withdrawn" | "deferred";
   repairedAt: readonly Instant[];
 }
@@ -253,8 +256,8 @@ export class VipRepairs {
     // Repeat the duplicate address check after the wait, because another host may take the address
     // meanwhile.
     repair.conflictCheck = firstCheck(tracked);
-    // Keep polling, because no kernel notification marks the end of the settling time after a
-    // carrier returns.
+    // For a short time after its carrier returns, an interface counts as not ready. Keep polling,
+    // because the kernel sends no notification when that time ends.
     if (obstacle === "settling") this.#due.add(tracked);
     if (repair.logged === obstacle) return;
     repair.logged = obstacle;

@@ -21,8 +21,8 @@ interface Wait {
   readonly since: Instant;
   readonly generation: number;
   /**
-   * The version of the last report received from the peer. Any newer report restarts the wait, even
-   * if it is not the peer's latest.
+   * The version of the last report received from the peer. The wait restarts whenever a newer
+   * report arrives, even if the peer already has a still newer one.
    */
   readonly version: number | undefined;
 }
@@ -48,8 +48,8 @@ export class MissingReportDetector {
   }
 
   /**
-   * Updates the overdue peers. It needs no timer, because each heartbeat of an affected peer causes
-   * a call.
+   * Updates the list of peers whose reports are overdue. No timer is needed, because this method is
+   * called for each heartbeat from such a peer.
    */
   update(now: Instant): readonly Event[] {
     const { names, deadtime } = this.membership;
@@ -77,7 +77,10 @@ export class MissingReportDetector {
     return isUnchanged ? wait : { since: now, generation, version };
   }
 
-  /** One warning for each node, local or remote, that lacks reports. */
+  /**
+   * Returns one warning for each node, including this one, that is not receiving the reports of
+   * some peers.
+   */
   warnings(): readonly string[] {
     const { self, membership } = this;
     return [self, ...membership.names].flatMap((receiver) => {

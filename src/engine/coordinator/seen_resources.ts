@@ -52,7 +52,7 @@ function hasRelevantChange(
 /** Fields that no plan depends on. */
 const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
 const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);
-/** The fields to ignore when an ordered operation has just begun. */
+/** The report fields to ignore when an operation that the DC ordered has just begun. */
 const IGNORED_AT_OPERATION_START: ReadonlySet<string> = new Set([
   ...INFORMATIONAL_FIELDS,
   "busy",

@@ -1,5 +1,5 @@
 /**
- * Obtains and monitors this node's access through the devices that have `unfencing`.
+ * Obtains and monitors this node's storage access, through the fence devices with `unfencing`.
  *
  *     unknown ── status ──► missing ── on ──► granted ── status is off, or `revoke` ──► missing
  *        └── status is on, and an earlier daemon unfenced the node in this boot ──► granted
@@ -34,7 +34,7 @@ const RETRY_AFTER: Millis = 5000;
 /** A reason why the node must not unfence itself now. */
 export interface UnfencingObstacle {
   readonly why: string;
-  /** Whether the cause will clear soon without an administrator. */
+  /** True if the reason is temporary and will soon disappear without an administrator's help. */
   readonly passing: boolean;
 }
 
@@ -42,7 +42,10 @@ interface Call {
   readonly id: number;
   readonly action: "on" | "status";
   readonly givenUpAt: Instant;
-  /** The node may have been fenced during the call, so the result proves nothing. */
+  /**
+   * True if the node may have been fenced during this call to the fence agent. The call's result
+   * then proves nothing.
+   */
   isOutdated: boolean;
 }
 
@@ -143,7 +146,7 @@ export class Unfencer {
     for (const one of this.#all) this.#lose(one, now);
   }
 
-  /** Returns true once after the node has learned that it was fenced. */
+  /** Returns whether this node has learned since the last call that it was fenced. */
   takeLoss(): boolean {
     const hasLost = this.#hasLostAccess;
     this.#hasLostAccess = false;

@@ -46,8 +46,8 @@ export function estimateMessageAge(
 }
 
 /**
- * Whether the datagram shows that its sender is alive. Duplicates and fragments of an incomplete
- * message do not.
+ * Whether the datagram shows that its sender is alive. A duplicate does not show this, and neither
+ * does a fragment of a message that is still incomplete.
  */
 export const isSignOfLife = ({ first, refused, at }: ReceivedDatagram): boolean =>
   first && (at !== null || refused !== null);

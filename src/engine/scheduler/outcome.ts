@@ -130,11 +130,11 @@ function outcomeOf(
     case "demote":
       return { ...recovered(fact), role: "unpromoted" };
     case "reload-agent":
-      // Nodes record a reload as a start.
+      // A real node records a reload as a start in its operation history.
       return { ...recovered(fact), role: "started", definition: "same" };
     case "cancel": {
-      // crm_simulate treats any successful record, even a cancel, as proof that the resource is
-      // active. A real node would not.
+      // Imitate crm_simulate, which treats any successful history entry, even a cancel, as proof
+      // that the resource is active. A real node would not draw that conclusion.
       const role = roleRank(fact.role) < roleRank("started") ? activeRole(resource) : fact.role;
       const recurring = fact.recurring.filter((one) => one.interval !== interval);
       return { ...fact, role, recurring };
@@ -173,7 +173,10 @@ function monitored(
   return { ...fact, role, pending: null, recurring: [...others, recurring] };
 }
 
-/** Failure reactions that a later success does not clear; only an administrator can. */
+/**
+ * The on-fail reactions that stay in effect after a later operation succeeds. Only an administrator
+ * can clear them.
+ */
 const LASTING: readonly ResourceStateOnNode["reaction"][] = ["stop", "fence", "ban", "standby"];
 
 function recovered(fact: ResourceStateOnNode): ResourceStateOnNode {

@@ -53,8 +53,8 @@ export function writeLeaseExemption(
 }
 
 /**
- * Writes the resources that this node may keep running without a lease, and records which
- * generation wrote them.
+ * Stores in the runtime settings which resources this node may keep running without a lease,
+ * together with the node's current generation.
  */
 export const publishLeaseExemption = (
   settings: Settings,

@@ -1,12 +1,15 @@
-/** The runtime settings that belong to a resource, group or clone and do not end by themselves. */
+/**
+ * Clears the permanent runtime settings of a resource, group or clone: those that do not end by
+ * themselves.
+ */
 import { hasDefaultId, writeSetting } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
  * Clears the target role, managed flag and bans of every resource whose name matches. A promotion
- * ban with a custom ID remains, because the replica that DRBD banned is still outdated if a
- * rollback restores the clone.
+ * ban with a custom ID is kept, because DRBD sets such a ban on an outdated replica. If a
+ * configuration rollback restores the clone, that replica is still outdated.
  */
 export const clearResourceSettings: SettingWriter<[matches: (name: string) => boolean]> = (
   settings,

@@ -21,7 +21,7 @@ export interface AttributeRule {
   readonly operation: "lt" | "gt" | "lte" | "gte" | "eq" | "ne" | "defined" | "not_defined";
   readonly value?: string;
   /**
-   * The type as which the values are compared. If absent, operators such as `lt` compare
+   * The data type used for the comparison. If it is absent, operators such as `lt` compare
    * numerically if both sides are numbers, and all other comparisons use strings.
    */
   readonly type?: "string" | "integer" | "number" | "version";

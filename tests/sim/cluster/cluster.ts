@@ -92,7 +92,7 @@ export class SimulatedCluster {
   afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
   /** Called when a resource agent starts, with a null outcome, and again when it exits. */
   onAgent: (name: NodeName, operation: Operation, outcome: Outcome | null) => void = () => {};
-  /** Called when a fault ends a running resource. */
+  /** Called when an injected fault kills a running resource or removes its virtual IP. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */
   onWatchdog: (name: NodeName) => void = () => {};

@@ -1,7 +1,8 @@
 /**
- * Limits the number of enumerated sequences, which grows with the cube of the number of possible
- * steps. Each fault or command is applied only to the nodes in certain roles, such as the active
- * node (a symmetry reduction). Random samples apply it to any node.
+ * Limits the number of fault sequences that the simulator enumerates, which grows with the cube of
+ * the number of possible steps. Each fault or command is applied only to the nodes in certain
+ * roles, such as the active node (a symmetry reduction). Randomly sampled sequences are not limited
+ * in this way.
  */
 import type { NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedSite } from "./site.ts";
@@ -25,7 +26,8 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "restart": ["active"],
   "reboot": ["peer"],
   "crash": ["active"],
-  // Hang only the peer: with fencing, every sequence already ends with a hang of the active node.
+  // Only the peer is made to hang. With fencing, a hang of the active node is already tested at the
+  // end of every sequence.
   "hang": ["peer"],
   "partition": ["active"],
   "fill": ["active", "behind"],
@@ -58,7 +60,8 @@ export function filterStepsByRole(
     behind: site.absent[0] ?? peer,
   };
   return steps.filter(({ name, node }) => {
-    // Skip freeing a disk directly after filling it, because nothing was written in between.
+    // Skip the step that frees disk space if the previous step filled that disk, because nothing
+    // was written in between.
     if (name === `free:${node}` && last === `fill:${node}`) return false;
     const roles = TARGETS[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;

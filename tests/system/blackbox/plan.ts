@@ -103,7 +103,8 @@ function drawChangeRound(random: Random, { nodes, fencing }: ClusterShape): Neme
   const steps: NemesisStep[] = [];
   for (const change of changes) steps.splice(random.between(0, steps.length), 0, step(change));
   const faults: NemesisAction[] = [{ kind: "killDaemon", typo: false }, { kind: "powerLoss" }];
-  // In a split brain both nodes have quorum, so their changes can conflict.
+  // Do not partition two nodes without fencing. Both would have quorum, so their configuration
+  // changes could conflict.
   if (nodes > 2 || fencing) faults.push({ kind: "partition", drops: "all" });
   const fault = step(random.pick(faults), random.between(100, 1000));
   return [...steps, step({ kind: "concurrentSet" }), fault];

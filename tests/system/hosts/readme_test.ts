@@ -122,8 +122,8 @@ bareHostScenario(
     await outputOf(balancer, new RegExp(`^${survivor.name}$`));
     await outputOf(get("http://192.168.1.100/"), /^n2\n$/);
 
-    // Only the blocked port may have failed the external health check. The moves and frozen
-    // services must not have caused that message.
+    // The external health check must have failed exactly once, when the port was blocked. The moves
+    // and the frozen services must not have made it fail.
     const journals = await n1.journal() + await n2.journal();
     assertEquals(journals.match(/External health check failed/g)?.length, 1);
   },

@@ -1,6 +1,7 @@
 /**
- * A health check that runs a program. The wrapper that switches users execs the program, so a
- * `pgrep -f` check cannot match the wrapper's arguments.
+ * A health check that runs a program. To run it as another user, a wrapper switches users and then
+ * replaces itself with the program (exec). A check that uses `pgrep -f` therefore cannot match the
+ * wrapper's command line.
  */
 import { type AgentInvocation, exitReasonOf } from "../../../engine/executor/mod.ts";
 import {

@@ -52,7 +52,10 @@ export class SystemdUnitScanner {
     ]));
   }
 
-  /** systemctl prints one paragraph for each unit, in the order of its arguments. */
+  /**
+   * Returns the properties of each systemd unit. `systemctl show` prints one paragraph for each
+   * unit, in the order of its arguments.
+   */
   async #show(units: readonly string[]): Promise<Result<ReadonlyMap<string, Properties>, string>> {
     if (units.length === 0) return ok(new Map());
     const { status, output } = await this.runTool(
@@ -89,8 +92,9 @@ function findingsOf(
 }
 
 /**
- * Returns how the unit is started at boot: "enabled", "fstab" or not at all. systemd also calls a
- * unit with only an alias "enabled", but nothing starts such a unit.
+ * Returns why the systemd unit starts at boot: "enabled" or "fstab". The list is empty if it does
+ * not start at boot. That includes a unit that only has an alias, although systemd calls it
+ * "enabled".
  */
 function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
   const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];
@@ -98,7 +102,8 @@ function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
     case "enabled":
       return dependents.length > 0 ? ["enabled"] : [];
     case "generated":
-      // The generators for /etc/fstab and for init scripts link their units to a target.
+      // A unit generated from /etc/fstab or an init script starts at boot only if its generator has
+      // linked it to a boot target.
       if (!dependents.some((dependent) => BOOT_TARGET.test(dependent))) return [];
       return /\.(mount|automount|swap)$/.test(name) ? ["fstab"] : ["enabled"];
     default:
@@ -108,7 +113,10 @@ function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
 
 const BOOT_TARGET = /^(local-fs|remote-fs|swap|multi-user|graphical)\.target$/;
 
-/** systemctl quotes a name with a backslash, such as an escaped mount point, as a shell would. */
+/**
+ * Splits a list-valued property of a systemd unit into names, and unquotes them. systemctl uses
+ * shell quoting for a name that contains a backslash, such as an escaped mount point.
+ */
 const listOf = (unit: Properties | undefined, property: string): readonly string[] =>
   (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
     .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);

@@ -59,9 +59,10 @@ export function noteFailure(
 }
 
 /**
- * Returns the digest of the resource definition to which a failure is attributed. That is the
- * definition with which the resource was started, unless the configured one has the same agent and
- * parameters: a changed health check applies without a restart.
+ * Returns the digest of the resource definition to which a failure is attributed. This is normally
+ * the definition with which the resource was started. If the configured definition has the same
+ * agent and parameters, it is used instead, because a changed health check applies without a
+ * restart.
  */
 export function digestOfFailingDefinition(
   { running, runningAs, config }: ResourceRecord,
@@ -92,22 +93,22 @@ export function clearFailures(record: ResourceRecord): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
-  // `hasFailedCheck` stays set while the check fails; otherwise the DC would consider this node
-  // healthy.
+  // Keep `hasFailedCheck` while the health check is still failing. If it were cleared, the DC would
+  // consider this node healthy.
   if (record.check?.state === "failing" && record.hasFailedCheck) return;
   record.hasFailedCheck = false;
   record.failedAs = null;
 }
 
 /**
- * Returns the time at which the failures expire (Pacemaker: failure-timeout). They never expire
- * while one of them blocks the resource.
+ * Returns the time at which the resource's failures expire (Pacemaker: failure-timeout). They never
+ * expire after a failed stop, or after a failure with `on_fail = "block"`.
  */
 export function failuresExpireAt(record: ResourceRecord): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
-  // Failures do not expire during the back-off after a failed health check, because the service
-  // would then bounce between nodes.
+  // Failures do not expire during the back-off after a failed health check. If they did, the
+  // service would bounce between nodes.
   if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
   const failed = record.lastFailure === null
     ? record.failures

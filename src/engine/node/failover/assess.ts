@@ -133,7 +133,7 @@ const MAX_PLANS = 4;
 
 /**
  * Simulates consecutive plans until all `services` run or no action is left. Returns the last plan
- * and its outcome.
+ * and the cluster state that results from it.
  */
 function* project(
   state: ClusterState,
@@ -175,8 +175,8 @@ class Loss {
   }
 
   /**
-   * Returns the reasons why each `stranded` unit cannot fail over. A unit that only constraints
-   * hold back gets the reasons of a unit that it is colocated with.
+   * Returns the reasons why each unit in `stranded` cannot fail over. If only constraints prevent a
+   * unit's failover, it inherits the reasons of another stranded unit that it is colocated with.
    */
   explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
@@ -221,8 +221,8 @@ class Loss {
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
-    // The planner treats a node that has only timed out as offline, but it may still be running
-    // behind a network partition.
+    // Report a node that has only timed out as unreachable. The planner treats it as offline, but
+    // it may still be running behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
       return { kind: "standing", node: name, standing: "silent" };
     }

@@ -113,10 +113,12 @@ export class ActionDispatch {
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
-      // Skip the stop of a resource that this node's shutdown leaves running. The DC may order it
-      // because, like Pacemaker, it stops a resource even if an unmanaged one is ordered after it.
+      // Do not stop or demote a resource that this node's shutdown must leave running. The DC may
+      // still order the stop: like Pacemaker, it stops a resource even if an unmanaged resource is
+      // ordered after it.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
-      // During a pending unfencing the order remains unacknowledged, so the DC repeats it.
+      // An action that needs storage must wait until this node is unfenced. While unfencing is
+      // pending, the order is not acknowledged, so the DC sends it again.
       const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
       if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
       if (unfencing === "blocked") executor.decline(resource, { epoch, serial });

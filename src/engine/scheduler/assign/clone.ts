@@ -169,7 +169,7 @@ function inheritColocations({ clone, all }: Distribution, instance: ChildResourc
   }
 }
 
-/** Bans nodes that cannot run the instance or have reached clone-node-max. */
+/** Bans the instance from the nodes that cannot run it or have reached clone-node-max. */
 function banFull({ a, clone, counts }: Distribution, instance: ChildResource): void {
   const { scores } = clone.allowed;
   for (const node of a.working.nodes) {
@@ -185,7 +185,7 @@ function banFull({ a, clone, counts }: Distribution, instance: ChildResource): v
   }
 }
 
-/** Bans a node for the instance and its members. */
+/** Bans the instance from a node. If the instance is a group, its members are banned too. */
 function ban(resource: ChildResource, node: SchedulerNode, because: string): void {
   const { scores } = resource.allowed;
   if (scores[node.index] !== SCORE_NOT_ALLOWED) {

@@ -22,7 +22,9 @@ interface ResourceBase {
   readonly id: string;
   /** The id without `:N`. */
   readonly baseId: string;
-  /** The resource's index, in unpacking order. */
+  /**
+   * The resource's position in the order in which the scheduler read the resources from its input.
+   */
   readonly index: number;
   parent: Group | Clone | null;
   /** The meta attributes, with inherited values and defaults filled in. */

@@ -16,8 +16,8 @@ import { readResourceFacts } from "./facts.ts";
 import type { HistoryContext } from "./state.ts";
 
 /**
- * The input for interpreting the operation histories. Its nodes are as `node_state` describes them:
- * no failure in a history has marked them as unclean yet.
+ * The input for interpreting the operation histories. Its nodes reflect only their `node_state`
+ * elements. A failure in a history may mark a node as unclean later, during interpretation.
  */
 export interface HistorySource extends HistoryContext {
   readonly states: readonly Element[];

@@ -5,7 +5,10 @@ import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
-/** @param instances the VRRP instances of all hosts. */
+/**
+ * Writes the [cluster] table of cluster.toml.
+ * @param instances the VRRP instances of all hosts.
+ */
 export function writeClusterTable(
   instances: readonly VrrpInstance[],
   reporter: KeepalivedReporter,

@@ -8,8 +8,8 @@ import type { ConversionTask } from "../task.ts";
 import { type CorosyncConf, corosyncSettingsIn } from "./corosync.ts";
 
 /**
- * A rule has a section, space-separated patterns that match `key` or `key=value`, and the reason to
- * report.
+ * Explains why some corosync.conf settings are omitted. `keys` holds space-separated patterns that
+ * match `key` or `key=value` within `section`.
  */
 type Rule = readonly [section: string, keys: string, reason: OmissionReason];
 

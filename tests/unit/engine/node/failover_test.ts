@@ -1,5 +1,6 @@
 /**
- * Failover readiness in simulated clusters, compared with the result of actually losing the node.
+ * Tests the prediction of whether a failover would succeed, by comparing it with what happens when
+ * a simulated cluster loses its active node.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
@@ -81,10 +82,10 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { name: "two healthy nodes", make: cluster },
-  { name: "two nodes with fencing", make: () => cluster({ more: [FENCING] }) },
-  { name: "two nodes with an arbiter", make: () => cluster({ more: [ARBITER] }) },
-  { name: "a promotable clone with a running standby", make: database },
+  { name: "the cluster has two healthy nodes", make: cluster },
+  { name: "the cluster has two nodes and fencing", make: () => cluster({ more: [FENCING] }) },
+  { name: "the cluster has two nodes and an arbiter", make: () => cluster({ more: [ARBITER] }) },
+  { name: "a promotable clone has a running standby instance", make: database },
   {
     name: "one of two standby nodes has failed a start",
     make: () => cluster({ nodes: 3 }),
@@ -148,7 +149,7 @@ const CASES: readonly Case[] = [
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
   },
   {
-    name: "only the active node of two reaches the ping node",
+    name: "in a two-node cluster, only the active node reaches the ping node",
     make: () => cluster({ more: [PING] }),
     fault: (rig) => void rig.external.unreachablePings.add("10.0.0.1<n2"),
     warning: /the remaining node reaches no ping node/,
@@ -173,7 +174,7 @@ const CASES: readonly Case[] = [
       /WARN: [^;]* (db and vip|vip and db) would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
   },
   {
-    name: "the only standby instance has no promotion score",
+    name: "the only standby instance has a promotion score of -INFINITY",
     make: database,
     fault: (rig) => setAttribute(rig, n2, "master-pg", "-INFINITY"),
     warning:

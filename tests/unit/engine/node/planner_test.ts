@@ -1,6 +1,6 @@
 /**
- * When the planner runs: once per operation result, and for large clusters in parts between
- * heartbeats.
+ * Tests when the planner runs. It runs once for each operation result, and it computes a large
+ * cluster's plan in parts, between heartbeats.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";

@@ -63,25 +63,25 @@ Deno.test("a service or address that runs outside hb's control on the standby wa
   }
 });
 
-Deno.test("on the active node, a scan for stray services reports only systemd units that are enabled at boot", () => {
+Deno.test("on the active node, a scan for services outside hb's control reports only systemd units that are enabled at boot", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);
 });
 
-Deno.test("a scan for stray services that overlaps with a move reports nothing", () => {
+Deno.test("a scan for services outside hb's control reports nothing if a move happens during the scan", () => {
   const rig = pair();
   for (const node of [n2, n1, n2]) {
     assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: node }), null);
     rig.run(1000);
     assertEquals(rig.runsOn(node), ["vip", "nginx"]);
-    // Simulate a scan for stray services that began before n1 stopped the resources.
+    // Simulate a scan for services outside hb's control that began before n1 stopped the resources.
     if (node === n2) scan(rig, n1, [ADDRESS, UNIT], 1);
   }
   assertEquals(logged(rig, n1), []);
 });
 
-Deno.test("a systemd unit that another resource's start activates as a dependency is not reported as a stray service", () => {
+Deno.test("a systemd unit that starts as a dependency of another resource is not reported as running outside hb's control", () => {
   const rig = pair();
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   rig.until(
@@ -94,7 +94,7 @@ Deno.test("a systemd unit that another resource's start activates as a dependenc
   assertEquals(logged(rig, n2), []);
 });
 
-Deno.test("moving a resource to the node with its stray copy ends the warning without another scan", () => {
+Deno.test("the warning about a service outside hb's control ends without another scan if hb moves the resource to that node", () => {
   const rig = pair();
   scan(rig, n2, [UNIT]);
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
@@ -102,7 +102,7 @@ Deno.test("moving a resource to the node with its stray copy ends the warning wi
   assertEquals(logged(rig, n1), ["strayFound", "strayCleared"]);
 });
 
-Deno.test("no stray service is reported in maintenance mode or for an unmanaged resource", () => {
+Deno.test("no service is reported as running outside hb's control in maintenance mode or for an unmanaged resource", () => {
   const requests = [
     { kind: "maintenance", node: null, on: true },
     { kind: "maintenance", node: n2, on: true },

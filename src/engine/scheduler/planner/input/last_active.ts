@@ -18,9 +18,9 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
   members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
 
 /**
- * Whether the resource may be running on a node whose state is unknown. If this DC knows where the
- * resource was last active, no other node can have started it since, so an unreachable other node
- * delays no restart or move.
+ * Whether the resource may be running on `node`, whose state is unknown. If this DC knows where the
+ * resource was last active, no other node can have started it since. The loss of contact with any
+ * other node therefore delays no restart or move.
  */
 export const mayRunOn = (
   id: ResourceId,

@@ -41,8 +41,8 @@ export interface ExtractedPlan {
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
   readonly postponed: readonly PostponedAction[];
   /**
-   * The stops and demotions in `actions` that must not run because a resource that depends on
-   * theirs cannot be stopped, each with the reason.
+   * The stops and demotions in `actions` that must not run, each with the reason. In each case, a
+   * dependent resource would have to stop first but cannot be stopped.
    */
   readonly stalled: ReadonlyMap<ActionId, Reason>;
 }
@@ -192,8 +192,8 @@ class PrerequisiteCollector {
   /** A node that must be fenced first, or null. */
   fenced: NodeName | null = null;
   /**
-   * Failed, blocked resources that prevent the stop of a group or clone that this action must wait
-   * for.
+   * Failed, blocked resources that keep a group or clone from stopping. The action whose
+   * prerequisites are being collected must wait for that stop.
    */
   readonly unstoppable: Primitive[] = [];
   /** The visited actions, and whether each was reached through edges in the plan. */
@@ -231,7 +231,8 @@ class PrerequisiteCollector {
 
 /**
  * Returns the failed, blocked resources that make a group's or clone's `stopped` pseudo action
- * unrunnable. Pacemaker keeps the actions that follow it in the graph, where they wait forever.
+ * unrunnable. Pacemaker does not remove the actions that are ordered after that pseudo action from
+ * the graph, so they wait forever.
  */
 const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
   task === "stopped" && !runnable && resource !== null

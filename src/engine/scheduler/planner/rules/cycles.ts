@@ -54,8 +54,8 @@ export function continuedPlanHistory(
   plan: Transition,
   input: ScheduleInput,
 ): PlanHistory {
-  // Ignore actions that wait for a running operation: this plan does not dispatch them, and they
-  // may have been dispatched before the history began.
+  // Ignore actions that wait for a running operation, because this plan does not dispatch them.
+  // They may have been dispatched earlier, before the cycle detection history began.
   const planned = new Map(
     [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
       .map((action) => [action.id, action]),
@@ -67,7 +67,8 @@ export function continuedPlanHistory(
       causesOf(before?.[id], report)?.some((kind) => planned.has(actionId(kind, id, name))) ?? true
     );
   });
-  // A node may rejoin in another state, for example online after it was shutting down.
+  // Detect a node that has rejoined in a different state, for example online after it was shutting
+  // down.
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
@@ -84,7 +85,10 @@ export function continuedPlanHistory(
 const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeState): string =>
   `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
-/** The actions whose success would explain the change in a report. Null if nothing has changed. */
+/**
+ * Returns the kinds of action whose success would explain the change in a resource's report.
+ * Returns null if nothing has changed.
+ */
 function causesOf(
   before: ResourceReport | undefined,
   { state, promoted, failcount }: ResourceReport,
@@ -108,8 +112,8 @@ function mayBeRunning(
 }
 
 /**
- * Whether the plans have led back to an earlier state, and no other state in that cycle has more
- * running resources than the current one.
+ * Whether the cluster is in the best state of a scheduling cycle. The plans must have led back to
+ * an earlier state, and no state in between may have more running resources than the current one.
  */
 export function isBestStateOfCycle({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);

@@ -96,8 +96,8 @@ type Conditions = Pick<PlannedAction, "after" | "waits">;
 interface DuplicateStops {
   readonly stops: readonly PlannedAction[];
   /**
-   * Pairs of an already planned stop or demotion on the node, and the stops of extra copies that it
-   * must wait for.
+   * Additional dependencies for the stops and demotions that are already planned on the node. Each
+   * entry pairs such an action with the stops of split-brain copies that must finish before it.
    */
   readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
@@ -128,8 +128,8 @@ function duplicateStopsOn(
   const followsStart = (action: PlannedAction): boolean =>
     [...prerequisitesOf(action, byId)].some((id) => byId.get(id)?.kind === "start");
   /**
-   * For each step in the node's stop order, the conditions that later steps must wait for. A step
-   * that stops nothing passes on those of its predecessors.
+   * Maps each step of the node's stop order to the conditions that later steps must wait for. A
+   * step that stops nothing inherits the conditions of its predecessors.
    */
   const conditions = new Map<StopStep, Conditions>();
   for (const step of stopOrder(input.config)) {
@@ -160,9 +160,9 @@ function duplicateStopsOn(
 const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**
- * Adds stops to the plan for the extra copies of resources after a split brain, and orders any
- * start of the same resource after them. If the plan already has such a stop, as after a failed
- * migration, it is replaced.
+ * Adds stops to the plan for the extra copies of resources after a split brain. Any start of the
+ * same resource must wait for these stops. If the plan already stops such a copy, for example after
+ * a failed migration, the new stop replaces the planned one.
  */
 export function withStopsOfSplitBrainCopies(
   actions: readonly PlannedAction[],

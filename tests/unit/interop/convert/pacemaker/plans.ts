@@ -43,7 +43,8 @@ export function planOfCib(xml: string): readonly string[] {
       dc: false,
       attributes: new Map([...node.attributes, ["#is_dc", "false"]]),
     })),
-    // Match cluster.toml, where fence devices are not resources and groups come first.
+    // Make the input match that of a cluster.toml, in which fence devices are not resources and
+    // groups precede the other resources.
     hasFenceDevices: true,
     ensureConvergence: true,
     resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
@@ -66,7 +67,8 @@ function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
 }
 
 /**
- * Gives a resource a stickiness of at least 1, because hb does not move it to an equally good node.
+ * Replaces a stickiness of 0 with 1. This imitates hb, which does not move a resource to an equally
+ * good node.
  */
 const settled = (resource: PrimitiveInput): PrimitiveInput => ({
   ...resource,

@@ -90,8 +90,8 @@ export class HeartbeatPair {
   /** The operations that fail, as node, action and resource: `n1 stop a2`. */
   readonly failing = new Set<string>();
   /**
-   * Split-brain violations: each time that both hosts ran a resource although the network had been
-   * healthy for two deadtimes.
+   * One entry for each time that both hosts ran the same resource, although the network had been
+   * healthy for twice the deadtime.
    */
   readonly splitBrains: string[] = [];
   #connectedSince = instant(0);
@@ -256,8 +256,8 @@ export class HeartbeatPair {
     if (action === "stop") runs.delete(id);
     if (action === "announce") this.host(self).announcedAt = this.now;
     const isQuestion = action === "probe" || action === "monitor";
-    // Monitoring a stopped resource returns 3 (LSB), except for a1, which is an hb:vip and returns
-    // 7 (OCF).
+    // Monitoring a stopped resource returns the LSB code 3. The resource a1 uses the agent hb:vip,
+    // so it returns the OCF code 7 instead.
     return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
   }
 }
