@@ -47,8 +47,9 @@ export async function fetchDaemonStatus(
 }
 
 /**
- * Fetches the text of cluster.toml from the daemon: the active version, or with "loaded" the latest
- * loaded revision, which may still be pending and is the base for edits.
+ * Fetches the text of cluster.toml from the daemon.
+ * @param which "inForce" selects the active configuration. "loaded" selects the most recently
+ * loaded revision, which may not be active yet and is the base for edits.
  */
 export async function fetchConfigText(
   given: ParsedArgs,

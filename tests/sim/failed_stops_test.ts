@@ -9,7 +9,10 @@ import { generateWorldRun, type RunSpec } from "./generate/run_spec.ts";
 /** Seeds that generate small clusters whose faults include a failing stop. */
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
 
-/** Keeps only the failing stops, and extends them to the monitors of all resources on all nodes. */
+/**
+ * Replaces the run's faults. Each failing stop becomes a failure of both monitor and stop, for all
+ * resources on all nodes. All other faults are removed.
+ */
 function withBrokenAgents(spec: RunSpec): RunSpec {
   const { nodes, resources } = spec.config;
   const faults = spec.faults.flatMap(({ at, fault }) => {

@@ -111,8 +111,8 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
 }
 
 /**
- * Describes the changes that do not affect quorum, which each node applies without waiting for its
- * peers.
+ * Describes the changes that do not affect quorum. Each node applies such changes without waiting
+ * for its peers.
  */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
@@ -311,9 +311,9 @@ function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["
 }
 
 /**
- * Returns true if `after` is a weaker guarantee than `before`. It compares split-brain prevention
- * first, then availability. If both are equal and split brain is prevented, a new precondition
- * (`provided`) also counts as weaker.
+ * Returns true if `after` is a weaker guarantee than `before`. Split-brain prevention is compared
+ * first, then availability. If both are unchanged, `after` is still weaker if its split-brain
+ * prevention depends on a precondition (`provided`) and `before` had none.
  */
 function isWeaker(before: Guarantee, after: Guarantee): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;

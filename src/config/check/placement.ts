@@ -141,8 +141,8 @@ function checkTogether(
   for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
-    // Also include the clones that these units are colocated with, because the units can run only
-    // on a node where the clone is allowed.
+    // Collect the colocated units and any clones that they are colocated with. Such a clone also
+    // restricts the units to its allowed nodes.
     const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
     const allowed = [...new Set(units)].map((unit) =>
       [unit, [...places.get(unit)?.nodes ?? []]] as const

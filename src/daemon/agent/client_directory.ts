@@ -1,7 +1,6 @@
 /**
- * The fallback directory for the script that provides Pacemaker's commands to resource agents. It
- * is separate from `tools.ts`, so that CLI commands can import the path without loading that
- * module.
+ * Defines the fallback directory for the script that provides Pacemaker's commands to resource
+ * agents. The path has its own file, so that CLI commands can import it without loading `tools.ts`.
  */
 
 /**

@@ -18,8 +18,9 @@ export class ServiceExitWatcher {
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
   /**
-   * For each resource, the last process that exited before it could be watched. Reporting the same
-   * exit again would cause endless monitors.
+   * For each resource, the PID of the last process that exited before it could be watched. Each
+   * reported exit triggers a monitor, so reporting the same exit again would cause an endless loop
+   * of monitors.
    */
   readonly #missed = new Map<ResourceId, number>();
 
@@ -57,7 +58,8 @@ async function mainProcess(
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
     const pids = pidFiles.map(readPidFile).filter((pid) => pid > 1);
-    // Right after a start, the service may not have replaced a stale PID file yet.
+    // Prefer a running process. Otherwise return the exited PID, except right after a start, when
+    // the PID file may still be stale.
     const exited = action === "start" ? undefined : pids[0];
     return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
   }

@@ -139,7 +139,9 @@ export class DaemonServices {
     for (const { message } of closed) this.log("warning", message);
   }
 
-  /** The programs of [[run]] on this node. */
+  /**
+   * The status of the programs that hb supervises on this node, as configured in [[run]] tables.
+   */
   get programs(): readonly ProgramView[] {
     return this.#programs.views;
   }
@@ -168,7 +170,10 @@ export class DaemonServices {
     if (alert !== null) this.#alerts.send(alert, alerts);
   }
 
-  /** Call this whenever this host's interfaces may have changed. */
+  /**
+   * Updates the services that depend on this host's network interfaces. Call it whenever the
+   * interfaces may have changed.
+   */
   review(interfaces: NetworkInterfaces): void {
     reviewVirtualIps(interfaces);
     this.readiness.noteInterfaceChange();

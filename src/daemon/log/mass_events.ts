@@ -3,7 +3,8 @@ import type { Event, Millis } from "../../model/mod.ts";
 import type { LogLevel } from "./line.ts";
 
 /**
- * Groups log lines for a summary: lines with the same `topic` differ mainly in their `resource`.
+ * The key by which similar log lines are summarized. Lines with the same `topic` describe the same
+ * kind of event for different resources.
  */
 export interface LogSubject {
   readonly topic: string;
@@ -11,8 +12,8 @@ export interface LogSubject {
 }
 
 /**
- * If an event affects many resources at once, this many are logged individually, with the reason.
- * The others are summarized in one line.
+ * The number of resources that get their own log line when an event affects many resources at once.
+ * The remaining resources share one summary line.
  */
 const IN_FULL = 10;
 const WINDOW: Millis = 2000;

@@ -83,8 +83,9 @@ export class NotifyScriptDispatcher {
   }
 
   onEvent(event: Event): void {
-    // Mark a started resource as INIT if it has no state yet, because a fast first start can finish
-    // before any snapshot has shown it as stopped.
+    // If a resource starts before it has any notify state, give it the state INIT. This is needed
+    // because a fast first start can finish before any status snapshot has shown the resource as
+    // stopped.
     const isStart = event.kind === "operation" && event.action === "start";
     const part = isStart ? this.#parts.get(event.resource) : undefined;
     for (const { name } of part === undefined ? [] : [part, ...part.parents]) {

@@ -133,8 +133,9 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepDefinitionOfRemovedResource(record, before);
-      // Report a running resource again, because the new configuration may change the digest of its
-      // definition and whether a reload can apply it.
+      // Include each running resource in the next report. The new configuration may change two
+      // reported facts: the digest of the resource's definition, and whether a reload can apply
+      // that definition.
       if (record.runningAs !== null) this.#changes.note(record);
       if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
     }
@@ -233,9 +234,9 @@ export class Executor {
   }
 
   /**
-   * Sets each resource's `manualControl` tag, which is present while an administrator may start the
-   * resource manually. The tag is reported to the DC for stopped resources
-   * (`engine/node/resources/manual_control.ts`).
+   * Updates each resource's `manualControl` string, which is set only while an administrator may
+   * start the resource manually. The node reports it to the DC for stopped resources; see
+   * `engine/node/resources/manual_control.ts`.
    */
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
     for (const record of this.#records.values()) {
@@ -246,8 +247,8 @@ export class Executor {
   }
 
   /**
-   * Marks the started resources whose monitors are paused as unmonitored. Such a resource is probed
-   * once if `isInDoubt` becomes true for it.
+   * Marks started resources as unmonitored while their monitors are paused. If `isInDoubt` later
+   * returns true for an unmonitored resource, that resource is probed once.
    */
   verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
     for (const record of this.#records.values()) {
@@ -288,8 +289,8 @@ export class Executor {
   }
 
   /**
-   * Clears the failures of a resource, and probes it again unless it is healthy. @param id null for
-   * all resources.
+   * Clears the failures of a resource, and probes it again unless it is healthy.
+   * @param id the resource, or null for all resources.
    */
   cleanUp(id: ResourceId | null, why: FailureClearReason = "cleanup"): void {
     const named = id === null ? undefined : this.#records.get(id);
@@ -403,8 +404,8 @@ export class Executor {
     const succeeded =
       interpretOutcome(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
-    // The service may still be starting: a daemon restart may have interrupted its start, and a
-    // demotion or reload may restart it.
+    // Decide whether the service may still be starting. This is possible if a daemon restart
+    // interrupted its start, or after a demotion or reload, which may restart the service.
     const mayBeStarting = done.action === "probe"
       ? record.runningAs !== null && record.startedAt === null
       : done.action === "demote" || done.action === "reload";
@@ -477,8 +478,8 @@ export class Executor {
     if (record.next !== null) {
       const next = record.next;
       record.next = null;
-      // Skip the queued action if the resource was removed from the configuration and has just
-      // stopped, because no definition is left to run it with.
+      // Run the queued action only if the resource still has a definition. It has none if it was
+      // removed from the configuration and has just stopped.
       if ((record.config ?? record.runningAs) !== null) return this.#execute(record, next);
     }
     if (record.instruction !== null && done !== "monitor" && done !== "probe") {

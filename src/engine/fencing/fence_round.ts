@@ -9,8 +9,8 @@ export interface FenceRound {
   readonly levels: readonly FenceLevel[];
   readonly level: number;
   /**
-   * The position of the current device call within the level: an index into `FenceLevel.proving`
-   * followed by `FenceLevel.after`.
+   * The index of the current device call among the level's calls. These are the calls in
+   * `FenceLevel.proving`, followed by those in `FenceLevel.after`.
    */
   readonly step: number;
   /** The number of failed calls to the current device. */

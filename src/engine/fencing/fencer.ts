@@ -27,7 +27,9 @@ export class Fencer {
     this.#calls = new FenceCalls(epoch);
   }
 
-  /** Replaces the set of nodes that must be fenced, and orders the calls that can begin. */
+  /**
+   * Sets the nodes that must be fenced, and requests every fence device call that can begin now.
+   */
   want(needs: readonly NodeToFence[], view: FencerView, now: Instant): void {
     const byNode = new Map<NodeName, NodeToFence>();
     for (const need of needs) {
@@ -88,7 +90,10 @@ export class Fencer {
       .map(({ progress }) => progress);
   }
 
-  /** The time at which `want` must be called even if nothing changes. */
+  /**
+   * The time at which the fencer's `want` method must be called again, even if its inputs have not
+   * changed.
+   */
   deadline(): Instant {
     const targets = [...this.#targets.values()];
     return earliest(

@@ -16,8 +16,8 @@ export interface ResumedConfig {
     /** True if quorum requires a majority under both configurations (joint consensus). */
     readonly joint: boolean;
     /**
-     * The configuration in cluster.toml if it changes the quorum configuration again, and so must
-     * wait for the pending change. Otherwise null.
+     * A further configuration that must wait until the pending change completes, or null. It is set
+     * if cluster.toml changes the quorum configuration once more.
      */
     readonly after: ClusterConfig | null;
   } | null;

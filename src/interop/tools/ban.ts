@@ -58,15 +58,15 @@ export function clearResource(
   const [node, promoted] = [optionValue(options, "node"), hasOption(options, "promoted")];
   const lift = () =>
     sendChangeRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
-  // `call.config` is null if the tool runs inside the daemon for an agent. The daemon must not
-  // parse the configuration there, so only the runtime ban is lifted.
+  // When a resource agent calls this tool, it runs inside the daemon and `call.config` is null. The
+  // tool must not parse the configuration there, so it lifts only the ban in the runtime settings.
   return call.config === null ? lift() : clearMovesAndBans(resource, node, promoted, call, lift);
 }
 
 /**
  * Runs `hb clear`, and also removes the location constraints that Pacemaker's move and ban commands
  * left in the configuration.
- * @param lift a callback that replaces `hb clear` if the configuration has no such constraint.
+ * @param lift if given, it is called instead of `hb clear` when there are no constraints to remove.
  */
 export const clearMovesAndBans = (
   resource: string,

@@ -1,6 +1,6 @@
 /**
- * The back-off of a resource that has failed on a node. The node runs the timer, and the DC decides
- * on the retry.
+ * The back-off before hb retries a resource on a node where it has failed. That node runs the
+ * back-off timer, and the DC decides whether to retry.
  */
 import * as v from "valibot";
 import { type Infer, WALL_TIME_SCHEMA } from "../schema.ts";

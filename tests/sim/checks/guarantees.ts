@@ -121,8 +121,9 @@ export class StartOrderChecker {
   }
 
   /**
-   * Throws if the resource starts although a resource that must start before it has been down for
-   * over three deadtimes. The DC may not yet know of a more recent failure.
+   * Throws if the resource starts while its prerequisite in an order constraint has been down for
+   * more than three deadtimes. A more recent failure is tolerated, because the DC may not know of
+   * it yet.
    */
   atStart(id: ResourceId, name: NodeName): void {
     const { cluster, config } = this.context;

@@ -45,8 +45,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
   const files = drawFiles(random, base, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
-  // If a lease lasts only about three keepalives, two lost heartbeats correctly make it expire, so
-  // such runs get no packet loss.
+  // Disable packet loss if deadtime is short relative to keepalive. The lease may then last only
+  // about three keepalives, so two lost heartbeats would legitimately make it expire.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
   const spec: RunSpec = {
@@ -55,8 +55,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
     config: { ...base, deadtime: longest("deadtime"), initdead: longest("initdead") },
     files,
     networkConditions: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
-    // Three stops, each four times slower on a busy host, must fit into a quarter of the shortest
-    // deadtime.
+    // Keep stops fast: three consecutive stops must fit into a quarter of the shortest deadtime,
+    // even if a busy host makes each four times slower.
     agentProfile: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
     hardware: {
       rates: {},
@@ -88,8 +88,9 @@ function drawFiles(
 }
 
 /**
- * Returns true if a cluster can change directly from the configuration `file` to `last`: the
- * cluster name is right, and the nodes that remain have a majority of the votes in `file`.
+ * Returns true if a cluster can change directly from the configuration `file` to `last`. For that,
+ * `last` must keep the cluster name "sim", and must keep nodes that have a majority of the votes in
+ * `file`.
  */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
   const votes = file.nodes.filter(({ name }) => hasNode(last, name))

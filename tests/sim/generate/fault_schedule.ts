@@ -34,8 +34,8 @@ const CATEGORY_PROBABILITY: Readonly<Record<FaultCategory, number>> = {
 };
 
 /**
- * For each fault category, the fault classes against which the configuration must guarantee
- * split-brain prevention. Applies to runs that inject only faults that their configuration covers.
+ * Maps each fault category to the faults for which the configuration must guarantee that no split
+ * brain occurs. Most runs inject a category only if their configuration gives all these guarantees.
  */
 const REQUIRED_GUARANTEES: Readonly<Record<FaultCategory, readonly PromisedFault[]>> = {
   crashes: ["crash"],
@@ -70,8 +70,8 @@ export function generateFaultSchedule(
     const fault = draw.faultOf(trouble);
     if (fault !== null) scheduled.push({ at, fault });
   }
-  // Sometimes add a time-limited standby or maintenance. This is drawn last, so that the other
-  // faults of each known seed stay the same.
+  // Sometimes add a time-limited standby or maintenance. Its random values are drawn last, so that
+  // it does not change the other faults that existing seeds generate.
   if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));

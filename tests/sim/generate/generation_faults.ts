@@ -33,7 +33,8 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
 ];
 
 /**
- * The three-node clusters, for the workloads in which a third node connects two partitioned ones.
+ * The three-node cluster layouts. They are used by the workloads that need a third node to reach
+ * both sides of a partition.
  */
 const THREE = GUARDS.slice(0, 2);
 
@@ -66,8 +67,8 @@ export function generateGenerationFaultRun(seed: number, load: GenerationFaultLo
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
-    // After losing quorum, a node must stop a group of three resources before the others take over,
-    // even with 5% clock drift.
+    // Keep stops fast. A node that loses quorum must be able to stop a group of three resources
+    // before the other nodes take over, even with 5% clock drift.
     agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     hardware: {
       rates: Object.fromEntries(names.map((name) => [name, rate()])),

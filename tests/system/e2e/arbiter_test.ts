@@ -1,6 +1,6 @@
 /**
- * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The kernels show
- * which node has the address. No partition, crash or pause may cause a split brain, unless the test
+ * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The tests ask
+ * each kernel for the virtual IP. No partition, crash or pause may cause a split brain, unless a test
  * allows it.
  *
  * Time limits, with deadtime 1 s and ttl 2 s: a node stops its resources within ¾ deadtime, or
@@ -103,8 +103,9 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
     await stage.held("n1", EVENTUAL_TIMEOUT_MS);
-    // Wait longer than the arbiter's ttl. The vote's key may be missing from etcd because it was
-    // deleted, so the nodes treat the vote as free only after ttl.
+    // Wait longer than the arbiter's ttl. The nodes treat the vote as free only after its etcd key
+    // has been absent for ttl, because someone may have deleted the key of a vote that is still in
+    // use.
     await until("both have looked for ttl", EVENTUAL_TIMEOUT_MS, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
@@ -121,7 +122,7 @@ async function took(stage: Stage, by: string, from: number, bound: number): Prom
 }
 
 arbitrated(
-  "the arbiter's vote is free in a healthy cluster, so the standby gets it immediately after a crash",
+  "no node holds the arbiter's vote in a healthy cluster, so the surviving node gets it immediately after a crash",
   async (stage) => {
     await until(
       "etcd is reported as writable",
@@ -162,7 +163,7 @@ for (const [how, lose] of LOSSES) {
 }
 
 arbitrated(
-  "if the node with the arbiter's vote crashes, its peer takes over after the lease and ttl expire",
+  "if the node with the arbiter's vote crashes, its peer takes over once the etcd lease has expired and a further ttl has passed",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();

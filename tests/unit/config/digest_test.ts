@@ -40,7 +40,7 @@ Deno.test("per-host settings do not change the digest", () => {
   assertEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
-Deno.test("shared settings, including the order of lists, change the digest", () => {
+Deno.test("the digest changes if a cluster-wide setting or the order of a list changes", () => {
   for (
     const [from, to] of [
       ["694", "695"],
@@ -79,7 +79,7 @@ Deno.test("different cluster keys give different digests for the same configurat
   assert(!sameDigest(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
 });
 
-Deno.test("digests of the same configuration match if two nodes share any key", () => {
+Deno.test("two nodes compute matching digests for the same configuration if they have a cluster key in common", () => {
   const steps = [[one], [one, two], [two, one], [two]] as const;
   const other = read(BASE.replace("10.1.0.100", "10.1.0.101"));
   for (const [at, mine] of steps.entries()) {

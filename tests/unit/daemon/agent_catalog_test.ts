@@ -1,7 +1,4 @@
-/**
- * Tests that an agent's timeouts are never shortened without a warning when its meta-data action is
- * slow or fails.
- */
+/** Tests that a slow or failing meta-data action never silently shortens an agent's timeouts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { actionTimeoutOf, type AgentTraitsMap } from "../../../src/engine/executor/mod.ts";
 import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";

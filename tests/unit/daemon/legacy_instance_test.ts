@@ -65,7 +65,7 @@ class Host {
   }
 }
 
-Deno.test("of several hb instances on a host, only the one that wrote the legacy state directory opens it", async () => {
+Deno.test("if a host has several hb instances, only the instance that wrote the legacy state directory opens it", async () => {
   for (const web of [WEB, EDITED]) {
     for (const db of [WEB.replace("web", "db"), WEB.replace("n2", "n3")]) {
       using host = new Host({ web, db });

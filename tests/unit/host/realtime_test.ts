@@ -4,8 +4,8 @@ import { libc } from "../../../src/host/system/libc.ts";
 import { lockableMemoryRanges } from "../../../src/host/system/realtime.ts";
 
 /**
- * Load libc outside the tests. It stays open until the process exits, so a test would report it as
- * a leak.
+ * Load libc before any test starts. The library stays open until the process exits, so Deno would
+ * report a leak if a test loaded it.
  */
 libc();
 

@@ -46,8 +46,8 @@ export const findAssignedVirtualIps = (
     );
 
 /**
- * True for `lo` and other interfaces without ARP. LVS real servers keep the virtual IP on such an
- * interface, which is no conflict.
+ * True for `lo` and other interfaces without ARP. An LVS real server keeps the virtual IP on such
+ * an interface for direct routing, so the address is not a conflict there.
  */
 const isForDirectRouting = ({ name, mac, isInfiniBand }: NetworkInterface): boolean =>
   name === "lo" || (mac === null && isInfiniBand !== true);

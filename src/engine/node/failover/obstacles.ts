@@ -1,6 +1,6 @@
 /**
- * Explains why a node, or the whole cluster, could not take over a unit. This file only words the
- * reasons; the planner decides whether failover is possible.
+ * Explains why a node, or the whole cluster, could not take over a unit. This file only builds the
+ * messages; the planner decides whether failover is possible.
  */
 import { totalVotesOf } from "../../membership/mod.ts";
 import {

@@ -16,7 +16,8 @@ export interface ConfirmationRequirements {
   readonly quorum?: true;
   readonly dc?: true;
   /**
-   * If no quorum saves the change, a `required` save fails the command and an `advised` one warns.
+   * Whether a quorum must save the change to disk. If no quorum saves it, the command fails with
+   * `required`, and only warns with `advised`.
    */
   readonly save?: "required" | "advised";
   /** Requires a confirmation from every node that could accept a competing command. */
@@ -32,8 +33,8 @@ export const ignoresQuorum = ({ change }: NodeParts): boolean =>
   change.active.config.noQuorum === "ignore";
 
 /**
- * Returns who has not confirmed a command yet ("a quorum of nodes", "the DC" or a node's name), or
- * null if nobody is missing.
+ * Returns the party whose confirmation of a command is still missing: "a quorum of nodes", "the DC"
+ * or a node's name. Returns null if all have confirmed.
  */
 export function missingConfirmation(
   parts: NodeParts,
@@ -62,9 +63,7 @@ export interface SaveProgress {
   readonly savedBy: readonly NodeName[];
   /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
-  /**
-   * True while the disk writes in progress may still result in a quorum having saved the changes.
-   */
+  /** True if a quorum may still save the changes, once the pending disk writes finish. */
   readonly isPending: boolean;
 }
 
@@ -100,8 +99,8 @@ export function saveProgressOf(parts: NodeParts, changes: Settings, now: Instant
 }
 
 /**
- * Returns a warning if offline nodes could later gain quorum without knowing of a ban, stop,
- * unmanage or maintenance command. Otherwise returns null.
+ * Returns a warning if offline nodes have missed a ban, stop, unmanage or maintenance command and
+ * could later form a quorum on their own. Otherwise returns null.
  */
 export function absentNodesWarning(
   request: Request,
@@ -131,8 +130,8 @@ export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant
 }
 
 /**
- * True if the nodes form a quorum. With `no_quorum = "ignore"`, it is enough that they include all
- * online nodes.
+ * True if `nodes` form a quorum. With `no_quorum = "ignore"`, also true if `nodes` includes every
+ * online node.
  */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||

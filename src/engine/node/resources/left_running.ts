@@ -1,5 +1,6 @@
 /**
- * The resources that stay running when a node stops all others, at a shutdown or without quorum.
+ * Selects the resources that a node leaves running when it stops its resources because of a
+ * shutdown or a loss of quorum.
  */
 import { baseResourceId, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";

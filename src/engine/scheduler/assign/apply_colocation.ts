@@ -129,8 +129,8 @@ function applyToScores(
     if (place === null) {
       scores[node.index] = addScores(-score, old);
     } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
-      // A mandatory colocation bans all nodes that do not match the primary's, so a matching node
-      // needs no higher score.
+      // Add the score to a matching node only if the colocation is optional. A mandatory colocation
+      // bans all other nodes instead.
       if (score < INFINITY) scores[node.index] = addScores(score, old);
     } else if (score >= INFINITY) {
       scores[node.index] = addScores(-score, old);
@@ -272,8 +272,8 @@ function applyWithPromotable(
       scores[node.index] = addScores(old, score);
     }
   }
-  // A colocation of one promoted role with another bans no nodes, because the dependent's
-  // unpromoted instances may still run anywhere.
+  // If both sides of the colocation are promoted roles, ban no nodes. The dependent's unpromoted
+  // instances may still run anywhere.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
   if (score >= INFINITY) restrictToNodesOf(a, dependent, meant, true);
 }

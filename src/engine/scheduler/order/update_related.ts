@@ -37,9 +37,9 @@ export interface OrderingUpdate {
 }
 
 /**
- * Applies one `ORDERING_FLAGS` flag to a pair of actions, and also to the children's actions if the
- * affected resource `whose` is a group or clone. Returns `CHANGED_ACTION_BITS` bits for the actions
- * that changed.
+ * Applies one `ORDERING_FLAGS` flag to a pair of actions. If the resource (`whose`) is a group or
+ * clone, the flag also applies to the actions of its children. Returns a `CHANGED_ACTION_BITS` mask
+ * that shows which actions changed.
  */
 export function updateOrderedActions(
   s: FlagPropagation,

@@ -24,8 +24,8 @@ export class ConstraintReferences {
     for (const [id, { clone }] of primitives) {
       if (clone === null) continue;
       this.#cloned.add(id);
-      // Pacemaker resolves the id of a cloned primitive only after it has appeared in a node's
-      // history.
+      // Pacemaker lets a constraint name the primitive inside a clone only if that primitive
+      // appears in a node's operation history.
       if (!clone.unique && recorded.has(id)) this.#known.set(id, clone.id);
     }
     for (const id of recorded) {

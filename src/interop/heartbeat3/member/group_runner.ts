@@ -144,8 +144,9 @@ export class GroupRunner {
       if (first < 0) return [];
       const { state, lastFailure } = states[first] as ResourceReport;
       if (state === "failed" && lastFailure?.action === "start") return this.#giveUp(line, first);
-      // Start the next member only if it and all later members are stopped. Otherwise stop the
-      // group from its end, back to the member that has failed or stopped.
+      // Start the first member that is not running, provided that it and all later members are
+      // stopped. Otherwise stop the last member that is not stopped yet, so that the group restarts
+      // in order.
       if (last < first && state === "stopped") this.#order(members[first]?.id, "start");
       else this.#stop(members[last]?.id, states[last], now);
     } else if (last >= 0) this.#stop(members[last]?.id, states[last], now);

@@ -78,8 +78,8 @@ function sourceOf(options: Options): XmlSource | null {
 }
 
 /**
- * Checks whether the cibadmin command fits the constraint's existence. Returns an error status for
- * creating an existing constraint or changing a missing one, and otherwise null.
+ * Returns an error status if the cibadmin command would create a constraint that already exists, or
+ * change one that does not exist. Otherwise returns null.
  */
 function checkExistence(
   exists: boolean,

@@ -1,8 +1,8 @@
 /**
- * The status as one HTML page, complete without its script; every value is escaped by JSX.
+ * Renders the status as an HTML page that also works without JavaScript. JSX escapes every value.
  *
  *     StatusDocument ─► Main ─┬─► renderHtml: the whole page, with style and script inside
- *                             └─► liveUpdate: the same part again, for a page that is open (live.js)
+ *                             └─► renderLiveUpdate: new content for an open page (live.js)
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { createHash } from "node:crypto";
@@ -124,7 +124,7 @@ export function renderHtml(
 /** The update that an open page receives after a change. It replaces the whole content. */
 export interface LiveUpdate {
   readonly version: string;
-  /** The time that the page shows. */
+  /** The time at which the status was generated, formatted for display. */
   readonly time: string;
   readonly state: string;
   readonly title: string;

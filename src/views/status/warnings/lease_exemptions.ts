@@ -29,8 +29,8 @@ export const describeUnacknowledgedMaintenance = (
       `${named(unacknowledged)} if it loses quorum or hb shuts down. Bring the other nodes online`;
 
 /**
- * Warns of resources that may still run on an offline node, which can block their failover.
- * Unmanaged resources and nodes in maintenance are skipped.
+ * Warns of resources that may still run on an offline node, because this uncertainty can block
+ * their failover. Unmanaged resources and nodes in maintenance are skipped.
  */
 export function warnOfUnknownResourceState({ nodes, units }: Snapshot): readonly Warning[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {

@@ -24,8 +24,8 @@ export function warnOfSafeguardProblems(snapshot: Snapshot): readonly Warning[] 
 }
 
 /**
- * An unclean node blocks its resources, so the warning includes the last fencing failure and the
- * remedy.
+ * Warns of an unclean node. Its resources cannot start elsewhere until it is fenced, so the warning
+ * includes the last fencing failure and the remedy.
  */
 function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
   const because = uncleanReasonOf(node, snapshot);
@@ -105,8 +105,9 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
   );
 
 /**
- * Warns of unreachable ping nodes. A cluster node that reaches none has lost its own connectivity;
- * if it reaches some, the warning blames the ping nodes that it misses.
+ * Warns of unreachable ping nodes. If a cluster node reaches no ping node at all, the warning says
+ * that this cluster node has lost connectivity. Otherwise it names the ping nodes that are
+ * unreachable.
  */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
   const lost = up.filter((node) =>

@@ -110,7 +110,7 @@ Deno.test("a node follows the DC with the highest epoch, and the DC with the lat
   assertEquals(decided({ peers: tied }), "follow n2 in 3");
 });
 
-Deno.test("a node keeps following its accepted epoch and never follows an older one", () => {
+Deno.test("a node keeps following the DC whose epoch it has accepted, and never follows a DC with an older epoch", () => {
   const peers = [peer(N2, leads(epoch(3)))];
   assertEquals(decided({ accepted: epoch(3), peers }), "follow n2 in 3");
   assertEquals(
@@ -155,7 +155,7 @@ Deno.test("a node that is still being added is not a candidate, however many pee
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 
-Deno.test("a DC does not start a higher epoch if a peer follows a newer DC whose own announcement has not arrived yet", () => {
+Deno.test("a DC claims no higher epoch if it learns of a newer DC from a peer before that DC's own announcement arrives", () => {
   const follower = peer(N3, { epoch: epoch(4), coordinator: N2, highest: 4 });
   const view = {
     leading: true,

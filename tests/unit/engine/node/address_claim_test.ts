@@ -8,7 +8,7 @@ const VIP = resourceId("vip");
 const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
   rig.daemons.get(node)!.node.mayClaimAddress(VIP, later(rig.host(node).clock.at(rig.now), delay));
 
-Deno.test("only the active node may claim a virtual IP, also after a daemon restart", () => {
+Deno.test("only the active node may claim a virtual IP, and it may do so again after a daemon restart", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals([mayClaim(rig), mayClaim(rig, n2)], [true, false]);
   rig.kill(n1);

@@ -1,4 +1,4 @@
-/** A network that passes heartbeats but drops large packets. */
+/** Tests a cluster whose network passes heartbeats but drops large packets, such as reports. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
@@ -69,7 +69,7 @@ Deno.test("a node that has all reports replaces a DC that receives none", () => 
   assertEquals(epoch(rig), settled);
 });
 
-Deno.test("the DC stays and starts nothing if no node has all reports", () => {
+Deno.test("the DC keeps its role but starts no resource if every node lacks some peer's report", () => {
   const rig = started(1000, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
   rig.run(3000);
   const before = epoch(rig);

@@ -124,7 +124,7 @@ Deno.test("an oversized report is sent without its history, and is logged if it 
   }]);
 });
 
-Deno.test("twenty nodes that start simultaneously do not reply to each other individually", () => {
+Deno.test("when twenty nodes start simultaneously, a node does not send a separate reply to each peer", () => {
   const rig = new Rig(clusterConfig({ nodes: 20 }));
   for (const name of rig.names) rig.start(name);
   rig.run(300);
@@ -156,8 +156,8 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
     assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
-    // If n1 is the DC, the report that announces the move already shows the first stop as pending,
-    // so do not count it.
+    // If n1 is the DC, its report of the move already shows the first stop as pending. Discard the
+    // messages so far, so that this report is not counted.
     if (dc === N1) rig.steps.length = 0;
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);

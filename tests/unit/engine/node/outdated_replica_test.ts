@@ -88,8 +88,8 @@ Deno.test("the fence-peer handler's ban follows its DRBD resource into a renamed
 });
 
 Deno.test("lifting a fence-peer ban during a network partition does not remove a ban that is set afterwards", async () => {
-  // Lifting the ban changes it twice. The secondary is isolated just before it sends the first or
-  // the second change.
+  // Lifting the ban takes two updates of the replicated ban. One run isolates the secondary just
+  // before it sends the first update, and the other run just before the second.
   for (const lost of [1, 2]) {
     const rig = Rig.settled(shapeOf("disk"));
     assertEquals(await fencePeer(rig), "[0] ");
@@ -103,8 +103,8 @@ Deno.test("lifting a fence-peer ban during a network partition does not remove a
       if (!versions.has(version) && versions.size === lost) isolateNode(rig, SECONDARY);
       return effects;
     };
-    // Set the secondary's clock far ahead, to check that a later timestamp does not let its removal
-    // of the ban win.
+    // Set the secondary's clock far ahead. Its removal of the ban then has the later timestamp, but
+    // must still lose against the new ban.
     const tell = rig.sendInput.bind(rig);
     rig.sendInput = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);

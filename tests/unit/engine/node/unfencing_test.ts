@@ -169,7 +169,7 @@ Deno.test("with storage fencing, a failed stop blocks the resource unless a fenc
   }
 });
 
-Deno.test("a fencing level with both storage and power devices does not restore the fenced node's reservation key when it reboots it", () => {
+Deno.test("a node that is rebooted by a fencing level with storage and power devices does not get its reservation key back", () => {
   const rig = settled(2, [DISK, POWER]);
   isolate(rig, N2);
   rig.pause(N2);
@@ -193,7 +193,7 @@ Deno.test("adding a storage fence device restarts the resources once, after unfe
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("storage fencing does not take over resources in maintenance mode", () => {
+Deno.test("resources that a storage-fenced node kept running in maintenance mode start elsewhere only after hb fence confirm", () => {
   const rig = settled(3);
   assertEquals(rig.sendRequest(N1, { kind: "maintenance", node: null, on: true }), null);
   rig.run(1000);
@@ -220,7 +220,7 @@ Deno.test("an administrator can unfence a node whose peer has shut down", () => 
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("a resource starts on another node if the DC has ordered its start on a node whose unfencing fails", () => {
+Deno.test("if unfencing fails on the node where the DC has ordered a start, the resource starts on another node", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const member = dc === N1 ? N2 : N1;

@@ -132,7 +132,7 @@ Deno.test("all nodes decode every heartbeat in any order of upgrades and downgra
   }));
 });
 
-Deno.test("a heartbeat that may be a replay can lower the protocol level but not raise it, and a trusted heartbeat restores it", () => {
+Deno.test("a possibly replayed heartbeat can only lower the protocol level, and a verified heartbeat raises it again", () => {
   const own = { version: null, ...NEW };
   const common = new ProtocolLevelNegotiation(own, new Set([N2]));
   common.note(N2, NEW, false);

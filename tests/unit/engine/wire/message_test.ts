@@ -46,7 +46,7 @@ Deno.test("unknown fields are ignored at every depth, so that a newer hb can add
   }));
 });
 
-Deno.test("a newer hb's report with extra fields is decoded while it lists an unreachable node", () => {
+Deno.test("a report that lists an unreachable node is still decoded if a newer hb has added fields to it", () => {
   fc.assert(fc.property(messages.report, (message) => {
     assert(message.kind === "report");
     const report = { ...message.report, unreachable: { n1: 3 } };

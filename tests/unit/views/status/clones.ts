@@ -1,4 +1,7 @@
-/** Fixtures for the status views: each kind of clone on three nodes, and operator overrides. */
+/**
+ * Fixtures for the status views: each kind of clone on three nodes, and resources that are
+ * disabled, unmanaged or in maintenance.
+ */
 import { NO_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";

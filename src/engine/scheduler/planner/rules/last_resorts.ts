@@ -20,8 +20,8 @@ const RANK = {
   checkFailedEarlier: 1,
   retryOverdue: 2,
   /**
-   * The health check is failing on the resource's current node. Staying there is better than moving
-   * to a node on which it has just failed too.
+   * The rank of the resource's current node while the health check fails there. It is better than
+   * the rank of another node where the check has just failed, so the resource stays.
    */
   checkFailingHere: 3,
   checkFailedRecently: 4,
@@ -34,8 +34,9 @@ const RANK = {
 } as const;
 
 /**
- * Returns, by resource and node, the ranks that make nodes with recent failures a last resort. A
- * resource that one of hb's temporary `locations` pins to its node gets no ranks.
+ * Returns the rank of each node for each resource, so that nodes with recent failures are used only
+ * as a last resort. A resource gets no ranks if a temporary constraint in `locations` pins it to
+ * its node.
  */
 export function lastResortRanksOf(
   input: ScheduleInput,
@@ -73,8 +74,8 @@ function rankOf(
   const report = node.resources?.[id];
   const status = resourceStatusOn(node, { id });
   if (cause !== "check") {
-    // No rank is needed: either the fail count still bans the node, or the resource already runs
-    // there.
+    // Do not penalize the node if the resource already runs there, or if the fail count still bans
+    // the node anyway.
     if (report?.failcount !== 0 || isActiveStatus(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }
@@ -86,14 +87,19 @@ function rankOf(
   const action = node.ordered[id] ?? report?.busy;
   const isLeaving = action === "stop" || action === "demote";
   const isStarting = serves && !isLeaving && (report?.check !== undefined || status.changing);
-  // A starting service counts as healthy. A restarted clone instance must first pass its check, so
-  // that it does not attract colocated resources.
+  // A starting resource counts as healthy, unless it is an instance of a clone that is not
+  // promotable. Such an instance must first pass its health check, so that colocated resources do
+  // not move to it too early.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
   return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
 }
 
-/** Resources that an administrator's move, a split brain or a blocked start keeps on one node. */
+/**
+ * Returns the resources that are pinned to one node, and those colocated with them. A resource is
+ * pinned by an administrator's move, after a split brain, or because its start elsewhere is
+ * blocked.
+ */
 const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
   locations: readonly PlannerLocationConstraint[],

@@ -1,7 +1,9 @@
 /**
- * The scheduler treats a resource that is still being probed as stopped, so it plans to stop or
- * move the resources that depend on it. After a daemon restart it is usually running. Those stops
- * therefore wait for the result of the probe.
+ * Delays stops that an unfinished probe may make unnecessary.
+ *
+ * The scheduler treats a resource as stopped until its probe finishes, so it plans to stop or move
+ * the dependent resources. After a daemon restart, however, the probed resource is usually running.
+ * The stops of its dependents therefore wait for the probe's result.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
@@ -17,8 +19,8 @@ interface Probe {
   readonly resource: ResourceId;
   readonly node: NodeName;
   /**
-   * True if the probe's result matters to dependent resources on all nodes, and false if only to
-   * those on the probing node.
+   * True if dependent resources on all nodes must wait for this probe. False if only those on the
+   * probed node must wait.
    */
   readonly affectsAllNodes: boolean;
 }
@@ -77,7 +79,10 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
   });
 }
 
-/** Pairs of a unit and a unit that an order or a colocation makes dependent on it. */
+/**
+ * Returns the [prerequisite, dependent] pairs of units that mandatory orders and colocations
+ * define.
+ */
 function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] {
   const { orders, orderSets, colocations, colocationSets } = input.config;
   const names = [
