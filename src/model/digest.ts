@@ -1,7 +1,7 @@
 /** Digests that let nodes detect whether they have the same configuration. */
 import { type ResourceId, stripInstanceSuffix } from "./names.ts";
 
-/** Separates the digests of one text under several keys. */
+/** The separator in a list of digests of the same text, one for each cluster key. */
 export const DIGEST_SEPARATOR = ".";
 
 /**
@@ -15,8 +15,8 @@ export function sameDigest(one: string, other: string): boolean {
 }
 
 /**
- * Returns the configured resources that may be the renamed `id`, because their definition has the
- * same digest. Returns none if `id` is still configured.
+ * Returns the configured resources to which the resource `id` may have been renamed: those whose
+ * definition has the same digest. Returns none if `id` is still configured.
  *
  * @param definitions the digest of each configured resource.
  */

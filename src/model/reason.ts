@@ -59,7 +59,7 @@ interface WaitingReasons {
   };
   /** The action is withheld, because the next plan would undo it. */
   undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
-  /** The resource runs on a node that accepts no orders. */
+  /** The resource runs on a node to which the DC cannot dispatch actions. */
   outOfReach: { resource: string; node: string };
   /** The resource has failed, and `on_fail` is "block". */
   leftFailed: { resource: ResourceId; node: NodeName };
@@ -104,8 +104,8 @@ interface ExclusionReasons {
     resource: ResourceId;
     node: NodeName;
     /**
-     * `last` is the last operation and its result, or null if unknown. `said` is the exit reason
-     * that the agent gave.
+     * The resource's last operation and its result, or null if unknown. The next field, `said`, is
+     * the exit reason that the agent gave.
      */
     last: { readonly action: string; readonly meaning: string } | null;
     said: string;

@@ -1,6 +1,7 @@
 /**
- * The form of `parseArgs` that hb's commands use. `_` has the operands. `unknown` receives each
- * undeclared option with its key and each operand without one, and returns false to drop it.
+ * The overload of `parseArgs` that hb's commands use. The result lists the operands in `_`. The
+ * `unknown` callback receives each undeclared option (with `key`) and each operand (without `key`).
+ * It returns false to drop that argument.
  */
 export function parseArgs(
   args: readonly string[],

@@ -41,9 +41,9 @@ interface ActiveNodeBounds {
   /** True if the resource keeps running or fails over automatically. */
   readonly atLeastOne: boolean;
   /**
-   * The precondition of the guarantee, as a clause that follows "if"; null if there is none. If it
-   * is not met, the result is usually an outage. A split brain results only from an unarmed
-   * watchdog, a slow stop, or one-way links between two nodes.
+   * The precondition of the guarantee, as a clause that follows "if". Null if there is none. An
+   * unmet precondition usually causes an outage. It can cause a split brain only in three cases: an
+   * unarmed watchdog, a slow stop, or one-way links between two nodes.
    */
   readonly provided: string | null;
   /** The reason for the guarantee, as a clause that follows "because". */
@@ -70,7 +70,8 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
 
 /**
  * Derives the guarantee for one fault. Storage fencing only revokes disk access and leaves the node
- * running, so with it the guarantee can drop to that of a cluster without fencing.
+ * running. A cluster that uses it may therefore get no better guarantee than a cluster without
+ * fencing.
  */
 function judge(fault: Fault, grounds: SafetyFacts, { fencing }: ClusterConfig): ActiveNodeBounds {
   const fenced = JUDGES[fault](grounds);
@@ -363,8 +364,8 @@ function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
       "isolated (otherwise split brain is possible)"
     : "ARP keeps working and the node that receives no heartbeats does not boot during the " +
       "fault (otherwise split brain is possible)";
-  // The guarantee depends on ARP: a node that receives no ARP replies soon cannot send either, so
-  // the one-way fault becomes a full partition.
+  // The guarantee requires that ARP keeps working. A node that receives no ARP replies is soon
+  // unable to send, which turns the one-way fault into a full partition.
   const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
     "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${
@@ -488,8 +489,7 @@ function heartbeat3Guarantees(
 }
 
 /**
- * The advice for stronger guarantees in Heartbeat 3 compatibility mode, which is to leave that
- * mode.
+ * The advice for getting stronger guarantees in Heartbeat 3 compatibility mode: leave that mode.
  */
 const HB = "hb on both nodes, without heartbeat3 in [compat]";
 
@@ -497,12 +497,12 @@ const exactlyOne = (because: string, provided: string | null): ActiveNodeBounds 
   { atMostOne: true, atLeastOne: true, provided, because, strengthen: [] }
 );
 
-/** Guarantees at most one active node, but the resource may run nowhere. */
+/** Builds the guarantee that at most one node runs the resource, but possibly none. */
 const outagePossible = (because: string, ...strengthen: readonly string[]): ActiveNodeBounds => (
   { atMostOne: true, atLeastOne: false, provided: null, because, strengthen }
 );
 
-/** Guarantees at least one active node, but the resource may run on several. */
+/** Builds the guarantee that at least one node runs the resource, but possibly several. */
 const splitBrainPossible = (
   because: string,
   ...strengthen: readonly string[]

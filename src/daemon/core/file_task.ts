@@ -28,8 +28,8 @@ export async function runConfigFileTask(
   try {
     const problem = await loader.validate(task.text) ??
       await write(task, path, before.value, loader);
-    // The new health checks are tried only if the file is valid, because validation rejects
-    // commands that other users can modify.
+    // Run the new file's health checks only if the file has passed validation. The checks may run
+    // commands, and validation rejects commands that other users can modify.
     const trials = problem === null && task.action === "stage" ? task.trials ?? [] : [];
     return { problem, found, ...trials.length > 0 && { checks: await tryChecks(trials) } };
   } catch (error) {

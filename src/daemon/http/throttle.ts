@@ -6,8 +6,8 @@ export class Throttle {
   readonly #apart: Millis;
   readonly #burst: Millis;
   /**
-   * The time assigned to the last call. Consecutive calls get times that are `#apart` milliseconds
-   * apart.
+   * The time slot of the most recent call. Each call gets a slot at least one interval (`#apart`)
+   * after the previous one.
    */
   #next: Instant | null = null;
 

@@ -10,7 +10,10 @@ export interface LineDestination {
 }
 
 export interface LineTarget {
-  /** Called at the first line, and again after an error or `reopen`. */
+  /**
+   * Opens the destination. Called before the first line is written, and again after an error or
+   * `reopen`.
+   */
   open(): Promise<LineDestination>;
   /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
@@ -60,8 +63,8 @@ export class LineWriter {
   }
 
   /**
-   * Reopens the destination before the next line. `first` runs before that, and its failure is
-   * ignored.
+   * Reopens the destination before the next line is written. The callback `first` runs before the
+   * reopening, and its errors are ignored.
    */
   reopen(first: (() => Promise<unknown>) | null = null): void {
     this.#isStale = true;

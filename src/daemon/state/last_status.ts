@@ -8,7 +8,10 @@ import { replaceFileSync } from "../../host/file/durable_file.ts";
 
 const AFTER = 5000;
 
-/** With more resources the status is not saved, because writing it would delay the engine. */
+/**
+ * The status is not saved if the cluster has more resources than this, because writing it would
+ * delay the engine.
+ */
 const MAX_RESOURCES = 1000;
 
 export class LastStatusFile {

@@ -24,8 +24,9 @@ export type ArbiterRequest =
   & OneOf<{
     look: null;
     /**
-     * Acquires the vote for `by` if the revision is still `after`. The store expires the new lease
-     * unless it is renewed within `keep`. Other nodes wait for `ttl` after that expiry.
+     * Acquires the vote for the node `by`, if the record's revision still equals `after`. The new
+     * lease expires unless it is renewed within the time `keep`. Once it has expired, other nodes
+     * must wait for the time `ttl`.
      */
     acquire: { by: NodeName; keep: Millis; ttl: Millis; after: string };
     /** Renews the lease, then checks that the vote's record still has this lease and revision. */
@@ -35,7 +36,10 @@ export type ArbiterRequest =
   }>;
 
 export type ArbiterAnswer =
-  /** The vote was acquired or renewed, at some time after the request was sent. */
+  /**
+   * The vote was acquired or renewed. The exact time is unknown, but it is after the request was
+   * sent.
+   */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /** The current record, returned after a read, a release or a request that had no effect. */
   | { readonly kind: "found"; readonly record: ArbiterRecord }

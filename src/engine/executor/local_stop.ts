@@ -52,8 +52,9 @@ function canBegin(record: ResourceRecord): boolean {
 }
 
 /**
- * Whether a probe in progress will show if the instance is promoted and needs a demotion. False
- * after a probe has produced no result, so that the stop does not wait forever.
+ * Whether a running probe is about to show if the instance is promoted, and so must be demoted
+ * before its stop. Returns false if an earlier probe produced no result, so that the stop does not
+ * wait forever.
  */
 const isProbingRole = (record: ResourceRecord): boolean =>
   isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&

@@ -70,8 +70,8 @@ export interface ResourceRecord {
    */
   retry: RetryStatus | null;
   /**
-   * A tag that is set while an administrator may start the resource manually. It is reported to the
-   * DC while the resource is stopped.
+   * A string that is present while an administrator may start the resource manually, outside hb.
+   * While the resource is stopped, the node includes this string in its report to the DC.
    */
   manualControl: string | undefined;
   /**
@@ -107,8 +107,8 @@ interface RunningOperation {
   readonly operation: Operation;
   cancelled: boolean;
   /**
-   * True if a process exited during the operation. Its result may be outdated, so a monitor must
-   * follow.
+   * True if a process exited while the operation was running. The operation's result may then be
+   * outdated, so a monitor must follow.
    */
   needsRecheck: boolean;
   /**
@@ -164,8 +164,8 @@ export function newResourceRecord(
 }
 
 /**
- * Returns the definition to pass to the agent. A running resource keeps the definition of its
- * start, unless the action applies a new one.
+ * Returns the resource definition to pass to the agent. For a running resource, this is the
+ * definition with which it was started, unless the action applies the currently configured one.
  */
 export function definitionForAction(record: ResourceRecord, action: AgentAction): ResourceConfig {
   const definition = appliesNewDefinition(action)
@@ -183,7 +183,10 @@ export function keepDefinitionOfRemovedResource(
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
 }
 
-/** Whether both definitions describe the same service, whatever their names. */
+/**
+ * Whether two resource definitions have the same agent and parameters. The resource names may
+ * differ.
+ */
 export const isSameService = (one: ResourceConfig, other: ResourceConfig): boolean =>
   formatAgentRef(one.agent) === formatAgentRef(other.agent) &&
   sortedEntries(one.params) === sortedEntries(other.params);
@@ -224,7 +227,10 @@ export function isUnpromoted(record: ResourceRecord): boolean {
 export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
   record.state === "stopFailed" && pendingActionOf(record) === null;
 
-/** Whether this order from the DC, or a later one, has already been accepted for the resource. */
+/**
+ * Whether an action that the DC has dispatched (`order`) is a duplicate or outdated. It is if the
+ * same order or a later one has already been accepted for the resource.
+ */
 export function isStaleOrder(record: ResourceRecord, order: OrderId): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);

@@ -17,8 +17,8 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The DC waits this many times the device's timeout for a result, because one other call may be
- * ahead in the executing node's queue.
+ * The multiple of the fence device's timeout for which the DC waits for a call's result. The call
+ * may have to wait for one other call on the executing node.
  */
 const CALLS_BEFORE_ANSWER = 2;
 /** Extra time for the order and the result to cross the network. */
@@ -57,7 +57,7 @@ export class FenceCalls {
     this.#underWay.set(serial, { by, order: { ...order, serial }, acknowledged: false, givenUpAt });
   }
 
-  /** The outstanding call for this target, or null. */
+  /** Returns the unfinished fence device call against the node `target`, or null. */
   of(target: NodeName): FenceCall | null {
     return this.#all().find(({ order }) => order.target === target) ?? null;
   }
@@ -67,7 +67,7 @@ export class FenceCalls {
       [...this.#foreign.values()].some((devices) => devices.has(device));
   }
 
-  /** Whether the device has failed in that node's last monitor. */
+  /** Whether the last monitor of the fence device on `node` has failed. */
   isFailing(device: FenceDeviceName, node: NodeName): boolean {
     return this.#failing.get(node)?.has(device) ?? false;
   }

@@ -62,10 +62,10 @@ export class IdentityCheck {
   }
 
   /**
-   * Checks that a message from a peer's new generation is not a replay, and accepts that generation
-   * if so. It is refused while another generation of the peer is alive, unless it names that
-   * generation as its predecessor.
-   * @param maxAge the maximum age of this node's message that the sender acknowledges.
+   * Accepts a peer's new generation if its message is proved not to be a replay. While another
+   * generation of the peer is alive, the new one is accepted only if it names that generation as
+   * its predecessor.
+   * @param maxAge how recently this node must have sent the message that the peer acknowledges.
    */
   check(
     received: ReceivedDatagram,
@@ -159,16 +159,16 @@ export class IdentityCheck {
   }
 
   /**
-   * The acknowledgements for peer generations that are not trusted yet, because their messages may
-   * be replays.
+   * Returns the acknowledgements that this node sends to unverified peer generations. A generation
+   * is unverified while its messages could still be replays.
    */
   unverifiedEchoes(): readonly PeerEcho[] {
     return this.#unverified.echoes();
   }
 
   /**
-   * For each peer, the latest generation that is not trusted yet. This node sends a heartbeat
-   * immediately if the result changes.
+   * Returns each peer's latest generation whose messages could still be replays. Whenever this
+   * result changes, this node sends a heartbeat immediately.
    */
   latest(): ReturnType<UnverifiedGenerations["latest"]> {
     return this.#unverified.latest();

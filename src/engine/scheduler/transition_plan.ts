@@ -79,7 +79,10 @@ export interface BlockedUnit extends BlockReason {
 /** The target node of a unit, and the evaluation of each candidate node. */
 export interface Placement {
   readonly unit: UnitName;
-  /** The target node, or null. For a clone, that of one instance, preferably a promoted one. */
+  /**
+   * The node to which the unit is assigned, or null. For a clone, it is the node of one instance,
+   * preferably a promoted one.
+   */
   readonly node: NodeName | null;
   readonly candidates: readonly CandidateNode[];
 }

@@ -64,14 +64,14 @@ const withRequester = <Value>(
   },
 });
 
-/** The expiry of a time-limited override, or "over" once it has expired. */
+/** The expiry of a time-limited standby, maintenance mode or ban, or "over" once it has expired. */
 export type OverrideExpiry = "over" | {
   /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
   readonly length: Millis;
   /**
-   * The `SettingStamp.counter` of the override, which ties this expiry to one particular write of
-   * it.
+   * The write counter (`SettingStamp.counter`) of the setting that expires. It ties this expiry to
+   * one particular write of that setting.
    */
   readonly of: number;
 };
@@ -89,8 +89,8 @@ const LIFETIME: SettingCodec<OverrideExpiry> = {
 
 /** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
 /**
- * The keyword "ending" replaces "except" while the ban is being lifted. Both have the same length,
- * so the value stays within the size limit.
+ * In the stored value of a ban, the keyword "ending" replaces "except" while the ban is being
+ * lifted. Both keywords have the same length, so the value stays within the size limit.
  */
 const BAN: SettingCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
@@ -134,7 +134,7 @@ const SPLIT_BRAIN: SettingCodec<SplitBrainRecord> = {
   },
 };
 
-/** Formats the key `standby/n2` as `standby of n2`. */
+/** Formats a setting's key for the log, such as `standby/n2` as `standby of n2`. */
 const describeOverrideKey = (key: string): string => {
   const [kind, node = "the cluster"] = key.split("/");
   return `${kind} of ${node}`;
@@ -200,7 +200,10 @@ export const SETTING_KINDS = {
     FLAG,
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
   ),
-  /** The expiry of the override with the given key; see `time_limits.ts`. */
+  /**
+   * The expiry of a time-limited standby, maintenance mode or ban, stored under the key of that
+   * setting; see `time_limits.ts`.
+   */
   lifetime: new SettingKind<[string], OverrideExpiry>(
     "lifetime/WISH",
     LIFETIME,
@@ -218,8 +221,9 @@ export const SETTING_KINDS = {
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /**
-   * An administrator's `hb fence confirm`. The value is the generation of the node that is off,
-   * followed by the generation of the daemon that accepted the command.
+   * Records that an administrator has run `hb fence confirm` for the node. The value has two
+   * numbers: the generation of the node that is off, and the generation of the daemon that accepted
+   * the command.
    */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
@@ -237,7 +241,10 @@ export const SETTING_KINDS = {
   ),
   /** The resources that a node may keep running without a lease; see `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
-  /** The generation of the node that wrote its `exemption` setting. */
+  /**
+   * The generation in which the node wrote its list of resources that may run without a lease (the
+   * `exemption` setting).
+   */
   exemptionAuthor: new SettingKind<[NodeName], number>(
     "exemptionAuthor/NODE",
     GENERATION_CODEC,

@@ -56,9 +56,9 @@ export class ProtocolLevelNegotiation {
   }
 
   /**
-   * Records the highest protocol level that a peer reads. A heartbeat that may be a replay
-   * (`isVerified` is false) cannot raise that level. It can lower it, which is harmless and lets
-   * its sender read the reply.
+   * Records the highest protocol level that a peer can read. If `isVerified` is false, the
+   * heartbeat may be a replay, so it may only lower the recorded level. Lowering is harmless, and
+   * lets the heartbeat's sender read the reply.
    */
   note(from: NodeName, { highest }: ProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);

@@ -56,8 +56,8 @@ export class InterfaceCache {
   #snapshot: NetworkInterfaces | null = null;
 
   /**
-   * The netlink socket, which becomes readable after a change. It is null if the subscription
-   * failed, and every read then dumps.
+   * The netlink socket, which becomes readable after a change. It is null if subscribing to changes
+   * has failed. Every read of the cache then requests a full dump from the kernel.
    */
   get socket(): number | null {
     return this.#socket ??= netlinkSubscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
@@ -99,8 +99,9 @@ export class InterfaceCache {
   }
 
   /**
-   * Queries one IPv6 address, because the kernel reports a new `nodad` address late, and only once
-   * the interface has a carrier.
+   * Queries the kernel for one IPv6 address and updates the cache. Notifications are not enough:
+   * the kernel announces a new address with the `nodad` flag late, and only once the interface has
+   * a carrier.
    */
   refreshIpv6(index: number, address: Bytes): void {
     this.update();

@@ -61,8 +61,8 @@ export interface PcsHost {
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
   readonly run: (request: HbCommands | EditRequest) => Promise<number>;
   /**
-   * Waits until no action is pending, then checks that the resource `started` is running. Returns
-   * an error message, or null on success.
+   * Waits until no action is pending. If `started` names a resource, it then checks that this
+   * resource is running. Returns an error message, or null on success.
    */
   readonly awaitIdle: (timeout: number, started?: string) => Promise<string | null>;
 }

@@ -24,7 +24,10 @@ const epoch = ({ name }: FieldSchemas) =>
 export const EPOCH_SCHEMA = epoch(WIRE_FIELD_SCHEMAS);
 export interface Epoch extends Infer<typeof EPOCH_SCHEMA> {}
 
-/** Identifies an order for a resource or a fence device. Later orders have greater serials. */
+/**
+ * Identifies an order, which is an action that the DC has dispatched for a resource or a fence
+ * device. Later orders have greater serial numbers.
+ */
 export const orderIdSchema = (strictness: FieldSchemas) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER_SCHEMA });
 export interface OrderId extends Infer<ReturnType<typeof orderIdSchema>> {}

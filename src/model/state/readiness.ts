@@ -27,8 +27,8 @@ export const READINESS_REPORT_SCHEMA = v.object({
   /** The node increments this number to ask all nodes to verify their readiness again. */
   request: WHOLE_NUMBER_SCHEMA,
   /**
-   * For each node, its latest `request` number that had arrived before this readiness verification
-   * began.
+   * The requests for a new readiness verification that this result answers. For each node, it has
+   * the latest `request` number that had arrived from that node before the verification began.
    */
   answered: recordByName(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),

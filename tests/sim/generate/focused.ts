@@ -121,8 +121,8 @@ function drawFaults(
 }
 
 /**
- * The longest basic stall of a daemon on a busy host, in milliseconds. With four agents running, a
- * stall is five times as long, which is a quarter of deadtime.
+ * The longest stall of a daemon on a busy host while no agent runs, in milliseconds. Each running
+ * agent adds the same time again. With four agents, a stall can thus last a quarter of deadtime.
  */
 const MAX_STALL = 50;
 

@@ -1,4 +1,4 @@
-/** A cluster of units that stop slowly, cannot start or crash at their start. */
+/** Tests systemd services that stop slowly, cannot start, or crash at startup. */
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
@@ -28,7 +28,7 @@ const runs = async (host: BootedHost, mark: number): Promise<boolean> =>
   (await host.run("pgrep", "-f", `^[a-z/]+ ${mark}$`)).code === 0;
 
 hostScenario(
-  "a slow systemd unit gets its own stop timeout, and a unit that cannot start returns to its previous node",
+  "a slow systemd service gets its own stop timeout, and a service that cannot start after a move returns to its previous node",
   {},
   async ({ n1, n2 }) => {
     await n1.shell("mkdir -p /opt && cp /bin/sleep /opt/app");

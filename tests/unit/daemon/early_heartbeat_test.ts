@@ -76,7 +76,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("a daemon restarted after a kill may send one early heartbeat, with the generation that its predecessor reserved and the first key", () =>
+Deno.test("after a kill, the next daemon may send one heartbeat before parsing its configuration, using the reserved generation and the first cluster key", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({

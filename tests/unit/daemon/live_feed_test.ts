@@ -93,7 +93,7 @@ Deno.test("the status stream sends each change once, and only `alive` events in 
     listener.close();
   }));
 
-Deno.test("the status stream delays an update in which only elapsed times change until the next `alive` event is due", () =>
+Deno.test("if only elapsed times change, the status stream delays the update until the next keep-alive event", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");

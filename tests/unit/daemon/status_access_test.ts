@@ -120,8 +120,9 @@ testInOwnProcess(
         idle.push(connection);
       }
       assertEquals((await ask(port, "/livez"))[0], 200);
-      // The limit counts the test's own client sockets, which are in the same process, and the
-      // eight connections that the server may keep from one host.
+      // The expected number of sockets includes the test's client sockets, because they are in the
+      // same process. It also allows for the eight connections that the server may keep per client
+      // host.
       await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();

@@ -54,8 +54,9 @@ function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): str
 }
 
 /**
- * Returns a refusal if this node's configuration is outdated or the command omits an unreachable
- * node. A witness runs no resources, so it must be named only if its vote is needed.
+ * Returns the reason to refuse `--override-quorum`, or null. It is refused if this node's
+ * configuration is outdated, or if the command does not name every unreachable node. A witness runs
+ * no resources, so it must be named only if its vote is needed.
  */
 function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
   const { self, change, config, leadership } = parts;

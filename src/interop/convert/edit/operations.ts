@@ -13,7 +13,9 @@ const UNSCHEDULED = ["status", "meta-data", "validate-all", "reload-agent", "met
 const OPTIONS = ("id name description interval timeout role on-fail start-delay enabled " +
   "record-pending depth OCF_CHECK_LEVEL").split(" ");
 
-/** The attributes of an `<op>` and the pairs in its sets. */
+/**
+ * Returns the options of an `<op>` element: its XML attributes and its nested `<nvpair>` elements.
+ */
 const optionsOf = (op: Element): ReadonlyMap<string, string> =>
   new Map([
     ...[...descendantsOf(op)].filter(({ name }) => name === "nvpair")

@@ -100,8 +100,9 @@ function resourceSourceOf(
 }
 
 /**
- * Converts haresources unless a CIB was given. With `crm on` Heartbeat ignores the file, but it may
- * be the only source of resources.
+ * Converts the lines of haresources, unless a CIB is among the input files. Heartbeat ignores
+ * haresources if ha.cf sets `crm on`. Without a CIB the lines are converted even then, because they
+ * are the only source of resources.
  */
 function convertLines(
   lines: readonly HaresourcesLine[],

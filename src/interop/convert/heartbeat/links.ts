@@ -132,8 +132,8 @@ interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
   /**
-   * How the choice is reported: `changed` if it differs from ha.cf, `left` if the administrator
-   * must review it. Unset if there is nothing to report.
+   * The outcome that the conversion reports for this link: `changed` if the link differs from
+   * ha.cf, or `left` if the administrator must review it. Unset if there is nothing to report.
    */
   readonly fate?: "changed" | "left";
   readonly text?: string;

@@ -106,7 +106,10 @@ export function readHaCfDuration(
   return { value: millis, statement };
 }
 
-/** Parses a duration. `unit` is set if it has a common unit that Heartbeat does not support. */
+/**
+ * Parses a duration. If its unit is a common one that Heartbeat does not support, the result names
+ * it in `unit`.
+ */
 function readMillis(word: string): { readonly millis: Millis; unit: string | null } | null {
   const [, number, unit = ""] = /^(\d+\.?\d*|\.\d+)([a-z]*)$/i.exec(word) ?? [];
   if (number === undefined) return null;

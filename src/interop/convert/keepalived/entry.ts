@@ -65,7 +65,9 @@ const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
  */
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();
-  /** The lines whose `@host` condition excluded a host, by line number. */
+  /**
+   * The lines that were skipped for some host because of their `@host` condition, by line number.
+   */
   readonly #elsewhere = new Map<number, SourceLine>();
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
@@ -201,7 +203,7 @@ export class KeepalivedParser {
 
 interface Header {
   readonly first: Word;
-  /** The index of `first` among the words of the file. */
+  /** The index of the header's first word among all words of the file. */
   readonly start: number;
   readonly words: readonly Word[];
 }

@@ -18,7 +18,7 @@ export interface VrrpInstance {
   readonly peers: readonly KeepalivedEntry[];
   readonly tracked: readonly TrackedCheck[];
   readonly notifyLines: readonly KeepalivedEntry[];
-  /** The VRRP version. Version 2 supports only whole seconds. */
+  /** The VRRP version. Version 2 supports advertisement intervals of whole seconds only. */
   readonly version: 2 | 3;
 }
 

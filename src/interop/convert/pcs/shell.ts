@@ -100,8 +100,8 @@ class Scanner {
   }
 
   /**
-   * Reads one word. If `splits` is set, an unquoted variable can expand it to several words or
-   * none.
+   * Reads one shell word. If `splits` is true, an unquoted variable is split at white space, so the
+   * result may have several words or none.
    */
   #word(splits: boolean): readonly string[] {
     const words: (string | null)[] = [null];

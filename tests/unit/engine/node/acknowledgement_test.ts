@@ -19,7 +19,7 @@ const DISABLE: Request = { kind: "target", name: "db", role: "stopped" };
 const WITNESS = { nodes: 3, node: { n3: ["witness = true"] } };
 
 for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
-  Deno.test(`a ${request.kind} request fails, also if repeated, until a quorum can save it`, () => {
+  Deno.test(`a ${request.kind} request keeps failing until a quorum of nodes can save it`, () => {
     const rig = RecordRig.of(WITNESS);
     rig.shutDown(n2);
     rig.host(n3).disk.writeError = FULL;
@@ -34,7 +34,7 @@ for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
   });
 }
 
-Deno.test("one full disk of three does not fail a command, even on that node", () => {
+Deno.test("a command succeeds if one of three nodes has a full disk, even if it is run on that node", () => {
   const rig = RecordRig.of({ nodes: 3 });
   rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, BAN);
@@ -66,7 +66,7 @@ Deno.test("a service can be moved off a node whose disk is full", () => {
   }
 });
 
-Deno.test("a standby of the local node warns if no quorum has saved it", () => {
+Deno.test("putting the local node in standby succeeds with a warning if no quorum has saved the setting", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });

@@ -236,7 +236,7 @@ const ARBITER = {
 };
 
 for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
-  Deno.test(`changing the arbiter to ${other?.key ?? "none"} causes no split brain if an offline node boots isolated`, () => {
+  Deno.test(`changing the arbiter to ${other?.key ?? "none"} causes no split brain if a node that missed the change boots during a partition`, () => {
     const cluster = new ReconfigurationRig(
       { nodes: 2, ...WEB },
       2,
@@ -281,11 +281,11 @@ Deno.test("a node with an outdated quorum configuration starts nothing even afte
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("a quorum change that one node reverts is still activated by peers that missed the revert", () => {
+Deno.test("if one node reverts a quorum change but its peers miss the revert, the peers still activate the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
-  // The DC decides when all nodes have loaded the change, so the node to isolate must not be the
-  // DC.
+  // Isolate a node other than the DC, because the DC must still determine that all nodes have
+  // loaded the change.
   const { coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
   const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };

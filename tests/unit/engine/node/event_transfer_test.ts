@@ -7,7 +7,7 @@ import { Rig, WEB } from "./rig.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
 
-Deno.test("a chunk of the event log is sent as one encrypted datagram, which the receiving engine passes to its daemon without logging it", () => {
+Deno.test("an event log chunk is sent as one encrypted datagram, and the receiver passes it to its daemon without logging it", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const message: EventChunk = {
     kind: "events",

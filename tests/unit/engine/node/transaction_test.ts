@@ -152,7 +152,7 @@ Deno.test("the committed revision stays readable after a key rotation", () => {
   assertEquals([decryptConfigText(entry.sealed, keys).ok, cluster.numbers], [true, [2, 2]]);
 });
 
-Deno.test("the largest cluster.toml that a request can carry can be committed twice in a row", () => {
+Deno.test("a cluster.toml of the maximum request size can be committed twice in a row", () => {
   const cluster = new TransactionRig(2);
   for (const version of [1, 2]) {
     const noise = Array.from(

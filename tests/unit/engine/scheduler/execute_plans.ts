@@ -67,7 +67,7 @@ function after(
   return { ...input, nodes };
 }
 
-/** The cluster while these actions are dispatched but not finished. */
+/** Returns the cluster state in which these actions are dispatched but not finished. */
 const during = (input: ScheduleInput, actions: readonly PlannedAction[]): ScheduleInput => ({
   ...input,
   nodes: input.nodes.map((node) => ({
@@ -93,8 +93,9 @@ export interface PlanHooks {
 const NO_HOOKS: PlanHooks = { beforePlan: (input) => input, planned: () => {} };
 
 /**
- * Executes plans until the cluster is idle. `picks` selects the one ready action to execute before
- * each replanning; if it is empty, each plan is executed completely.
+ * Executes plans until the cluster is idle. If `picks` is empty, each plan is executed completely.
+ * Otherwise only one action of each plan runs, and the next number in `picks` selects it from the
+ * actions that are ready.
  * @throws {Error} if the plans do not converge.
  */
 export function executeUntilIdle(

@@ -140,7 +140,7 @@ Deno.test("values missing from the input become placeholders that validation rej
   );
 });
 
-Deno.test("a check without a weight bans the node, and a weighted check changes its score", () => {
+Deno.test("a tracked script without a weight becomes a ban, and one with a weight becomes a location score", () => {
   const script = (weight: string) =>
     `vrrp_script chk { script "killall -0 haproxy"
     interval 2

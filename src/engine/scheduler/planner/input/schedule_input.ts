@@ -51,8 +51,9 @@ export interface ResourceStateFingerprint {
 export interface NodeStateFingerprint
   extends ResourceStateFingerprint, Pick<ClusterNodeState, "resources"> {
   /**
-   * A comparison key of the node's membership state, configuration match, ping results and
-   * unfencing, from when it last accepted actions. Null if it has not accepted any yet.
+   * A string that summarizes the node's membership state, configuration match, ping results and
+   * unfencing state, for comparison. It dates from the last time that the node accepted actions,
+   * and is null if it never has.
    */
   readonly conditions: string | null;
 }
@@ -71,7 +72,7 @@ export interface PlanHistory {
   readonly nodes: ReadonlyMap<NodeName, NodeStateFingerprint>;
   /** Actions that were planned since the last external change and may still be running. */
   readonly pending: readonly PlannedAction[];
-  /** How often the plan was retried after a scheduling cycle had paused it. */
+  /** How often planning has been retried after it was paused because the plans went in a loop. */
   readonly retries: number;
 }
 

@@ -23,10 +23,11 @@ import { locationConstraintForNode } from "../input/configured_input.ts";
 import { extractPlan } from "../output/read_plan.ts";
 
 /**
- * Corrects a plan that stops or demotes a resource for an instance that cannot start or be promoted
- * yet. For example, a web server is ordered after a database clone, which should get another
- * instance on a node whose state is unknown. Pacemaker would restart the web server in every plan.
- * Returns null if no correction is needed.
+ * Corrects a plan that stops or demotes a resource because of a clone instance that cannot start or
+ * be promoted yet. Returns null if no correction is needed.
+ *
+ * Example: a web server is ordered after a database clone. The clone should get another instance,
+ * but on a node whose state is unknown. Pacemaker would restart the web server in every plan.
  */
 export function withoutWaitingInstances<Input extends SchedulerInput>(
   working: WorkingSet,
@@ -59,9 +60,9 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
   actions.filter(({ task, inPlan }) => task === "start" && inPlan);
 
 /**
- * Returns a location constraint that keeps the promoted role on its node while the instance that
- * should replace it cannot be promoted. A demote that has already begun continues, because the new
- * promotion waits only for that.
+ * Returns a location constraint that keeps the promoted role on its current node while the
+ * replacement instance cannot be promoted. Returns no constraint if the demote has already begun,
+ * because the new promotion then waits only for that demote to finish.
  */
 function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,
