@@ -14,8 +14,8 @@ export const RELEASE_SCHEMA = v.object({
   lowest: PROTOCOL_LEVEL_SCHEMA,
   highest: PROTOCOL_LEVEL_SCHEMA,
   /**
-   * The number that tells which optional features the release supports; see `features.ts`. Absent
-   * in releases before feature set 1.
+   * A version number for the set of optional features that the release supports; see `features.ts`.
+   * Absent in releases that predate this field.
    */
   featureSet: v.optional(WHOLE_NUMBER_SCHEMA),
 });

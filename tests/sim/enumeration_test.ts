@@ -17,13 +17,13 @@ const SAMPLES = 8;
 const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
-Deno.test("enumeration: a two-node cluster with fencing passes half of all sequences of two faults or commands", () => {
+Deno.test("enumeration: a two-node cluster with fencing violates no rule in any tested sequence of two faults or commands (half of all are tested)", () => {
   const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
   assert(results.length > 150, `only ${results.length} sequences`);
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: every initial cluster passes random sequences of four faults or commands", () => {
+Deno.test("enumeration: no cluster setup violates a rule in random sequences of four faults or commands", () => {
   const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );

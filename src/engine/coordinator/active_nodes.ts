@@ -90,7 +90,8 @@ export class LastActiveNodes {
           else unconfirmed.push(node.name);
         }
       }
-      // After a split brain, the last active node is not the only one that may run the resource.
+      // If another node may still run the resource, as after a split brain, forget the last active
+      // node. It is no longer the only candidate.
       if (unconfirmed.some((name) => name !== this.#lastNodes.get(id))) this.#lastNodes.delete(id);
       if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
         this.#mayHaveMoved.add(id);
@@ -278,7 +279,10 @@ export class SplitBrainResolver {
     });
   }
 
-  /** Notes the dispatched actions, so that gratuitous ARP is ordered only once. */
+  /**
+   * Notes the units for which gratuitous ARP was just dispatched, so that it is not dispatched
+   * again.
+   */
   begin(orders: readonly PlannedAction[], units: readonly Unit[]): void {
     const announced = new Set(
       orders.filter(({ kind }) => kind === "announce").map(({ resource }) => resource),

@@ -107,7 +107,8 @@ export class Coordinator {
   }
 
   /**
-   * The units that cannot start or move, except those whose cause is expected to clear by itself.
+   * The units that cannot start or move. A unit is omitted if the cause is expected to clear by
+   * itself.
    */
   get blocked(): readonly BlockedUnit[] {
     return this.#blocked;

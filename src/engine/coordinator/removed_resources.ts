@@ -74,9 +74,9 @@ export class RemovedResourceTracker {
   }
 
   /**
-   * Clears the runtime settings of removed resources, but only if all members have the same
-   * configuration, because another node may have a newer file. While a node is offline, only the
-   * resources whose removal this DC has seen are cleared.
+   * Clears the runtime settings of removed resources. Nothing is cleared unless all members have
+   * the same configuration, because another node may have a newer file. While a node is offline,
+   * only the resources whose removal this DC has seen are cleared.
    */
   clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
     const agrees = (node: ClusterNodeState): boolean =>

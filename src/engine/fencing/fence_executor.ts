@@ -44,7 +44,10 @@ export class FenceExecutor {
   readonly #attempts: FenceAttemptHistory;
   readonly #effects = new EffectQueue<FenceExecutorEffect>();
   readonly unfencer: Unfencer;
-  /** Results of storage fencing that wait for a check of this node's own access. */
+  /**
+   * Results of storage fencing that are held back until this node has checked that it can still
+   * access the storage itself.
+   */
   readonly #unchecked: { id: OrderId; judgement: FenceCallVerdict; took: Millis }[] = [];
   #operations = 0;
   /** The wall-clock time minus the engine's monotonic time. */
@@ -108,10 +111,12 @@ export class FenceExecutor {
   }
 
   /**
-   * Advances this node's unfencing, and the fence calls that depend on it. Storage fence agents
-   * report success if the target's reservation key is missing, even if this node is fenced too or
-   * the disk has no reservation. Storage fencing therefore counts only if this node still has
-   * access afterwards.
+   * Advances this node's unfencing, and the fence calls that depend on it.
+   *
+   * A storage fence agent reports success whenever the target's reservation key is missing. The key
+   * may also be missing because the disk has no reservation, or this node may be fenced too.
+   * Storage fencing therefore counts as successful only if this node can still access the storage
+   * afterwards.
    */
   unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
     const { unfencer } = this;

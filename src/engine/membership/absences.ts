@@ -82,8 +82,8 @@ export class AbsentNodeTracker {
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
     const hasArbiter = this.membership.hasArbiter(now);
-    // Start again when this node gains the arbiter's vote, because an unreachable node may have had
-    // that vote until now.
+    // Discard the evidence about unreachable nodes when this node gains the arbiter's vote, because
+    // one of them may have had that vote until now.
     if (hasArbiter && !this.#hadArbiter) this.clear();
     this.#members = members;
     this.#hadArbiter = hasArbiter;
@@ -185,8 +185,9 @@ export class AbsentNodeTracker {
   }
 
   /**
-   * The time from which nodes with half of all votes are known to have lost contact with the node
-   * (T in this file's header). Null if too few members have confirmed that.
+   * The time since which nodes that have at least half of all votes are known to have lost contact
+   * with the named node. Null if too few members have confirmed the loss. The diagram at the top of
+   * this file calls this time T.
    */
   #absentSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);
@@ -212,8 +213,9 @@ export class AbsentNodeTracker {
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
-    // A member's confirmation may be slightly older than `start`, unless this node counts the
-    // arbiter's vote, which may have changed owner just before `start`.
+    // A member's confirmation may normally be slightly older than `start`. That is not allowed if
+    // this node counts the arbiter's vote, because another node may have had that vote until just
+    // before `start`.
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);

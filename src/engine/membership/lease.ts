@@ -6,8 +6,8 @@ import { earliest, type Instant, later, type Millis, since } from "../../model/m
 import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * A node lends only this fraction of its remaining arbiter lease, because clock rates may differ by
- * 10%.
+ * A node that has the arbiter's vote can let its peers count that vote too. They may count it for
+ * only this fraction of the node's remaining arbiter lease, because clock rates may differ by 10%.
  */
 export const ARBITER_LOAN_FRACTION = 0.88;
 
@@ -31,8 +31,9 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
   switch (peer.kind) {
     case "alive":
       if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
-      // Limit the lease inherited from the previous daemon process, which can be unlimited if this
-      // peer was offline when it was saved.
+      // Use the lease inherited from the previous daemon process, but limit it to one lease
+      // duration. The inherited lease can be unlimited if this peer was offline when the lease was
+      // saved.
       return earliest(inheritedUntil, later(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : inheritedUntil;
@@ -55,8 +56,8 @@ export function peerMayTakeOver(
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
   const echoedSentAt = takeoverTimerStart(peer);
-  // A peer that sends nothing may be off. A peer that keeps sending but acknowledges nothing new is
-  // behind a one-way link.
+  // Silence is no sign of a takeover, because the peer may be off. A peer that keeps sending but
+  // acknowledges nothing new is running, and does not receive this node's heartbeats.
   const isOneWay = since(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
   return isOneWay && since(echoedSentAt, now) > lease;
 }
@@ -68,10 +69,14 @@ export function peerMayTakeOver(
 const ONE_WAY_FRACTION = 2 / 3;
 
 /**
- * In a two-node cluster, the time after which the peer cannot take over for one deadtime. It is the
- * latest of: when this node sent the last acknowledged message, the peer's last `isolated`
- * heartbeat, and the start of the peer's grace period. The grace period restarts after a gap in the
- * peer's heartbeats, because they may have been in transit since before the gap.
+ * In a two-node cluster, the peer cannot take over until one deadtime after the returned time. That
+ * time is the latest of:
+ * - when this node sent the last message that the peer acknowledged;
+ * - when the peer sent its last heartbeat that declared it isolated;
+ * - the start of the peer's grace period (`graceSince`).
+ *
+ * The grace period restarts after a gap in the peer's heartbeats, because they may have been in
+ * transit since before the gap.
  */
 export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: AlivePeer): Instant =>
   Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;

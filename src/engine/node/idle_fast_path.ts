@@ -20,8 +20,8 @@ import type { Input } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /**
- * An idle node still runs the full update of `Node.step` this often, or with every fifth heartbeat
- * if that is less frequent.
+ * The interval at which an idle node still runs the full update of `Node.step`. If five heartbeats
+ * take longer than this, that longer interval applies.
  */
 const FULL_STEP_INTERVAL: Millis = 1000;
 const FULL_STEP_HEARTBEATS = 5;
@@ -52,11 +52,13 @@ export class IdleFastPath {
   #wasDue = false;
   #hasNews = false;
   /**
-   * True if the current `Node.step` call has received no complete message for the engine. Null if
-   * it has received no datagram.
+   * True if the datagrams of the current `Node.step` call contained no complete message for the
+   * engine. Null if no datagram has arrived in this call.
    */
   #hasNoMessage: boolean | null = null;
-  /** The executor's change counter when the current `Node.step` call began. */
+  /**
+   * The executor's count of resource state changes at the start of the current `Node.step` call.
+   */
   #version = 0;
 
   constructor(private readonly parts: NodeParts) {}
@@ -103,9 +105,9 @@ export class IdleFastPath {
   }
 
   /**
-   * True if the current `Node.step` call can skip the full update. The periodic full update is
-   * postponed until a heartbeat is due, because the node becomes idle again only after it has sent
-   * one.
+   * True if the current `Node.step` call can skip the full update. The periodic full update waits
+   * until a heartbeat is due. That is because the node returns to the fast path only after a full
+   * update that sent a heartbeat.
    */
   canSkipFullStep(now: Instant): boolean {
     return !this.hasNews && this.#fullStepAt !== null && now < this.#due &&
@@ -131,8 +133,8 @@ export class IdleFastPath {
   }
 
   /**
-   * True if this node has a DC and a lease, and all nodes are connected. Otherwise any message may
-   * unblock a decision.
+   * True if this node has a DC and a lease, and all nodes are connected. The fast path requires
+   * this, because in any other state even a repeated message may unblock a decision.
    */
   #isFullyConnected(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;

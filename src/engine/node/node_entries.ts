@@ -105,9 +105,9 @@ export class NodeEntries {
   }
 
   /**
-   * Stops trusting the recorded shutdowns and fencings of peers after this host has rebooted or
-   * stalled. In a two-node cluster it also discards them, because the peer may have fenced this
-   * node meanwhile.
+   * Handles a reboot or stall of this host: the recorded shutdowns and fencings of peers are no
+   * longer trusted. In a two-node cluster the records are discarded, because the peer may have
+   * fenced this node meanwhile.
    */
   noteInterruption(): void {
     this.#valid.clear();
@@ -169,8 +169,9 @@ export class NodeEntries {
   }
 
   /**
-   * Returns the peer of a two-node cluster with fencing, if this daemon has never seen it and an
-   * earlier daemon in this boot recorded its shutdown or fencing. Otherwise returns no nodes.
+   * Returns the peers that are presumed to be off: this daemon has never seen them, and an earlier
+   * daemon in this boot recorded their shutdown or fencing. The list is empty except in a two-node
+   * cluster with fencing.
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
@@ -237,7 +238,8 @@ export class NodeEntries {
       }
       return;
     }
-    // A reinstalled node whose clock was set back returns with a lower generation.
+    // Any change of a live peer's generation counts as new, because a reinstalled node whose clock
+    // was set back returns with a lower generation.
     const isNew = generation > (entry?.generation ?? 0) ||
       (peer.kind === "alive" && generation !== entry?.generation);
     if (isNew) this.#set(node, { generation });
@@ -258,8 +260,8 @@ export class NodeEntries {
     now: Instant,
   ): void {
     const { self, leadership, membership } = this.parts;
-    // An operator's quorum override confirms that the node is off until it returns, even across
-    // restarts of this daemon.
+    // In a quorum override, an operator has confirmed that the node is off. That confirmation lasts
+    // until the node returns, even across restarts of this daemon.
     if (membership.proxyFor.includes(node) && !leadership.isReachable(node)) {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
@@ -292,8 +294,8 @@ export class NodeEntries {
   /** A fenced generation that still sends heartbeats reveals a fence device that does not work. */
   #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
     const peer = this.parts.membership.peer(node);
-    // A node survives storage fencing, so its heartbeats are no sign of failure. It learns of the
-    // fencing from a peer's report and begins a new generation.
+    // A node keeps running after storage fencing, so its heartbeats do not show that the fencing
+    // failed. The node learns of the fencing from a peer's report and begins a new generation.
     const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
     if (!this.#hasSentAfterFencing(node, deadtime * GRACE_FRACTION)) return [];
@@ -344,14 +346,14 @@ export class NodeEntries {
 }
 
 /**
- * True if an absent node cannot have run resources without one of `nodes` noticing. Their records
- * of its shutdown or fencing can then be trusted.
+ * True if at least one of `nodes` would have noticed an absent node that returned and ran
+ * resources. If so, their records of that node's shutdown or fencing can be trusted.
  */
 export function isTestimonySufficient(nodes: readonly NodeName[], config: ClusterConfig): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
-  // In a two-node cluster, the absent node could run resources alone only after fencing the other
-  // node. That reboots the other node, which then discards its records (`noteInterruption`), unless
-  // the fencing method leaves the host running.
+  // In a two-node cluster, the absent node can run resources alone only after it has fenced its
+  // peer. The peer then reboots and discards its records (`noteInterruption`). This argument fails
+  // if the fencing method leaves the host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));

@@ -23,8 +23,8 @@ export function wipeSavedState(cluster: SimulatedCluster, name: NodeName, what: 
   if (what === "disk" || what === "all") {
     disk.saved = null;
     disk.config = null;
-    // Without a saved generation, hb derives one from the wall clock, which is higher than all
-    // earlier ones.
+    // Without a saved generation, hb derives a new one from the wall clock. That generation is
+    // higher than all earlier ones.
     disk.generation += 1000;
   }
 }

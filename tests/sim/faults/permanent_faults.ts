@@ -25,9 +25,12 @@ export function injectPermanentFaults(
 }
 
 /**
- * Returns the fully connected set of nodes with the most votes, among those that have a majority
- * and contain a node that may run resources and is not in `unfit`. Returns null if there is no such
- * set, in which case no resource has to run.
+ * Returns the set of nodes that must keep the resources running despite the faults, or null if no
+ * resource has to run.
+ *
+ * The set must be fully connected and have a majority. It must contain a node that is neither a
+ * witness nor in `unfit` (for example, in standby). If several sets qualify, the one with the most
+ * votes is returned.
  *
  * In a two-node cluster without an arbiter, the result is both nodes, or the node that receives no
  * heartbeats from its peer.
@@ -47,8 +50,8 @@ export function quorateCoreOf(
     const names = part.map(({ name }) => name);
     if (names.some((one) => names.some((other) => broken.has(`${one}>${other}`)))) continue;
     if (!part.some(({ name, witness }) => !witness && !unfit.includes(name))) continue;
-    // A node in `unfit` that is outside this set may keep the arbiter's vote, so the set cannot
-    // count on that vote.
+    // A node that cannot run resources (`unfit`) may still have the arbiter's vote. If such a node
+    // is alive and outside this set, the set cannot count on that vote.
     const isFree = unfit.every((name) => names.includes(name) || lasting.dead.includes(name));
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;

@@ -65,8 +65,8 @@ export class RoundRunner implements Disposable {
     if (available) {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
-    // Before repairing the faults, wait until no resource runs on two nodes. Otherwise the repair
-    // could hide a split brain that the checker still tolerates as a slow stop.
+    // Before repairing the faults, wait until no resource runs on two nodes. The checker tolerates
+    // that state for a while, as a slow stop, so an early repair could hide a split brain.
     while (exclusion !== "none" && duplicatedResources(this.#placement).length > 0) {
       await this.#wait(POLL_INTERVAL);
     }

@@ -74,8 +74,9 @@ export class Readiness {
   }
 
   /**
-   * Schedules a readiness verification if a start has failed, because it may reveal the cause. If
-   * it does, the resource may run on this node again once a later verification passes.
+   * Schedules a readiness verification if a start has failed, because the verification may reveal
+   * the cause. If it finds one, the resource may run on this node again once a later verification
+   * passes.
    */
   noteResults(effects: readonly ExecutorEffect[]): void {
     this.#isDue ||= effects.some((effect) =>

@@ -72,8 +72,8 @@ const write = (
   );
 
 /**
- * The overrides for a maintenance request. Cluster maintenance also cancels all pending restarts,
- * because nothing restarts during it.
+ * Returns the runtime settings that a maintenance request writes. Cluster-wide maintenance also
+ * cancels all pending restarts, because nothing restarts during maintenance.
  */
 function maintenance(
   node: NodeName | null,
@@ -194,9 +194,11 @@ const metaIn = (part: ConfigPart, { config, settings }: OverrideRequestView): Re
   effectiveMeta(part, config.defaults, overridesIn(settings));
 
 /**
- * Lists a resource, group or clone and its members, each with the meta attributes from cluster.toml
- * that a command may override. For `part`, these include inherited ones. Of the members, only the
- * resource or group inside a clone has any.
+ * Lists a resource, group or clone (`part`) and its members. Each entry has the meta attributes
+ * from cluster.toml that a command may override:
+ * - `part` has its own and its inherited attributes.
+ * - The resource or group inside a clone has its own attributes.
+ * - Any other member has none.
  */
 function partWithMembers(
   part: ConfigPart,

@@ -88,15 +88,15 @@ export interface Snapshot {
    * True if the whole cluster is in maintenance, so that nothing is started, stopped or monitored.
    */
   readonly maintenance: boolean;
-  /** The administrators' runtime overrides of the configuration. */
+  /** The runtime settings with which administrators override cluster.toml. */
   readonly wishes: Overrides;
   /** The standby and maintenance settings that have a time limit. */
   readonly limited: readonly ExpiringSettingView[];
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly BanView[];
   /**
-   * Unmanaged resources that this node must still stop if it loses quorum. Absent if there are
-   * none.
+   * Unmanaged resources that this node must still stop if it loses quorum, because the peers have
+   * not acknowledged that they may keep running here. Absent if there are none.
    */
   readonly unacknowledged?: readonly ResourceId[];
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
@@ -117,7 +117,7 @@ export interface Snapshot {
 export interface BanView extends ResourceBan {
   /** The time until the ban expires; null if it has no time limit. */
   readonly left: Millis | null;
-  /** This node stored the ban, but no reachable quorum has it. */
+  /** True if this node has stored the ban, but a quorum of reachable nodes does not have it yet. */
   readonly unconfirmed?: true;
 }
 

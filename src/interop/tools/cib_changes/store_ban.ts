@@ -40,7 +40,8 @@ export async function storeBan(
 
 /**
  * The time limit for lifting a DRBD fencing ban. DRBD's unfence handler checks only once that the
- * disks are up to date, so after a long delay the ban might be needed again.
+ * disks are up to date. After a long delay that check may be stale, and the ban may be needed
+ * again.
  */
 const LIFT_TIMEOUT: Millis = 5000;
 

@@ -23,7 +23,7 @@ function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
 const logOf = (rig: Rig, name: NodeName): string =>
   rig.reports(name).map((event) => describeEvent(event).text).join("\n");
 
-Deno.test("a shutdown leaves a resource whose stop fails running, along with the group members before it", () => {
+Deno.test("if a group member fails to stop at shutdown, it and the members before it are left running", () => {
   for (const nodes of [2, 3]) {
     const rig = Rig.settled({ nodes, groups: ["web: vip app proxy prefer n1"] });
     rig.host(n1).agentFaults.set("stop app", "fails");

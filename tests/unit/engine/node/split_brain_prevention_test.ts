@@ -87,7 +87,7 @@ Deno.test("a DC that regains contact with only one member does not take over too
   }
 });
 
-Deno.test("a member's stale report that the active node is dead does not allow a takeover", () => {
+Deno.test("a member's outdated claim that the active node is dead does not allow a takeover", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(memberRegainsActiveNode(silence), [], `after ${silence} ms`);
   }

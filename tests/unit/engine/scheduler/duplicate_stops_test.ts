@@ -31,7 +31,7 @@ function firstActions(duplicates: string): readonly string[] {
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
 
-Deno.test("after a split brain, a resource's stop waits for the stop of an extra copy that depends on it", () => {
+Deno.test("after a split brain, a stopping resource waits until the duplicate instance of its dependent resource has stopped", () => {
   const input = parseScheduleScenario([
     "resource disk",
     "resource db",
@@ -47,7 +47,7 @@ Deno.test("after a split brain, a resource's stop waits for the stop of an extra
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
 });
 
-Deno.test("after a split brain, the stop of an extra copy waits for the stop of a resource that depends on it", () => {
+Deno.test("after a split brain, a duplicate instance stops only after its dependent resource has stopped", () => {
   for (const db of ["db", "db=busy stop"]) {
     const input = parseScheduleScenario([
       "resource disk",
@@ -66,7 +66,7 @@ Deno.test("after a split brain, the stop of an extra copy waits for the stop of 
   }
 });
 
-Deno.test("after a split brain, an extra copy stops only after the extra copies that depend on it", () => {
+Deno.test("after a split brain, duplicate instances stop in the reverse of their start order", () => {
   assertEquals(firstActions("disk db app"), ["stop app n2"]);
   assertEquals(firstActions("disk app"), ["stop app n2"]);
   assertEquals(firstActions("disk db"), ["stop db n2"]);

@@ -58,8 +58,8 @@ export function blockedUnits(
       ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
-    // Report an unrunnable action only if there is no other reason and an administrator did not
-    // cause it.
+    // An unrunnable action is the reason of last resort. It is not reported if an administrator
+    // caused it, by stopping a dependency or by unmanaging a resource.
     const isWanted = lacking(unit.name) !== null || instances.some(({ managed }) => !managed);
     const chosen = lasting ?? (isWanted ? null : notRunnable(unit, instances, isChanging));
     return chosen === null ? [] : [{ unit: unit.name, ...chosen }];
@@ -197,8 +197,8 @@ function noEligibleNode(
 ): readonly BlockReason[] {
   const { quorum, config } = input;
   const all = unitPrimitivesIn(working, unit);
-  // Ignore the group members from the first one that an administrator has stopped, because they are
-  // meant to be stopped.
+  // Ignore the first group member that an administrator has stopped, and all members after it,
+  // because they are meant to be stopped.
   const end = all.findIndex(({ meta }) => meta.targetRole === "stopped");
   const members = end < 0 ? all : all.slice(0, end);
   const unplaced = members.find((member) =>
@@ -232,8 +232,10 @@ const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
 
 /**
  * Returns a block reason if the unit's start or promotion on its assigned node depends on an
- * unrunnable action. For a clone, it does so only if no instance has or will get that role.
- * `passing` is true if the action may still become runnable.
+ * unrunnable action. A clone counts as blocked only if none of its instances is or will be started
+ * (or promoted, respectively).
+ *
+ * @param passing true if the action may still become runnable.
  */
 function notRunnable(
   { clone }: Unit,
