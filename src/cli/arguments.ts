@@ -49,8 +49,8 @@ export function parseArguments(
   const lists = new Map<string, readonly string[]>();
   for (const { name, value: placeholder, many } of valued) {
     const given = parsed[name] as readonly string[];
-    // `parseArgs` returns "" for a missing value. An argument that the user typed as "" is not
-    // mistaken for that, because it has the prefix `LITERAL`.
+    // `parseArgs` returns "" for a missing value. An empty argument that the user typed cannot be
+    // confused with that, because hb adds a marker prefix (`LITERAL`) to it before parsing.
     if (given.some((value) => value === "" || isOption(unmark(value)))) {
       return refuse(`--${name} needs a value: --${name} ${placeholder}`);
     }

@@ -7,7 +7,7 @@ export async function startPacemaker(
   corosyncConf: string,
   cib: string,
 ): Promise<void> {
-  // Booted hosts lack Pacemaker's commands.
+  // The test containers lack Pacemaker's executables, so copy them from this machine.
   for (const path of ["/usr/sbin/pacemakerd", "/usr/sbin/crm_resource"]) {
     await host.copy(path, path, 0o755);
   }

@@ -77,8 +77,9 @@ function judgeMove(
   const asked = before.snapshot.units.find((one) => one.name === name);
   const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
   /**
-   * The nodes on which the unit was active before the move. Activity there does not show that the
-   * move has begun, because the unit may still be stopping or the node's report may be late.
+   * The nodes on which the unit was active before the move. If it is still active on one of them,
+   * that is no sign that the move has begun: it may still be stopping there, or the node's report
+   * may be late.
    */
   let leftOvers = asked === undefined ? [] : nodesRunning(asked, before);
   return (document) => {

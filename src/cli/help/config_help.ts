@@ -42,8 +42,8 @@ export function configKeyHelp(topic: string): Result<readonly string[], string> 
 }
 
 /**
- * Returns a key's description, followed by its type and its default or the condition that requires
- * it.
+ * Returns the help lines for a configuration key: its description, then its type with either its
+ * default or the condition under which it is required.
  */
 export function describeConfigKey({ about, form, usual, needed }: KeyReference): readonly string[] {
   const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;

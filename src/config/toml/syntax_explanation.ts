@@ -32,8 +32,8 @@ export function explainSyntaxError(fault: TomlSyntaxError, lines: readonly strin
 }
 
 /**
- * Returns true if the line may contain a secret. A failed reload logs its errors, so they must not
- * quote such a line.
+ * Returns true if the line may contain a secret. Error messages must not quote such a line, because
+ * a failed reload writes them to the log.
  */
 const mayHaveSecret = (line: string): boolean =>
   line.includes("://") ||
@@ -68,8 +68,9 @@ const LOOKALIKES: readonly {
 ];
 
 /**
- * Returns advice if lookalike characters caused the error. Null if the line has none, or is still
- * invalid with ASCII in their place.
+ * Returns advice if the error was caused by Unicode characters that look like ASCII, such as
+ * typographic quotes. Returns null if the line has none, or if replacing them does not make it
+ * valid.
  */
 function explainPasted(line: string): string | null {
   const found = LOOKALIKES.filter(({ like }) => line.search(like) >= 0).map(({ what }) => what);
@@ -177,8 +178,8 @@ function firstOf(line: string, before: string): number | null {
 }
 
 /**
- * Resolves the names of a header to a path. In TOML, a header refers to the last element of each
- * enclosing array of tables.
+ * Converts the dotted name in a table header to a path with array indexes. In TOML, a header refers
+ * to the last element of each enclosing array of tables.
  */
 function inLastItems(root: TableTree, names: readonly string[]): TomlPath {
   const path: (string | number)[] = [];
@@ -206,8 +207,8 @@ function openedBefore(fault: TomlSyntaxError, lines: readonly string[]): number 
     if (text === "" || text.startsWith("#")) continue;
     if (!/^("[^"]*"|[\w.-]+)\s*=/.test(text)) continue;
     if ("fault" in tryParseToml(text)) return line;
-    // Keep searching backwards past a valid line only if the error is at the end of the file,
-    // because then that line may be inside an unterminated multi-line string.
+    // This line is valid, so stop searching, unless the error is at the end of the file. In that
+    // case the line may be part of an unterminated multi-line string.
     if (fault.line < lines.length) return null;
   }
   return null;

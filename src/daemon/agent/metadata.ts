@@ -1,10 +1,10 @@
 /**
- * Collects the agents' traits: from OCF meta-data, systemd's unit properties and the text of
- * scripts.
+ * Collects each agent's default timeouts and capabilities (its traits) from OCF meta-data,
+ * systemd's unit properties or the text of a script.
  *
- * The traits contain the default timeouts, and a host is busiest when it boots. So a slow query
- * must neither shorten timeouts nor hold up the node. It continues in the background, while the
- * agent has its last saved traits or long provisional timeouts. Failed queries are repeated.
+ * These queries can be slow, because a host is busiest when it boots. A slow query must neither
+ * shorten timeouts nor delay the node, so it continues in the background. Meanwhile hb uses the
+ * agent's last saved traits, or long provisional timeouts. Failed queries are repeated.
  */
 import {
   type AgentHost,
@@ -52,8 +52,8 @@ const NONE: AgentTraits = { timeouts: {}, reload: null };
 
 export class AgentCatalog {
   /**
-   * The default timeouts and capabilities of each agent, by name. Agents that are no longer
-   * configured stay, because their resources may still have to stop.
+   * The default timeouts and capabilities of each agent, by name. An entry is kept after its agent
+   * leaves the configuration, because the agent's resources may still have to be stopped.
    */
   readonly #traits = new Map<string, AgentTraits>();
   /** Each agent's last valid meta-data, which is also saved on disk. */
@@ -61,8 +61,8 @@ export class AgentCatalog {
   /** The agents whose last query is overdue or has failed, with the warning that was logged. */
   readonly #failed = new Map<string, string>();
   /**
-   * The latest read or write of the saved meta-data file. Accesses are chained, so that they never
-   * overlap.
+   * The promise of the latest read or write of the meta-data cache file. Each access waits for the
+   * previous one, so that they never overlap.
    */
   #disk: Promise<void> | null = null;
   #timer: ReturnType<typeof setInterval> | undefined;

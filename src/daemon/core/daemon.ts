@@ -413,8 +413,9 @@ export class Daemon {
   }
 
   /**
-   * Flushes pending writes before a restart. Returns null if the process may exit without moving
-   * its resources, or else the reason. Writing the event also tests the disk.
+   * Flushes pending writes before the daemon restarts. Returns null if the process may exit and
+   * leave its resources running, or else the reason why it may not. Writing the `restarting` event
+   * also tests that the disk works.
    */
   #prepareRestart(): Promise<string | null> {
     this.#events.flush();

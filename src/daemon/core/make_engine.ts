@@ -1,4 +1,7 @@
-/** Creates the engine: hb's own, or a member of a Heartbeat 3 cluster. */
+/**
+ * Creates the engine: either hb's native one, or one that acts as a member of a Heartbeat 3
+ * cluster.
+ */
 import { HeartbeatMember } from "../../interop/heartbeat3/member/mod.ts";
 import { Random } from "../../base/mod.ts";
 import type { ClusterKeys, InheritedLease, Instant, NodeName } from "../../model/mod.ts";

@@ -34,7 +34,8 @@ interface FenceTraits {
 }
 
 /**
- * The traits assumed for an agent without meta-data. Agents ignore options that they do not know.
+ * The capabilities assumed for a fence agent without meta-data. Passing both `plug` and `port` is
+ * safe, because agents ignore unknown options.
  */
 const UNKNOWN_TRAITS: FenceTraits = {
   plug: ["plug", "port"],

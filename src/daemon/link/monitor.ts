@@ -77,8 +77,8 @@ export class LinkMonitor {
     this.#pending = undefined;
     const began = performance.now();
     this.changed();
-    // The callback visits every virtual IP, so pause afterwards to limit it to about a tenth of the
-    // time.
+    // The callback is expensive, because it visits every virtual IP. Pause after it, so that it
+    // uses at most about a tenth of the thread's time.
     const ended = performance.now();
     this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), MAX_BATCH_MS);
   };

@@ -33,7 +33,7 @@ export type Effect =
    */
   | { readonly kind: "ping" }
   /**
-   * Pings those virtual IPs of the resources that are not assigned to this host. A
+   * Pings the resources' virtual IPs, except for addresses that this host has itself. A
    * `virtualIpAnswered` input may follow.
    */
   | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }

@@ -1,10 +1,12 @@
 /**
  * Detects a shutdown that the DC cannot complete.
  *
- * The DC normally stops the resources of a node that shuts down. Its plan omits a stop that waits
- * for an impossible action: the stop of a resource whose stop has failed, or a demotion that is
- * already over. The DC sends no message about an omitted action, so the node watches the reports
- * instead. The shutdown has stalled if no related operation and no fencing has run for a while.
+ * The DC normally stops the resources of a node that shuts down. However, its plan omits any stop
+ * that depends on an impossible action. Examples of such actions are stopping a resource whose stop
+ * has already failed, and demoting one that is already demoted.
+ *
+ * The DC sends no message about an omitted stop, so the node watches the reports instead. The
+ * shutdown has stalled if no related operation and no fencing has run for a while.
  */
 import { baseResourceId, type Executor } from "../executor/mod.ts";
 import type { Leadership, PeerReports } from "../coordinator/mod.ts";
@@ -27,8 +29,8 @@ const MIN_STALL_TIME: Millis = 5000;
 export class ShutdownProgress {
   #lastProgressAt: Instant | null = null;
   /**
-   * The active resources at the last call of `hasStalled`, and the resources on whose operations
-   * their stops may depend.
+   * `#active` lists the resources that were active at the last call of `hasStalled`. `#related` has
+   * the resources that constraints link to them, because their stops may wait for those.
    */
   #active = "";
   #related: ReadonlySet<string> = new Set();

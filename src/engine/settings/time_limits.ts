@@ -1,6 +1,7 @@
 /**
- * Time limits for standby, maintenance and bans. The expiry is a separate setting, so that an older
- * hb, which only forwards it, can still read the override.
+ * Time limits for the runtime settings standby, maintenance and ban. A limit is stored under its
+ * own key, so that an older hb can still read the setting that it limits. That hb only forwards the
+ * limit to its peers.
  */
 import {
   type Millis,
@@ -12,19 +13,21 @@ import {
 import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
-/** An active override that has a time limit. */
+/** A runtime setting (standby, maintenance or ban) that is in effect and has a time limit. */
 export interface TimedOverride {
   readonly wish: "standby" | "maintenance" | "ban";
   /** The affected node. Null for cluster maintenance and for a ban. */
   readonly node: NodeName | null;
-  /** The override's key in the runtime settings. */
+  /** The key under which the runtime setting is stored. */
   readonly key: string;
   /** The expiry time, on the wall clock of the node that accepted the command (`by`). */
   readonly until: WallTime;
   readonly length: Millis;
   /** The node that accepted the command. */
   readonly by: NodeName;
-  /** The override's last-writer-wins counter, which changes if it is written again. */
+  /**
+   * The runtime setting's last-writer-wins counter, which changes whenever the setting is written.
+   */
   readonly counter: number;
 }
 
@@ -32,7 +35,9 @@ export const standbyKey = (node: NodeName): string => SETTING_KINDS.standby.keyO
 export const maintenanceKey = (node: NodeName | null): string =>
   node === null ? SETTING_KINDS.maintenance.keyOf([]) : SETTING_KINDS.nodeMaintenance.keyOf([node]);
 
-/** Makes an active override expire after `length`. Null removes its time limit. */
+/**
+ * Makes the runtime setting `key` expire after `length`. A null `length` removes its time limit.
+ */
 export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> = (
   settings,
   key,
@@ -44,8 +49,8 @@ export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> =
     return SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
-  // Write the override again, so that its stamp names this node, which is then responsible for
-  // expiring it.
+  // Write the setting again, so that this node is recorded as its last writer. The last writer is
+  // responsible for expiring it.
   const rewritten = writeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
@@ -53,8 +58,8 @@ export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> =
 };
 
 /**
- * The active overrides that have a time limit. A limit is ignored if its override has been written
- * again since.
+ * Returns the runtime settings that are in effect and have a time limit. A limit is ignored if the
+ * setting was written again after the limit was set.
  */
 export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   SETTING_KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
@@ -75,6 +80,6 @@ export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
     }];
   });
 
-/** Removes an override whose time limit has passed, and marks it as expired. */
+/** Removes a runtime setting whose time limit has passed, and marks the limit as expired. */
 export const expireOverride: SettingWriter<[key: string]> = (settings, key, ...now) =>
   SETTING_KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);

@@ -34,8 +34,8 @@ const RTA_ENCAP = 22;
 const RTNH_F_ONLINK = 4;
 
 /**
- * The attributes that a copy of the default route keeps from the original. The metrics include the
- * MTU.
+ * The route attributes that hb's copy of the default route keeps from the original. RTA_METRICS
+ * includes the MTU.
  */
 const INHERITED = [
   RTA_OIF,

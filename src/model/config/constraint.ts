@@ -64,15 +64,17 @@ export interface OrderConstraint {
 }
 
 /**
- * A set of resources in one constraint. If `sequential`, the constraint also applies among them.
+ * A set of resources in one constraint. If `sequential` is true, the constraint also applies
+ * between the set's own members.
  */
 export interface ResourceSet {
   readonly id: string;
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * In an order constraint, true if the next set waits only for the last member of this set, as in
-   * Pacemaker if `sequential` is explicitly true. If absent, it waits for every member.
+   * Applies to order constraints. If true, the next set waits only for the last member of this set;
+   * Pacemaker does so if `sequential` is explicitly true. If absent, the next set waits for every
+   * member.
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
@@ -85,9 +87,9 @@ export interface ResourceSet {
 export interface OrderSets {
   readonly id: string;
   /**
-   * The number of order constraints without sets that precede this one in the configuration; absent
-   * if all of them do. The position matters because the first of several constraints on the same
-   * two actions wins.
+   * The position of this constraint among the plain order constraints (those without sets): the
+   * number of them that precede it. Absent if it follows all of them. The position matters because,
+   * if several constraints order the same two actions, the first one wins.
    */
   readonly ordersBefore?: number;
   readonly sets: readonly ResourceSet[];

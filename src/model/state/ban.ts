@@ -46,8 +46,8 @@ export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =
   nodes.includes(node) !== except;
 
 /**
- * True if the ban's removal was announced and the ban does not apply to `node`. That node must then
- * no longer rely on the ban to keep other nodes off.
+ * True if the ban is about to be lifted and `node` is not one of the banned nodes. `node` must then
+ * stop relying on the ban to keep the resource off the other nodes.
  */
 export const isBanLiftedFor = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !bansNode(ban, node);
@@ -75,8 +75,8 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
   `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
 
 /**
- * Returns a refusal if a node is known to run an older hb, whose DC would ignore a ban. Otherwise
- * returns null.
+ * Returns an error message if a node is known to run an older hb, which would ignore bans if it
+ * became the DC. Otherwise returns null.
  */
 export function whyBansUnsupported(
   nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],
@@ -88,8 +88,8 @@ export function whyBansUnsupported(
 }
 
 /**
- * Returns the IDs of the resource's `cli-ban-…` and `cli-prefer-…` constraints. Pacemaker's ban and
- * move commands leave them in a converted CIB or a batch file.
+ * Returns the IDs of the resource's `cli-ban-…` and `cli-prefer-…` constraints, which Pacemaker's
+ * ban and move commands create. They can occur in a converted CIB or in a `pcs -f` file.
  */
 export const cliConstraintIdsOf = (
   { locations }: Pick<ClusterConfig, "locations">,

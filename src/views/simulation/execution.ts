@@ -1,4 +1,4 @@
-/** The actions of a plan in the order of their execution, with a line for each. */
+/** Sorts the actions of a plan in execution order, and formats one output line for each. */
 import { bulletLine } from "../crm_mon/mod.ts";
 import {
   childrenOf,

@@ -1,6 +1,6 @@
 /**
- * Simulates the checks by which a node verifies that it could start each resource. They begin with
- * the first `unready` fault, or with `enable`.
+ * Simulates the checks by which a node verifies that it could start each resource. The checks run
+ * only after a test calls `enable` or injects an `unready` fault, which makes one fail.
  */
 import type { Millis, NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";

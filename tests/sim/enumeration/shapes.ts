@@ -1,6 +1,6 @@
 /**
- * The initial clusters on which sequences of faults and commands are tested, and the cluster.toml
- * for each variant that these commands can produce.
+ * Defines the initial clusters on which every sequence of faults and commands is tested. Also
+ * generates the cluster.toml for each configuration that those commands can produce.
  */
 import {
   type ClusterConfig,
@@ -18,7 +18,7 @@ export const INITDEAD: Millis = 6000;
 export const DB = resourceId("db");
 export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(nodeName);
 
-/** The settings in which the enumeration's configurations differ. */
+/** The settings that vary between the tested configurations. */
 export interface ConfigVariant {
   readonly nodes: readonly NodeName[];
   readonly witness: NodeName | null;

@@ -26,8 +26,8 @@ import { monitorAddresses } from "../../support/lab/holding.ts";
 const COLD = 1500;
 const INITDEAD = 3000;
 /**
- * A long deadtime for planned stops, so that a slow agent on a busy machine is not mistaken for a
- * wait for deadtime.
+ * A long deadtime for the tests of planned stops. They check that no node waits for deadtime, and a
+ * slow agent on a busy machine must not look like such a wait.
  */
 const LONG: ScenarioOptions = { cluster: { deadtime: "5s", initdead: "6s" } };
 const PLANNED = 3000;

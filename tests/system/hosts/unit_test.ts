@@ -17,7 +17,7 @@ import {
 const SELDOM = { defaults: 'monitor = "1h"' };
 
 hostScenario(
-  "a killed unit is restarted, and a manual restart does not count as a failure",
+  "a killed systemd service is restarted, and systemctl restart does not count as a failure",
   SELDOM,
   async (hosts) => {
     const { n1, probe, holding } = hosts;
@@ -60,22 +60,26 @@ fi
 exit 0
 `;
 
-hostScenario("a unit that dies during a monitor is started again", SELDOM, async (hosts) => {
-  const { n1, probe } = hosts;
-  await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
-  await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
-  await until(
-    "the failure is counted",
-    EVENTUAL_TIMEOUT_MS,
-    async () => await failCountOnN1(hosts) === 1,
-  );
-  const counted = labNow();
-  await until("nginx responds again", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > counted);
-  assertEquals(probe.last?.from, "n1");
-});
+hostScenario(
+  "a systemd service that dies during a monitor is started again",
+  SELDOM,
+  async (hosts) => {
+    const { n1, probe } = hosts;
+    await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
+    await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
+    await until(
+      "the failure is counted",
+      EVENTUAL_TIMEOUT_MS,
+      async () => await failCountOnN1(hosts) === 1,
+    );
+    const counted = labNow();
+    await until("nginx responds again", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > counted);
+    assertEquals(probe.last?.from, "n1");
+  },
+);
 
 hostScenario(
-  "a manually stopped unit is restarted, but stays stopped after hb stop",
+  "a service is restarted after systemctl stop, but stays stopped after hb stop",
   SELDOM,
   async (hosts) => {
     const { n1, probe } = hosts;

@@ -1,6 +1,6 @@
 /**
- * Tests which line of a fence agent's output is shown as the reason. The samples come from real
- * agents.
+ * Tests which line of a fence agent's output is shown as the reason for its failure. The samples
+ * come from real agents.
  */
 import { assertEquals } from "@std/assert";
 import { fenceReasonLine } from "../../../src/daemon/fence/call.ts";
@@ -29,11 +29,11 @@ const CASES: Readonly<Record<string, { readonly output: string; readonly line: s
 };
 
 for (const [name, { output, line }] of Object.entries(CASES)) {
-  Deno.test(`the reason in a fence agent's output: ${name}`, () => {
+  Deno.test(`extracting the failure reason from a fence agent's output: ${name}`, () => {
     assertEquals(fenceReasonLine(output), line);
   });
 }
 
-Deno.test("the reason in a fence agent's output is truncated to 200 characters", () => {
+Deno.test("the failure reason from a fence agent's output is truncated to 200 characters", () => {
   assertEquals(fenceReasonLine("x".repeat(5000)), `${"x".repeat(199)}…`);
 });

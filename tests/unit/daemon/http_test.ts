@@ -144,7 +144,7 @@ Deno.test("idle connections are evicted and counted, so they cannot lock out a n
     for (const connection of idle) connection.close();
   }));
 
-Deno.test("the server closes the connection of a peer that is not allowed", () =>
+Deno.test("the server closes the connection of a client that is not allowed to connect", () =>
   withServer(
     { clientOf: () => ({ peer: null, asker: UNKNOWN_CALLER }) },
     async (port, server) => {

@@ -35,7 +35,7 @@ export class ExternalCheckRounds {
     private readonly host: ExternalCheckHost,
   ) {}
 
-  /** The time between two rounds; infinite if there are no checks. */
+  /** The time between two rounds of external checks. It is infinite if there are no checks. */
   get pause(): Millis {
     return Math.max(
       MIN_PAUSE,

@@ -33,7 +33,10 @@ export class AgentLog {
   readonly #others = new RateLimit({ lines: 200, minutes: 5, dropsRepeats: false });
   readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
 
-  /** Returns the log messages for a refused tool call, with the resource's `secrets` redacted. */
+  /**
+   * Returns the log messages for an agent's call of a Pacemaker tool that hb refused. The
+   * resource's `secrets` are redacted.
+   */
   refusal(
     call: RefusedToolCall,
     secrets: readonly string[],

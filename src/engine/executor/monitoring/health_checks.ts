@@ -101,8 +101,8 @@ export class HealthChecks {
   }
 
   /**
-   * Holds back the result of a successful start, migration or promotion until the check passes.
-   * Returns false if the caller must finish the operation itself.
+   * Delays the result of a successful start, migration or promotion until the health check passes.
+   * Returns false if no delay applies; the caller must then finish the operation itself.
    */
   withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
     const { action, timeout } = done;
@@ -311,8 +311,8 @@ export class HealthChecks {
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
     this.#finishWaiting(record, startup, null, end, now);
-    // Apply the result only if the health check was not reset: finishing the waiting operation may
-    // have begun a queued operation, which resets it.
+    // Finishing the waiting operation may have begun a queued operation, which resets the health
+    // check. Apply the result only if that has not happened.
     if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 

@@ -1,6 +1,7 @@
 /**
- * Routes inputs to the safeguards and collects their effects: fence devices, the arbiter's vote,
- * ping nodes and the watchdog. Each has its own class.
+ * Connects the engine to its split-brain safeguards: fence devices, the arbiter's vote, ping nodes
+ * and the watchdog. Each safeguard has its own class; this file passes inputs to them and collects
+ * their effects.
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
 import {
@@ -204,7 +205,10 @@ export class Safeguards {
     this.parts.membership.setArbiter(until);
   }
 
-  /** How long peers may count the arbiter's vote that this node has, or null if they may not. */
+  /**
+   * If this node has the arbiter's vote, returns how long its peers may count that vote too.
+   * Returns null if they may not count it.
+   */
   lend(config: ClusterConfig, now: Instant): Millis | null {
     return this.#arbiterNeed.lend(this.#arbiter?.until ?? null, config, now);
   }
@@ -263,9 +267,9 @@ export class Safeguards {
   }
 
   /**
-   * The longest time from the expiry of a node's lease until its watchdog resets it, if it has not
-   * stopped its resources. Null if its last report showed no armed watchdog, or if it may run
-   * without a lease.
+   * The maximum time between the expiry of a node's lease and the watchdog's reset of that node,
+   * which happens if its resources have not stopped. Null if the node last reported no armed
+   * watchdog, or if it may run resources without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;

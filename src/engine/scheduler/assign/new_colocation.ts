@@ -41,15 +41,15 @@ const roleOf = (role: Role | null): Role | null =>
   role === "started" || role === "unknown" ? null : role;
 
 /**
- * Inserts a colocation into its dependent's `thisWith` list, which is sorted in the order in which
- * the primaries are assigned to nodes.
+ * Inserts a colocation into the list of its dependent resource. The list is sorted by primary
+ * resource, in the order in which the primaries are assigned to nodes.
  */
 export const insertColocationSortedByPrimary = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
 /**
- * Inserts a colocation into its primary's `withThis` list, which is sorted in the order in which
- * the dependents' scores are added to the primary's.
+ * Inserts a colocation into the list of its primary resource. The list is sorted by dependent
+ * resource, in the order in which the dependents' scores are added to the primary's scores.
  */
 export const insertColocationSortedByDependent = (
   list: Colocation[],
@@ -122,9 +122,9 @@ function gaining(role: Role | null): readonly string[] {
 }
 
 /**
- * Whether the dependent's preferences affect the primary's placement. Without `influence`, they do
- * so only while the primary is inactive. If the primary is a clone, `primary` selects the instance.
- * Source: pcmk__colocation_has_influence.
+ * Whether the dependent's location preferences affect the primary's placement. If the colocation's
+ * `influence` is false, they do so only while the primary is inactive. For a clone, pass the
+ * instance as `primary`. Source: pcmk__colocation_has_influence.
  */
 export const dependentInfluencesPrimary = (
   colocation: Colocation,

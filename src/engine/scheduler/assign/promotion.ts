@@ -58,7 +58,8 @@ function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildR
   switch (wanted) {
     case "started":
     case "unknown":
-      // Without a promotion score, -1 prevents promotion unless a constraint raises the priority.
+      // An instance without a promotion score gets the priority -1, which prevents its promotion
+      // unless a constraint raises the priority.
       instance.priority = promotionScore(a.working, instance, place) ?? -1;
       break;
     case "unpromoted":

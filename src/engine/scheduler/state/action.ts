@@ -36,18 +36,16 @@ export class GraphAction {
    */
   dangling = false;
   /**
-   * True if the action enters the plan even while it is optional, for example as the pseudo action
-   * that marks the beginning of a group's required starts (Pacemaker: pe_action_print_always).
+   * True if the action is included in the plan even if it is optional (Pacemaker:
+   * pe_action_print_always). An example is a group's start pseudo action if one of its members must
+   * start.
    */
   shown = false;
   /** The cluster condition that the action requires. */
   needs: "nothing" | "quorum" | "fencing" = "nothing";
   /** The expected OCF exit status. Null means 0. */
   expects: number | null = null;
-  /**
-   * The reason for the action, or for its being unrunnable. The first recorded reason is normally
-   * kept.
-   */
+  /** Why the action is needed, or why it cannot run. The first recorded reason is normally kept. */
   reason: string | null = null;
   /** The action that made this one unrunnable, if any. */
   awaits: GraphAction | null = null;
@@ -57,7 +55,7 @@ export class GraphAction {
   readonly after: OutgoingEdge[] = [];
   /**
    * An index of the outgoing edges in `after`, built only if there are many. It maps each
-   * successor's action id to the `ORDER` flags with which its edges were created.
+   * successor's action id to the `ORDERING_FLAGS` with which its edges were created.
    */
   kindsAfter: Map<number, number> | null = null;
   #requiredBefore: { count: number; runnable: number } | null = null;
@@ -112,7 +110,10 @@ export class GraphAction {
     this.task = "cancel";
   }
 
-  /** Whether the action has this task and key. A null `key` means the default key. */
+  /**
+   * Whether the action has this task and operation key. If `key` is null, the action must have the
+   * default key, such as `web_start_0`.
+   */
   isNamed(task: string, key: string | null): boolean {
     const name = this.task === "cancel" ? this.meta.get("operation") : this.task;
     if (name !== task) return false;
@@ -130,13 +131,19 @@ export const OCF_EXIT_STATUS = {
 /** An outgoing edge of the action graph. */
 export interface OutgoingEdge {
   readonly action: GraphAction;
-  /** The `ORDER` flags with which the edge was created. */
+  /** The `ORDERING_FLAGS` with which the edge was created. */
   readonly given: number;
 }
 
-/** An incoming edge of the action graph, with its propagation state. */
+/**
+ * An incoming edge of the action graph. It also holds the state that the scheduler needs to
+ * propagate flags between the two actions.
+ */
 export interface IncomingEdge extends OutgoingEdge {
-  /** The current `ORDER` flags: `given`, without those that turned out not to apply. */
+  /**
+   * The edge's current `ORDERING_FLAGS`: those with which it was created, minus those that turned
+   * out not to apply.
+   */
   type: number;
   /**
    * Whether the edge is in the plan. A `duplicate` was merged into another edge between the same

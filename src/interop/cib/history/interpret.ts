@@ -105,8 +105,8 @@ function timeoutOf(
 }
 
 /**
- * Handles a history entry that is older than `failure-timeout`. Returns true if the entry must be
- * skipped, which applies only to failures.
+ * Handles a history entry that is older than `failure-timeout`. Returns true if the caller must
+ * skip the entry. Only failures are skipped.
  */
 function dropExpired(
   state: HistoryReplayState,
@@ -120,8 +120,8 @@ function dropExpired(
   if (outcome.exit === entry.expected) return false;
   if (entry.interval === 0) return true;
   if (!state.node.online || state.node.unclean !== null) return false;
-  // A recurring monitor reports only changes of its result, so a failure that persists after it
-  // expired would go unnoticed. Reschedule the monitor.
+  // Reschedule the monitor. A recurring monitor reports only changes of its result, so it would not
+  // report the expired failure again even if the resource is still failing.
   state.stale.push(entry);
   return true;
 }
@@ -145,7 +145,10 @@ function succeed(state: HistoryReplayState, entry: LrmOperation, exit: number): 
   if (applySuccess(state, entry, exit)) cancelRecovery(state);
 }
 
-/** Updates the role after a success. Returns true if the success also clears earlier failures. */
+/**
+ * Updates the resource's role after a successful operation. Returns true if that operation also
+ * clears earlier failures.
+ */
 function applySuccess(state: HistoryReplayState, entry: LrmOperation, exit: number): boolean {
   if (exit === OCF_EXIT_STATUS.notInstalled || isMaskedProbeFailure(entry)) {
     state.role = "stopped";

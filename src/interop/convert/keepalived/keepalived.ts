@@ -5,7 +5,7 @@
  *     ─ instance, unit (one virtual router across the hosts' files) ─► cluster, links,
  *       services (virtual IPs), placement (priorities), checks (tracking)
  *
- * Every line becomes either a key or a remark. `omissions.ts` has the reasons for directives
+ * Every line becomes a cluster.toml key or a note. `omissions.ts` has the reasons for directives
  * without a key.
  */
 import type { ConversionOutcomes } from "../statement.ts";

@@ -91,8 +91,8 @@ export function defaultOperationsOfAgent(
     return [{ name: "monitor", ...builtIn }, { name: "start", timeout }, { name: "stop", timeout }];
   }
   const all = metadata?.ok ? metadata.value.actions.map(operationOf) : [];
-  // If all monitors of an agent have roles, keep the roles, because the resource will presumably be
-  // made promotable.
+  // If every monitor of the agent is for a specific role, keep the role-specific operations,
+  // because the resource will presumably be made promotable.
   const keepsRoles = isPromotable || all.every(({ name, role }) => name !== "monitor" || role);
   const advised = all.filter(({ name, role }) =>
     name === "promote" || name === "demote" ? isPromotable : keepsRoles || !role

@@ -119,8 +119,8 @@ function readOperands(
 }
 
 /**
- * Implements `pcs cluster cib [FILE]`. FILE is readable only by its owner and must be usable
- * without the cluster, so it always includes the secrets.
+ * Implements `pcs cluster cib [FILE]`. FILE always includes the secrets, because it must be usable
+ * without the cluster. Only its owner can read it.
  */
 export function runPcsClusterCib(
   { words, options }: PcsCommandLine,

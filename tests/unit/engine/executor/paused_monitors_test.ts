@@ -46,7 +46,7 @@ Deno.test("monitors resume at their interval if the probe after a pause finds th
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("a stopped resource is in the state unknown from when its monitors resume until it has been probed", () => {
+Deno.test("after its monitors resume, a stopped resource has the state unknown until it is probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);
@@ -74,7 +74,7 @@ Deno.test("a resource whose stop failed stays blocked after its monitors are pau
   assertEquals(rig.state("a"), "stopFailed");
 });
 
-Deno.test("stopLocally leaves the resources running that its filter exempts", () => {
+Deno.test("stopLocally stops the resources except those that its filter excludes", () => {
   const rig = ExecutorRig.busy(A, B);
   assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);

@@ -15,7 +15,7 @@ import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_r
 const VM = dummyResource("vm");
 const changed = (params: Record<string, string>) => dummyResource("vm", { params });
 
-Deno.test("a resource is reported as reloadable (`reloadsTo`) only if every changed parameter is reloadable", () => {
+Deno.test("a resource is reported as reloadable only if every changed parameter is reloadable", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   assertEquals(rig.of("vm").definition, '["vm",{}]');
   assertEquals(rig.of("vm").reloadsTo, '["vm",{"reloadable":"1"}]');
@@ -23,7 +23,7 @@ Deno.test("a resource is reported as reloadable (`reloadsTo`) only if every chan
   assertEquals(rig.of("vm").reloadsTo, null);
 });
 
-Deno.test("a reload applies the new parameters without a restart, and a failed reload is not counted", () => {
+Deno.test("a reload applies the new parameters without a restart, and a failed reload does not increase the fail count", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   rig.order("vm", "reload");
   const [operation] = rig.running.values();

@@ -69,7 +69,7 @@ Deno.test("one of two nodes loses its lease if its peer keeps sending heartbeats
   );
 });
 
-Deno.test("one of two nodes keeps running after a two-way link failure, because its peer may be off", () => {
+Deno.test("in a two-node cluster, a node keeps its lease after a two-way link failure, because its peer may be off", () => {
   assertEquals(leaseLostAfter(2, dropHeartbeatsTo([2], true)), null);
 });
 

@@ -1,4 +1,7 @@
-/** Three nodes and an arbiter, while one node is down: both survivors need the arbiter's vote. */
+/**
+ * Tests three nodes and an arbiter while one node is down. Both survivors need the arbiter's vote:
+ * the lender has acquired it, and shares it with the borrower.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -9,7 +12,7 @@ const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]'
 const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];
 
 for (const role of ["lender", "borrower"]) {
-  Deno.test(`a daemon restart on the ${role} of the arbiter's vote, which two surviving nodes share, stops no resource`, () => {
+  Deno.test(`if two surviving nodes share the arbiter's vote, restarting the daemon of the vote's ${role} stops no resource`, () => {
     for (
       const [[web, mail], downtime] of PLACEMENTS.flatMap((one) =>
         [50, 900].map((ms) => [one, ms] as const)

@@ -41,7 +41,7 @@ function duplicateStartsDuring(rig: Rig, play: () => void): readonly string[] {
   return found;
 }
 
-Deno.test("after a long pause and slow stops, one of two nodes starts nothing that its peer runs", () => {
+Deno.test("in a two-node cluster with slow stops, a node that resumes after a long pause starts no resource that its peer runs", () => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const rig = settled(2, seed, SLOW);
     const pausedNode = activeNodeOf(rig);
@@ -59,7 +59,7 @@ Deno.test("after a long pause and slow stops, one of two nodes starts nothing th
   }
 });
 
-Deno.test("the only online node of two stops its resources immediately after a pause of almost initdead", () => {
+Deno.test("in a two-node cluster with the peer offline, a node stops its resources immediately after a pause of almost initdead", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   const other = rig.names.find((name) => name !== pausedNode)!;
@@ -79,7 +79,7 @@ Deno.test("the only online node of two stops its resources immediately after a p
   );
 });
 
-Deno.test("the only online node of two keeps its resources after a short pause", () => {
+Deno.test("in a two-node cluster with the peer offline, a node keeps its resources after a short pause", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   rig.crash(rig.names.find((name) => name !== pausedNode)!);
@@ -111,7 +111,7 @@ function randomPausesAndLinkFailures(seed: number): readonly string[] {
   });
 }
 
-Deno.test("with three or more nodes, random pauses and link failures never start a resource that an unpaused node keeps", () => {
+Deno.test("with three or more nodes, random pauses and link failures never cause a second start of a resource that runs on an unpaused node", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     assertEquals(randomPausesAndLinkFailures(seed), [], `seed ${seed}`);
   }

@@ -1,5 +1,6 @@
 /**
- * The tools escape control characters in attributes and arguments, to prevent terminal injection.
+ * Tests that the Pacemaker-compatible tools escape control characters in attributes and arguments,
+ * which prevents terminal injection.
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";

@@ -124,7 +124,8 @@ function link(first: GraphAction, { before }: GraphAction): void {
 function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: ScheduleInput): void {
   const { resource, task } = action;
   const node = nodes.find(({ name }) => name as string === action.node.name);
-  // A resource with `overlap` may already run on its new node.
+  // A resource with `overlap = true` starts on its new node before it stops on the old one, so this
+  // start may already have happened.
   const isDone = task === "start" && node !== undefined &&
     !resource.runningOn.includes(action.node) &&
     resourceStatusOn(node, { id: reportedIdOf(resource) }).state === "on";
@@ -164,8 +165,8 @@ function add(
 }
 
 /**
- * Removes the action's incoming edges that the plan does not have, and adds those that the graph
- * lacks.
+ * Makes the action's incoming edges in the graph match its prerequisites in the plan, by removing
+ * and adding edges.
  */
 function reorder(
   action: PlannedAction,

@@ -87,8 +87,8 @@ export const retryStatusesOn = (
 };
 
 /**
- * Whether no node runs the resource or, if it is promotable, has it promoted. A node does not count
- * if `isUseless` is true for its report.
+ * True if the resource runs on no node or, for a promotable clone, is promoted on no node. The
+ * optional `isUseless` selects running copies to ignore.
  */
 function isDown(
   id: ResourceId,
@@ -104,9 +104,9 @@ function isDown(
 }
 
 /**
- * Whether retrying the failed resource on `target` could pull a running colocated resource away
- * from another node. A virtual IP is useless without its service, so it counts only if `target` is
- * known not to be ready.
+ * Whether retrying the failed resource on `target` could force a running colocated resource to move
+ * there from another node. A colocated virtual IP is ignored, because it is useless without its
+ * service, unless `target` has reported that it could not start the failed resource.
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
