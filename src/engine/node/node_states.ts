@@ -234,8 +234,8 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * The state of a reachable peer. Its report is used only if no other DC can have ordered actions on
- * the peer since the report was written:
+ * The state of a reachable peer. Its report is usable only if nothing except the current DC's own
+ * orders can have made it outdated:
  * - A member must have written the report while following the current DC in the current epoch.
  * - For a peer that follows no DC, the report must be the peer's latest.
  *
