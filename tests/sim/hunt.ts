@@ -11,8 +11,9 @@ const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 /**
- * The violations that count as detecting a planted bug. Only the availability workloads count
- * needless stops and outages; the others require a safety violation.
+ * The violations that prove that the simulator has detected a deliberately inserted bug. In the
+ * workloads `outages` and `restarts`, these are needless stops and outages. In all others, they are
+ * safety violations.
  */
 const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 

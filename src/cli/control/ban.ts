@@ -63,9 +63,9 @@ export const banCommand: Command = {
     if (!lasts.ok) return reportUsageError("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
       reportFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
-    // Check here that the local daemon supports bans, because an older daemon would reject the
-    // request without an explanation. Peers are not checked, because such a daemon does not report
-    // their features.
+    // Check that the local daemon supports bans, because an older daemon would reject the request
+    // without an explanation. Only the local node is checked, because an older daemon does not
+    // report which features its peers support.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = whyBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);

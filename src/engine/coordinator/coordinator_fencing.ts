@@ -51,8 +51,8 @@ export interface EndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
-   * Resources in maintenance mode may still run on the node, because it was fenced only by a
-   * watchdog or by storage fencing.
+   * True if the node was fenced only by a watchdog or by storage fencing. Resources in maintenance
+   * mode may then still run on it.
    */
   readonly mayBeRunning?: boolean;
 }
@@ -67,9 +67,9 @@ export class CoordinatorFencing {
   readonly #fencer: Fencer;
   readonly #sent = new Set<number>();
   /**
-   * The fence requests of administrators that failed, although the node may in fact be off. Later
-   * fencing of that node uses the same action, so that a reboot does not undo a requested
-   * power-off.
+   * Administrators' fence requests that were reported as failed, by target node. The node may be
+   * off nevertheless. If hb fences that node later, it uses the requested action, so that a reboot
+   * does not undo a requested power-off.
    */
   readonly #unconfirmed = new Map<
     NodeName,
@@ -133,8 +133,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * Applies `hb fence confirm` once the DC has quorum and the node's lease has expired. A
-   * confirmation is discarded if the node still sends heartbeats, because it must be wrong.
+   * Applies `hb fence confirm` once the DC has quorum and the node's lease has expired. If the node
+   * still sends heartbeats, the confirmation must be wrong and is discarded.
    */
   #applyConfirmations(
     { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingView,
@@ -175,8 +175,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * The time of the next fencing timer. An overdue device call sets no timer, because it is made
-   * after the next plan.
+   * The time of the next fencing timer. A fence device call that is already due needs no timer,
+   * because the DC makes that call after its next plan.
    */
   deadline(now: Instant): Instant {
     const due = this.#fencer.deadline();
@@ -184,7 +184,10 @@ export class CoordinatorFencing {
   }
 }
 
-/** Removes the fence requests that an earlier DC executed but could not remove. */
+/**
+ * Removes the fence requests that are already complete. An earlier DC may have executed a request
+ * without being able to remove it from the runtime settings.
+ */
 function withoutCompletedRequests(
   settings: Settings,
   { isGenerationAlive, fencingReports, self, config }: CoordinatorFencingView,

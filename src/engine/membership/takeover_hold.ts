@@ -55,8 +55,10 @@ export class TakeoverHold {
   }
 
   /**
-   * Records a heartbeat that has not passed the replay check. `isEcho` is true if it acknowledges a
-   * recent message of this node, so that it is about to pass.
+   * Records a heartbeat that has not passed the replay check.
+   *
+   * @param isEcho true if the heartbeat acknowledges a recent message from this node. Its sender is
+   * then about to pass the replay check.
    */
   note(
     { from: node, generation, seq, message }: ReceivedDatagram,
@@ -108,16 +110,17 @@ export class TakeoverHold {
 }
 
 /**
- * Whether heartbeats that may be replays must delay a takeover. They need not if a majority or
- * startup fencing makes the takeover safe, or if `no_quorum = "ignore"` accepts the risk.
+ * Whether this configuration requires delaying a takeover while the peer sends heartbeats that may
+ * be replays. No delay is needed if a majority or startup fencing makes the takeover safe, or if
+ * `no_quorum = "ignore"` accepts the risk.
  */
 const needsHold = (config: ClusterConfig): boolean =>
   isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
   !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
 /**
- * Whether the heartbeat's sender may run resources. False if it has no quorum and cannot gain it
- * alone.
+ * Whether the heartbeat's sender might be running resources. False if the sender has no quorum and
+ * cannot gain quorum without this node.
  */
 function mayRunResources(
   { phase, isolated, coordinator }: Heartbeat,

@@ -93,11 +93,11 @@ export class Node {
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // While the node stops its resources on its own, the executor only waits for its agents and
-      // needs no timer.
+      // In the phase "releasing", the node stops all its resources without orders from the DC. The
+      // executor then only waits for agents to exit, and needs no timer.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
-      // A plan that is computed in several stages continues immediately, after all other work that
-      // is due.
+      // The DC may compute a plan in several stages. The next stage is due immediately, but runs
+      // after all other work that is due.
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
@@ -359,8 +359,8 @@ export class Node {
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
     const likeness = change.compareWith(keepalive);
-    // A different configuration is not logged while the peer's report is missing, because that
-    // report may announce a configuration change in progress.
+    // Do not log that the peer's configuration differs while the peer's latest report is missing.
+    // That report may show that a configuration change is in progress.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));

@@ -1,10 +1,12 @@
 /**
- * Runs new and changed health checks once (a trial) before a node votes for a configuration.
+ * Test-runs new and changed health checks before a node votes for a configuration.
  *
  * A check with a typo fails a healthy service as soon as it takes effect. So each node runs the
- * check against its running instances, and rejects the configuration unless the check passes. A
- * failure is only a warning if it proves nothing about the new check. Otherwise a rollback would be
- * refused during the very outage that it is meant to end.
+ * check against its running instances, and rejects the configuration unless the check passes.
+ *
+ * A failure that proves nothing about the new check causes only a warning, for example if the
+ * current check fails too. Without this exception, a rollback would be refused during the very
+ * outage that it is meant to end.
  */
 import * as v from "valibot";
 import { baseResourceId, type Executor } from "../executor/mod.ts";
@@ -35,7 +37,7 @@ const CHECK_TRIAL_RESULT_SCHEMA = v.object({
   detail: v.string(),
   /**
    * The reason for accepting the configuration although the new health check did not pass. Null if
-   * it passed or is rejected.
+   * the check passed, or if its failure rejects the configuration.
    */
   excuse: v.nullable(
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
@@ -111,8 +113,9 @@ function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTria
 }
 
 /**
- * Whether a changed health check can be tried against this resource. The resource must be started,
- * unless its current check is failing or pending, because that check runs in any state.
+ * Whether a changed health check can be test-run against this resource. True if the resource is
+ * started and not busy. Also true if its current check is failing or pending, because that check is
+ * then already running regardless of the resource's state.
  */
 const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
   check?.state === "failing" || check?.state === "pending" ||
@@ -158,8 +161,8 @@ function excuseFor(
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
   if (isNoWorse) return "alreadyFailing";
-  // A check that cannot run, for lack of a program, user or CA file, is rejected even if the
-  // service is being changed or is unmanaged.
+  // The check could not run at all, for lack of a program, user or CA file. That rejects the
+  // configuration, even if the change also alters the service or the resource is unmanaged.
   if (verdict === "unknown") return null;
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }

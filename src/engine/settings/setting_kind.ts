@@ -83,8 +83,8 @@ export class SettingKind<Names extends readonly string[], Value> {
   }
 
   /**
-   * All parsable settings of this kind whose key continues, after the prefix, with the names in
-   * `first`.
+   * Returns all parsable settings of this kind. If `first` is given, only keys that begin with
+   * those names are included: `db` selects `cleanup/db/n1`, for example.
    */
   entriesIn(settings: Settings, ...first: readonly string[]): readonly Entry<Names, Value>[] {
     const start = [this.#prefix, ...first, ""].join("/");
@@ -126,7 +126,10 @@ export class SettingKind<Names extends readonly string[], Value> {
     return (settings[key]?.value ?? null) === written[key]?.value ? settings : written;
   };
 
-  /** Describes a change for the log. Undefined if the key belongs to another kind. */
+  /**
+   * Describes a change of a setting for the log. Returns undefined if the key belongs to another
+   * kind of setting, and null if the setting is internal.
+   */
   describe(key: string, text: string | null): string | null | undefined {
     const names = this.namesIn(key);
     return names === null ? undefined : this.describeChange(text, ...names);

@@ -118,18 +118,19 @@ const HEARTBEAT = v.object({
   report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
-   * How long the sender has been listening for heartbeats without a break. It may have forgotten
-   * messages from before that.
+   * How long the sender has been listening for heartbeats without interruption. The sender may have
+   * forgotten any message that it received before that period.
    */
   listening: duration,
   /**
-   * The generation of the sender's previous daemon process, if that ran since the same boot. Null
-   * if there was none or it is unknown.
+   * The generation of the sender's previous daemon process. Null if no daemon has run before since
+   * the host booted, or if its generation is unknown.
    */
   succeeds: v.nullable(GENERATION_SCHEMA),
   /**
-   * The remaining time for which the sender lends the arbiter's vote to the peers that it considers
-   * alive. Null if it does not have the vote or no node needs it.
+   * The remaining time for which peers may count the arbiter's vote, which the sender holds,
+   * towards their own quorum. It applies only to peers that the sender considers alive. Null if the
+   * sender does not have the vote or no node needs it.
    */
   lent: v.optional(v.nullable(duration), null),
   /** The sender's quorum configuration. Null if its version does not send one. */
@@ -141,12 +142,16 @@ const HEARTBEAT = v.object({
   keys: v.optional(v.nullable(v.array(NAME_SCHEMA)), null),
   /** Peers whose heartbeats reach the sender but whose reports do not. Absent if there are none. */
   missingReports: v.optional(v.array(node)),
-  /** The nodes whose votes the sender casts in a quorum override. Absent if there are none. */
+  /**
+   * The absent nodes whose votes the sender counts as its own, because an administrator has
+   * overridden quorum. The field is omitted if there are none.
+   */
   proxyFor: v.optional(v.array(node)),
   /** True if the sender cannot install the latest configuration revision. Absent otherwise. */
   lacksRevision: v.optional(v.boolean()),
   /**
-   * In a two-node cluster, the sender is isolated and will not claim quorum alone for one deadtime.
+   * True if the sender, a node of a two-node cluster, receives neither heartbeats nor ping replies.
+   * The sender thereby promises not to claim quorum alone for one deadtime.
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
@@ -277,8 +282,9 @@ const WANT = v.object({
    */
   heartbeat: v.optional(v.boolean()),
   /**
-   * The highest sequence number that the sender has received from each node it queries. That node
-   * can then tell whether its full report is already in transit. An older hb omits this field.
+   * For each node that this request asks, the highest sequence number that the requester has
+   * received from it. The asked node can then tell whether its full report is already in transit.
+   * An older hb omits this field.
    */
   received: v.optional(recordByName(WHOLE_NUMBER_SCHEMA)),
 });

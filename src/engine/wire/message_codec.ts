@@ -110,8 +110,9 @@ export class MessageCodec {
    */
   readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
-   * The last full heartbeat from a sender that has not passed the replay check. If this heartbeat
-   * passes it, the sender's short heartbeats can refer to it.
+   * The last full heartbeat from a sender that has not passed the replay check yet. It is kept
+   * because the sender may pass the check with this heartbeat, and its later short heartbeats then
+   * refer to it.
    */
   #candidate:
     | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
@@ -159,8 +160,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node like `begin`, but peers need not pass the replay
-   * check again.
+   * Switches to a new generation of this node. Unlike `begin`, it keeps trusting the peers that
+   * have passed the replay check.
    */
   continueAs(generation: number): void {
     this.generation = generation;
@@ -187,11 +188,11 @@ export class MessageCodec {
   }
 
   /**
-   * Encodes a message into signed datagrams with consecutive sequence numbers. Null if it exceeds
-   * the size limit.
+   * Encodes a message into signed datagrams with consecutive sequence numbers. Returns null if the
+   * message exceeds the size limit.
    *
-   * @param mayRefer whether a heartbeat may be sent in short form. All recipients must have the
-   * last full one.
+   * @param mayRefer whether a heartbeat may be abbreviated to a reference to the last full
+   * heartbeat. Pass true only if all recipients have received that full heartbeat.
    */
   write(addressed: AddressedMessage, mayRefer = false): readonly Uint8Array[] | null {
     const { level } = this;

@@ -15,8 +15,8 @@ const SCHED_RR = 2;
 const SCHED_RESET_ON_FORK = 0x40000000;
 
 /**
- * The daemon's real-time priority. It is above that of a child before its exec, so that a child
- * never preempts the engine.
+ * The daemon's real-time priority. It is higher than the priority that a child process has between
+ * fork and exec, so that a child never preempts the engine.
  */
 const PRIORITY = 2;
 const UNTIL_EXEC: SchedulingParams = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
@@ -25,7 +25,8 @@ const ORDINARY: SchedulingParams = { policy: SCHED_OTHER, priority: 0 };
 /** Locks each page at its first use, without reading the whole file now. */
 const MLOCK_ONFAULT = 1;
 /**
- * The number of bytes that one mlock2 call locks. That takes less than 0.1 ms once they are cached.
+ * The number of bytes that one mlock2 call locks. The call takes less than 0.1 ms if the pages are
+ * already in the page cache.
  */
 const PIECE = 1 << 20;
 
@@ -107,7 +108,8 @@ async function readRange(
       at += BigInt(read);
     }
   } catch {
-    // The file was replaced meanwhile. Its pages are still locked at their first use.
+    // The file has been replaced, so it cannot be prefetched. Each mapped page will still be locked
+    // when it is first used.
   }
 }
 
@@ -137,7 +139,10 @@ export interface SchedulingParams {
   readonly priority: number;
 }
 
-/** The scheduling that a child needs until its exec. Null if it can inherit this thread's. */
+/**
+ * Returns the scheduling policy and priority that a child process needs between fork and exec. Null
+ * if the child can inherit them from this thread.
+ */
 export function childScheduling(): SchedulingParams | null {
   if (!isRealtime) return null;
   // Test again whether real-time priority is permitted, because the permission can be revoked at
@@ -196,8 +201,8 @@ export function lockableMemoryRanges(maps: string): readonly LockableRange[] {
 const hex = (digits: string): bigint => BigInt(`0x${digits}`);
 
 /**
- * Lowers the OOM score through libc. If the write is denied, as in containers, Deno's exception
- * would take 30 ms.
+ * Lowers this process's OOM score. It writes through libc, because the write is often denied in
+ * containers, and Deno's file API would then take 30 ms to throw its exception.
  */
 function shieldFromOomKiller(): string | null {
   const file = "/proc/self/oom_score_adj";

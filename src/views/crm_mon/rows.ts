@@ -99,8 +99,8 @@ export interface CloneRow {
    */
   readonly without: readonly NodeList[];
   /**
-   * The names of the stopped instances. Shown instead of `without` if clone-max instances are
-   * already running.
+   * The names of the stopped instances. If the clone already runs its maximum number of instances
+   * (clone-max), these names are shown instead of the nodes in the `without` field.
    */
   readonly idle: readonly string[];
 }

@@ -36,10 +36,12 @@ function contentsOfShape(shape: string): ConfigVariant {
 }
 
 /**
- * Runs every sequence of up to `length` steps, depth first. Each run returns the steps that could
- * follow it, because they depend on the cluster's state; a run that fails early returns none. The
- * shards divide the sequences of `length - 1` steps among themselves, so every shard must run all
- * shorter ones.
+ * Runs every sequence of up to `length` steps (faults and commands), depth first. The possible next
+ * steps depend on the cluster's state, so each run returns them. A run that fails early returns
+ * none.
+ *
+ * Parallel processes (shards) divide the sequences of `length - 1` steps among themselves. To find
+ * those sequences, every shard must run all shorter ones.
  */
 export function* allSequences(
   shape: string,

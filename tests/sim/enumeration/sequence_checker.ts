@@ -103,8 +103,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Resets the justifications for resource stops before the next fault or command: only the faults
-   * and settings that still persist count.
+   * Prepares for the next fault or command. From here on, only faults and settings that are still
+   * in effect count as valid reasons for hb to stop a resource.
    */
   beforeStep(): void {
     const { site, admin } = this;
@@ -173,8 +173,9 @@ export class SequenceChecker {
   }
 
   /**
-   * Tracks a quorum override when a node starts. The override ends if the node that holds it
-   * (`#proxy`) restarts, and it prevents split brain only if the starting node can reach that node.
+   * Updates the checker's record of an administrator's quorum override when a node starts. The
+   * override ends if the node on which it was set (`#proxy`) restarts. While it lasts, hb prevents
+   * split brain only if the starting node can reach that node.
    */
   #checkOverride(starting: NodeName): void {
     const { site } = this;
@@ -199,7 +200,10 @@ export class SequenceChecker {
     this.#harm.onEffect(name, effect);
   }
 
-  /** Records a node's shutdown as known to the others, if its final heartbeat could reach them. */
+  /**
+   * Records that the other nodes know of this node's shutdown, provided that its final heartbeat
+   * could reach them.
+   */
   #onExit(name: NodeName): void {
     const { connected, isolated } = this.site;
     if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
@@ -235,8 +239,8 @@ export class SequenceChecker {
   /** Names the acknowledged change that forbids a start or stop, or returns null. */
   #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
     const { admin } = this;
-    // Allow a stop on a node that has missed the latest change, because it stops its resources when
-    // it loses its lease.
+    // A node that has missed the latest change may stop a resource despite that change, because a
+    // node stops its resources when it loses its lease.
     if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
@@ -293,8 +297,8 @@ export class SequenceChecker {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
-    // A node of a two-node cluster that ran alone and missed a change may still obey a ban or
-    // standby that has ended.
+    // In a two-node cluster, a node that ran alone may have missed the end of a ban or standby. It
+    // may still obey that setting, so it is not expected to run the database.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) =>

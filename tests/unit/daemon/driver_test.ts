@@ -152,7 +152,7 @@ Deno.test("an engine whose deadline has passed receives a wake input before any 
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
-Deno.test("a late wake input passes the engine the datagrams that are queued in the kernel", () =>
+Deno.test("if the driver wakes the engine late, it also passes the datagrams that are waiting in the kernel", () =>
   withDriver((fixture) => {
     const heard: unknown[] = [];
     fixture.answers = (input) => {

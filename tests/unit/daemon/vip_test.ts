@@ -409,7 +409,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "the route that makes a virtual IP the source address copies onlink and the MTU from the default route, and a monitor puts it first again",
+  "with source = true, the virtual IP's route copies onlink and the MTU from the default route, and a monitor restores its precedence over a newer default route",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

@@ -36,10 +36,12 @@ export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" |
 const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
- * Whether a failed health check ends the wait for a starting service before the operation's
- * timeout. Some services respond with errors while they start, so an error response ends the wait
- * only after several times the usual start time. No response never ends it early, because the
- * service may be in a long crash recovery.
+ * Whether to give up waiting for a starting service to pass its health check, before the operation
+ * times out.
+ *
+ * Some services respond with errors while they start. So an error response ends the wait only after
+ * several times the usual start time. A service that does not respond at all gets the full timeout,
+ * because it may be in a long crash recovery.
  */
 export function shouldAbortStartupWait(
   record: ResourceRecord,
@@ -59,8 +61,8 @@ const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis):
   usualStartTime === null ? Infinity : Math.max(2000, 3 * interval, 4 * usualStartTime);
 
 /**
- * Whether a peer that now passes the check had failed it too, and has recovered without a restart.
- * The cause was then probably outside of both nodes, such as a backend.
+ * Whether the health check also failed on a peer, and then recovered there without a restart. The
+ * cause of the failure was then probably external to both nodes, such as a backend outage.
  */
 export function hasPeerRecoveredWithoutRestart(
   record: ResourceRecord,
@@ -95,8 +97,8 @@ export const shouldFailOperationOnFailedCheck = (
 
 /**
  * Whether this start is a retry on a node where the health check has failed and will probably fail
- * again. Such a start finishes without waiting for the check, because each retry would otherwise
- * delay dependent resources by a start timeout.
+ * again. Such a start finishes without waiting for the check. If it waited, each retry would delay
+ * dependent resources by a full start timeout.
  */
 export const isRetryOfFailedCheck = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
@@ -152,8 +154,9 @@ function countFailure(
 }
 
 /**
- * Clears `hasFailedCheck` after the health check passes. A resource that the check had failed
- * becomes "started" again only if its `on_fail` is "ignore" or "block" and its monitors pass.
+ * Clears `hasFailedCheck` after the health check passes. If the check had put the resource into the
+ * state "failed", the resource may return to "started". That happens only if its `on_fail` is
+ * "ignore" or "block" and its monitors pass.
  */
 export function applyCheckRecovery(record: ResourceRecord): void {
   if (!isMonitored(record)) return;

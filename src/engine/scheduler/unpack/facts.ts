@@ -21,9 +21,9 @@ import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addActiveNode } from "./add_running.ts";
 
 /**
- * Applies each node's recorded resource states to the working set. Online nodes come first, so that
- * their clone instances get the lowest numbers. With fencing or shutdown locks, the recorded order
- * is used instead.
+ * Applies each node's recorded resource states to the working set. Online nodes are processed
+ * first, so that their clone instances get the lowest instance numbers. If fencing or shutdown
+ * locks are enabled, all nodes are processed in input order instead.
  */
 export function unpackResourceStates(working: WorkingSet): void {
   const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
@@ -186,7 +186,8 @@ function noteMigration(
 }
 
 /**
- * Bans a resource after a hard or fatal agent error: from one node, or from all if `name` is null.
+ * Bans a resource after a hard or fatal agent error. The ban applies to the node `name`, or to all
+ * nodes if `name` is null.
  */
 function ban(working: WorkingSet, whole: Resource, name: string | null, why: string): void {
   if (name === null) return addScoreOnAllNodes(whole, working.nodes, -INFINITY, why);

@@ -13,7 +13,10 @@ import type { TrackedCheck } from "./tracked.ts";
 export interface CheckPlacementEffect {
   readonly check: string;
   readonly rule: string;
-  /** The negation of the rule, if the score is a number. */
+  /**
+   * The location rule that matches exactly when `rule` does not. Present only if `score` is a
+   * number.
+   */
   readonly otherwise?: string;
   /**
    * The score to add, or null to ban the node. "attribute" means that the check's node attribute

@@ -109,8 +109,9 @@ export class CibConversionTracker {
   }
 
   /**
-   * Sets a key in the generated cluster.toml, and cites `sources` in its comment. A source whose
-   * text is part of another on the same line is not quoted again.
+   * Sets a key in the generated cluster.toml, and quotes the CIB settings in `sources` in the key's
+   * comment. A setting is left out if its text is already contained in another quote from the same
+   * input line.
    */
   setBy(
     table: DraftTable,

@@ -75,7 +75,7 @@ export interface HeartbeatMemberInit {
 
 /**
  * The retry interval of the node list request (`reqnodes`). The daemon also waits this long before
- * it exits, in case the peer requests its shutdown message (`shutdone`) again.
+ * it exits, so that it can retransmit its shutdown message (`shutdone`) if the peer missed it.
  */
 const RETRANSMISSION_WAIT: Millis = 1000;
 
@@ -171,8 +171,9 @@ export class HeartbeatMember {
   }
 
   /**
-   * Whether this node may claim the virtual IP `id`. Heartbeat has no leases, so after this daemon
-   * has stalled, it waits `deadtime` for the peer to report a takeover.
+   * Whether this node may claim the virtual IP `id`. After this daemon has stalled, the answer is
+   * false for one `deadtime`. Heartbeat has no leases, so the peer needs that time to report that
+   * it has taken over.
    */
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return this.#phase === "joined" && !this.#isLate(now) &&
@@ -343,8 +344,8 @@ export class HeartbeatMember {
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
-    // Run the groups again, so that starts and stops that the takeover protocol has just decided
-    // begin immediately.
+    // Update the resource groups a second time. The takeover protocol may just have decided on
+    // starts or stops, and they should begin immediately.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);

@@ -20,8 +20,8 @@ export interface DescribedEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
   /**
-   * If the event reports that a resource is active again (kind `serves`), the outage that it ended.
-   * Otherwise undefined.
+   * The outage that this event ended. Set only for a `serves` event, which reports that a resource
+   * is active again.
    */
   readonly outage: Outage | undefined;
 }
@@ -29,7 +29,8 @@ export interface DescribedEvent extends RecordedEvent {
 export interface Outage {
   readonly length: Millis;
   /**
-   * The event that began the outage. `after` describes it, such as `the last heartbeat from n1`.
+   * The event that began the outage. The field `after` holds a phrase for this event, such as `the
+   * last heartbeat from n1`.
    */
   readonly began: Event;
   readonly after: string;
@@ -85,8 +86,8 @@ function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined 
 
 interface ActionLine {
   /**
-   * The start of the line, such as `Started`, which the resources and the node follow. If `node` is
-   * undefined, this is the whole line.
+   * The first words of the line, such as `Started`. The resources and the node are appended to
+   * them. If `node` is undefined, nothing is appended.
    */
   readonly start: string;
   readonly node: NodeName | undefined;

@@ -31,9 +31,10 @@ export class SimulatedStore {
   }
 
   /**
-   * Runs the first phase of a request, which grants or renews the lease; `endWith` then handles the
-   * vote's record. Returns the granted lease's ID. If `isDeposed` is set, a former etcd leader
-   * handles the renewal, so it has no effect.
+   * Runs the first phase of a request, which grants or renews an etcd lease. The second phase,
+   * `endWith`, handles the record of the arbiter's vote. Returns the ID of a newly granted lease.
+   *
+   * @param isDeposed true if a former etcd leader handles the renewal, which then has no effect.
    */
   beginWith(request: ArbiterRequest, now: Millis, isDeposed: boolean): string {
     this.#endLeases(now);

@@ -91,7 +91,7 @@ Deno.test("a fence confirmation allows the takeover and ends the pings, although
   assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
 });
 
-Deno.test("a takeover stays delayed by an answering virtual IP despite two lost ping replies, a stall and a daemon restart", () => {
+Deno.test("a takeover stays delayed while the virtual IP answers pings, even after two lost replies, a daemon pause or a daemon restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
   rig.external.virtualIpsAnswer = false;
@@ -128,7 +128,7 @@ Deno.test("an ordinary boot reports no delayed takeover, and a later failover do
   assertEquals(holds(rig), []);
 });
 
-Deno.test("after a daemon restart, the surviving node keeps and can restart its resources even while a virtual IP answers pings", () => {
+Deno.test("if the surviving node's daemon restarts, it keeps its resources and can restart them, even while a virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -150,7 +150,7 @@ Deno.test("after a daemon restart, the surviving node keeps and can restart its 
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("a node that delays its takeover stops only the group member that runs without its virtual IP", () => {
+Deno.test("a node that finds a group running without its virtual IP stops that group's service and no other resource, whether or not the address answers pings", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.external.virtualIpsAnswer = answers;

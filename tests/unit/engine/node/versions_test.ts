@@ -59,7 +59,7 @@ for (
     ["malformed", { kind: "keepalive" }],
   ] as const
 ) {
-  Deno.test(`an unparsable message keeps its sender alive, counts as ${reason} and is logged once`, () => {
+  Deno.test(`an unparsable message still counts as a sign of life, increases the ${reason} counter and is logged once`, () => {
     const fakePeer = new FakePeer();
     for (let time = 0; time < 3 * DEADTIME; time += 200) {
       fakePeer.rig.run(200);
@@ -84,7 +84,7 @@ Deno.test("a delayed unparsable message does not keep its sender alive", () => {
   assertEquals(fakePeer.countEvents("peerDead"), 1);
 });
 
-Deno.test("unparsable messages do not renew the lease, so the node stops its resources", () => {
+Deno.test("a node stops its resources if it receives only unparsable messages, because they do not renew its lease", () => {
   const fakePeer = new FakePeer();
   assertEquals(fakePeer.rig.runsOn(N1), ["vip", "nginx"]);
   for (let time = 0; time < DEADTIME; time += 200) {

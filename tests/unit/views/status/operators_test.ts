@@ -51,7 +51,7 @@ const onN2 = (document: StatusDocument): StatusDocument => ({
   },
 });
 
-Deno.test("a promotable clone is /active on the promoted node and /standby on the others", async () => {
+Deno.test("for a promotable clone, GET /active succeeds on the promoted node and GET /standby on the others", async () => {
   const document = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [PROMOTABLE_CLONE_VIEW] });
   assertEquals(
     await probe(document, "/active/dbs"),
@@ -63,7 +63,7 @@ Deno.test("a promotable clone is /active on the promoted node and /standby on th
   assertEquals(await probe(document, "/cluster"), "200");
 });
 
-Deno.test("a clone is /active on each node that runs a complete instance", async () => {
+Deno.test("for a clone, GET /active succeeds on each node that runs a complete instance", async () => {
   assertEquals(await probe(withClones, "/active/pings"), "200");
   assertEquals(
     await probe(onN2(withClones), "/active/pings"),
@@ -232,7 +232,7 @@ Deno.test("the JSON status includes target roles, overrides and node maintenance
   assertEquals(snapshot.nodes[2].name, n3);
 });
 
-Deno.test("a resource stopped because it depends on a disabled group leaves Nagios OK, and the group's notice names it", async () => {
+Deno.test("if a resource is stopped only because it depends on a disabled group, Nagios reports OK and names the resource along with the group", async () => {
   const app = unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,
