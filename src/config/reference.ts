@@ -37,7 +37,7 @@ export interface KeyReference {
   readonly like: string | null;
 }
 
-/** Returns the reference of every table, in the order of the schema. */
+/** Returns the documentation of every table in cluster.toml, in the order of the schema. */
 export function configReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
   const refer = (form: ValueFormat, path: string, about: string): readonly TableReference[] => {

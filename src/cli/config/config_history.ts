@@ -185,9 +185,9 @@ export const configRollbackCommand: Command = {
 };
 
 /**
- * Finds the parent of the latest revision by its digest. The preceding entry in this node's history
- * may be an older ancestor, and a rollback to that one would also undo the revisions that this node
- * missed.
+ * Finds the parent of the latest configuration revision by the parent's digest. It cannot simply
+ * use the preceding history entry, because this node may have missed revisions. A rollback to that
+ * entry would undo the missed revisions too.
  */
 function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   const latest = entries.at(-1)?.revision;

@@ -1,6 +1,6 @@
 /**
- * Warns, when hb is uninstalled, of the systemd units that hb used to start and that now stay
- * stopped.
+ * Warns at uninstallation about systemd units that hb used to start and that will no longer start
+ * at boot.
  */
 import { parseConfig } from "../../config/mod.ts";
 import { quoteShellArgument } from "../../base/mod.ts";

@@ -93,9 +93,9 @@ export const reportCommand: Command = {
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
     for (const [path, content] of files) {
-      // Configuration errors may quote secrets, so they are redacted. The output of `hb check` is
-      // exempt if the file parses, because its secrets are then known and are redacted
-      // individually.
+      // Redact configuration errors, because they may quote secrets. Skip the output of `hb check`
+      // if cluster.toml parses. The file's secrets are then known, and each is redacted
+      // individually later.
       const isSafe = path === "config/check.txt" && config !== null;
       if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }

@@ -75,8 +75,9 @@ const warnOfSingleLink: ConfigCheck = (checking) => {
 };
 
 /**
- * Measured sizes in bytes on a serial line. `SHORT` is a short heartbeat in a two-node cluster.
- * `LONG` is a full heartbeat plus a command from the DC that is queued ahead of it.
+ * Measured message sizes on a serial line, in bytes. `SHORT` is the size of a short heartbeat in a
+ * two-node cluster. `LONG` is the size of a full heartbeat plus one command from the DC that is
+ * queued ahead of it.
  */
 const [SHORT, LONG] = [130, 370];
 

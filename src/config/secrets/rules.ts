@@ -9,7 +9,10 @@ import type { Sensitivity } from "../schema/decode.ts";
 /** The value of a key that the schema marks as sensitive, or one entry if that value is a table. */
 export interface SensitiveValue {
   readonly mark: Sensitivity;
-  /** The key, or the name of the table entry. */
+  /**
+   * The name of the sensitive key. If the key's value is a table, the name of the entry in that
+   * table.
+   */
   readonly name: string;
   /** The items of a list, the arguments of an agent, or a single string. */
   readonly words: readonly string[];

@@ -48,8 +48,9 @@ export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
   readonly #leftovers: LeftoverAgents;
   /**
-   * For each resource, the environment values that identify the child processes of timed-out
-   * operations. Those processes were not killed, because they may be the service.
+   * For each resource, the environment variable values by which hb finds the child processes of
+   * timed-out operations. hb leaves those processes running, because one of them may be the
+   * service.
    */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
@@ -166,8 +167,8 @@ export class AgentRunner {
   }
 
   /**
-   * Kills the processes that timed-out operations left behind. The resource has stopped, so they
-   * cannot be the service.
+   * Kills the processes that timed-out operations left behind. They were kept in case they were the
+   * service, but the resource has now stopped.
    */
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];
@@ -181,7 +182,10 @@ export class AgentRunner {
   }
 }
 
-/** After these actions the service may run as a process outside of the agent's process group. */
+/**
+ * The agent actions that may leave the service running as a process outside of the agent's process
+ * group.
+ */
 const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([
   "start",
   "promote",
@@ -189,7 +193,10 @@ const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([
   "migrate_from",
 ]);
 
-/** A probe proves nothing while one of these actions is still running. */
+/**
+ * The agent actions that change a resource's state. A probe's result is unreliable while one of
+ * them is still running.
+ */
 const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
   ...LEAVES_SERVICE,
   "stop",
@@ -282,8 +289,8 @@ async function runBuiltIn(
 ): Promise<Outcome> {
   const controller = new AbortController();
   const start = bootNow();
-  // Abort synchronously, because the next task in the work queue may belong to the cancelled
-  // operation.
+  // Forward the abort synchronously. Otherwise the next task in the work queue could still run for
+  // the cancelled operation.
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
     .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));

@@ -1,5 +1,6 @@
 /**
- * Checks periodically that etcd would grant its vote, because an idle cluster only reads from it.
+ * Periodically tests a write to the etcd arbiter. Acquiring the arbiter's vote needs a write, but
+ * an idle cluster only reads from etcd and would not notice that writes fail.
  */
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import { type ArbiterWriteCheck, describeUnwritableArbiter } from "../../views/status/mod.ts";

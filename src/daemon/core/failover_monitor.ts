@@ -12,8 +12,8 @@ const POLL_INTERVAL: Millis = 1000;
  */
 const PAUSE_FACTOR = 4;
 /**
- * The largest cluster that is assessed synchronously, as resources times nodes. Such an assessment
- * takes a few milliseconds.
+ * The largest cluster size (resources times nodes) for which failover readiness is assessed
+ * synchronously. Such an assessment takes a few milliseconds.
  */
 const MAX_IMMEDIATE_SIZE = 100;
 

@@ -29,7 +29,10 @@ export interface DaemonStartContext {
    * null.
    */
   readonly earlyHeartbeat: EarlyHeartbeat | null;
-  /** A warning for each request that the host refused, such as real-time priority. */
+  /**
+   * A warning for each process setting that the operating system refused, such as real-time
+   * priority.
+   */
   readonly refusals: readonly string[];
 }
 
@@ -39,8 +42,8 @@ interface StartFailure {
 }
 
 /**
- * Delays a start after repeated crashes. The peers may take over meanwhile, so the resources stop
- * first.
+ * Delays the daemon's start after repeated crashes. It stops the local resources, because the peers
+ * may take over during the delay.
  * @returns the exit status if a shutdown was requested, else null.
  */
 export async function delayStartAfterCrashes(
@@ -87,7 +90,7 @@ async function launch(
   const { heartbeat: config } = files.config;
   const heartbeat = config && await loadHeartbeat3Identity(config, paths.state, wallNow());
   if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
-  // A member of a Heartbeat 3 cluster ignores the state that was saved in a native hb cluster.
+  // In Heartbeat 3 mode, ignore any state that this node saved while it was in a native hb cluster.
   const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
   const heartbeat3Identity = heartbeat?.value ?? null;
   let daemon: Daemon;

@@ -50,8 +50,8 @@ export class LiveStatusFeed {
   ) {}
 
   /**
-   * Opens a stream for one client. Its only state is the serial number of the last event that it
-   * received.
+   * Opens an event stream for one client. The stream remembers only the serial number of the last
+   * event that it sent.
    */
   open(): ReadableStream<Uint8Array> {
     let seen = 0;

@@ -141,9 +141,9 @@ const isEqual = (one: unknown, other: unknown): boolean =>
 const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? []);
 
 /**
- * Returns the key under which a client's connections are counted, or null if the client may not
- * connect. All addresses of this host share one key. So does an IPv6 /64, because one host may own
- * all of it.
+ * Returns the key that identifies a client for the per-client connection limit, or null if the
+ * client may not connect. All addresses of this host count as one client. All addresses of an IPv6
+ * /64 also count as one, because a single host may own them all.
  * @param allowed the networks that may connect besides this host, or null for all.
  */
 export function connectionPeerOf(

@@ -65,8 +65,8 @@ export class SupervisedProgram {
   #why: string | null = null;
 
   /**
-   * @param note the path of the PID file for the next daemon.
-   * @param free resolves when any previous program of this name has exited.
+   * @param note the path of the PID file, by which a restarted daemon finds the program.
+   * @param free a promise that resolves when any previous program of this name has exited.
    */
   constructor(
     readonly config: SupervisedProgramConfig,

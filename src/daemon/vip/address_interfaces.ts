@@ -1,11 +1,13 @@
 /**
  * Watches the interfaces that this node's virtual IPs use, or would use.
  *
- * A disabled interface fails the resource, and the failure is cleared when it is enabled again.
- * Lost connectivity is not a failure, and only makes the scheduler prefer a better node.
+ * If an interface is disabled, its resource fails. The failure is cleared when the interface is
+ * enabled again. Lost connectivity is not a failure, and only makes the scheduler prefer a better
+ * node.
  *
- * A switch failure affects all nodes and must move nothing. The active node therefore reports a
- * loss after the others, and a recovery before them.
+ * A network switch failure affects all nodes and must not move any resource. The active node
+ * therefore reports lost connectivity later than the other nodes, and restored connectivity
+ * earlier.
  */
 import {
   attributesReadBy,
@@ -128,10 +130,13 @@ export class VipInterfaceMonitor {
   }
 
   /**
-   * True if lost connectivity must be reported only after `deadtime`, because all cluster links
-   * have lost their carrier too. An earlier report would reach no peer, and this node as the DC
-   * would stop the resource to move it to a node that it cannot reach. A location rule on the
-   * carrier is the exception, because it may require that stop.
+   * True if this node must wait for `deadtime` before it reports lost connectivity. That applies if
+   * all its cluster links have lost their carrier too. An earlier report would reach no peer. If
+   * this node were the DC, it would also stop the resource in order to move it to an unreachable
+   * node.
+   *
+   * The node does not wait if a location rule reads the carrier state, because that rule may
+   * require the stop.
    */
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);

@@ -42,6 +42,6 @@ export class ResourceChanges {
   }
 }
 
-/** Whether every change is to a resource whose operation has begun but not finished. */
+/** Whether all changed resources have an operation in progress, and no resource was removed. */
 export const hasOnlyPendingOperations = ({ records, gone }: Changed): boolean =>
   gone.length === 0 && records.every((record) => pendingActionOf(record) !== null);

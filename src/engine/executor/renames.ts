@@ -3,8 +3,8 @@ import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mo
 import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /**
- * Whether `record` is a removed resource whose service a probe has just found under the new name
- * `adopted`.
+ * Whether the resource `record` was renamed to `adopted`. That is assumed if `record` was removed
+ * from the configuration, and a probe of `adopted` has just found the same service running.
  */
 export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
@@ -14,8 +14,8 @@ export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): b
 }
 
 /**
- * Whether the stop of `removed` may also have stopped this resource's service. Virtual IPs are
- * excluded, because hb watches them directly.
+ * Whether stopping the `removed` resource may also have stopped this resource's service, because
+ * both use the same agent. Virtual IPs are excluded, because hb watches their addresses directly.
  */
 export const mayShareService = ({ runningAs }: ResourceRecord, removed: ResourceConfig): boolean =>
   runningAs !== null && !isVirtualIp(removed.agent) &&

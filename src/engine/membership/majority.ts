@@ -86,8 +86,8 @@ export class MajorityLease {
   readonly #waiting: WaitForAll;
   readonly #lastReceived: InheritedLease["heard"];
   /**
-   * For each peer that has the arbiter's vote and lends it to this node, the time until which this
-   * node may count it.
+   * The peers that hold the arbiter's vote and share it with this node, each with the time until
+   * which this node may count that vote.
    */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #inherited: InheritedGrants | null;
@@ -127,8 +127,8 @@ export class MajorityLease {
   }
 
   /**
-   * Discards the arbiter's vote, whether owned, lent or inherited, because the configuration now
-   * names another arbiter.
+   * Stops counting the arbiter's vote, because the configuration now names another arbiter. This
+   * includes a vote that a peer shares or that the previous daemon process acquired.
    */
   #loseArbiter(): void {
     this.#loans.clear();
@@ -148,8 +148,9 @@ export class MajorityLease {
   }
 
   /**
-   * Updates `wait_for_all`, the arbiter's vote that peers lend, and the votes of a quorum override.
-   * Call it whenever a peer's state has changed.
+   * Updates the state that depends on the peers: the `wait_for_all` wait, the arbiter's vote that a
+   * peer shares with this node, and the votes cast under `--override-quorum`. Call it whenever a
+   * peer's state has changed.
    */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
@@ -163,7 +164,8 @@ export class MajorityLease {
   }
 
   /**
-   * Ends the administrator's quorum override once this node has leases from a majority without it.
+   * Ends an administrator's `--override-quorum` once this node no longer needs the extra votes for
+   * a majority of leases.
    */
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
@@ -176,8 +178,9 @@ export class MajorityLease {
   }
 
   /**
-   * The time until which the peer's vote counts for this node: the end of the peer's lease, or
-   * later if another node casts that vote under a quorum override.
+   * Returns the time until which the peer's vote counts for this node. That is normally the end of
+   * the peer's lease. It can be later if another node casts the peer's vote after
+   * `--override-quorum`.
    */
   #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
@@ -186,7 +189,8 @@ export class MajorityLease {
   }
 
   /**
-   * The unreachable nodes whose votes this node or one of `members` casts under a quorum override.
+   * Returns the unreachable nodes whose votes this node or one of `members` casts. A node casts
+   * such votes after an administrator has used `--override-quorum`.
    */
   proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
     return [...this.#peers].filter(([name, peer]) => {
@@ -223,7 +227,8 @@ export class MajorityLease {
   }
 
   /**
-   * The time until which this node may count the arbiter's vote that a peer owns and lends to it.
+   * The time until which this node may count the arbiter's vote while a peer holds that vote and
+   * shares it with this node.
    */
   get #lentEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.lent ?? null;
@@ -234,9 +239,9 @@ export class MajorityLease {
   }
 
   /**
-   * Records which peers lend the arbiter's vote to this node. A loan survives a restart of the
-   * lender's daemon, because the new process does not release the vote early. It ends if the lender
-   * withdraws it or declares this node dead.
+   * Records which peers hold the arbiter's vote and share it with this node. The sharing survives a
+   * restart of the peer's daemon, because the new process does not release the vote early. It ends
+   * if the peer withdraws it or declares this node dead.
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
@@ -272,8 +277,8 @@ export class MajorityLease {
   }
 
   /**
-   * The start of the grace period in which a peer whose heartbeats have just begun need not
-   * acknowledge this node yet. Restarting this node's daemon does not restart that period.
+   * Returns the start of a peer's grace period. After its heartbeats begin, a peer has this period
+   * to acknowledge this node. A restart of this node's daemon does not begin a new period.
    */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
@@ -291,9 +296,10 @@ export class MajorityLease {
   }
 
   /**
-   * In a two-node cluster, whether the previous daemon process would have continued alone if the
-   * peer had sent nothing more. That is so if the peer's heartbeats were already late, or if the
-   * peer had acknowledged a message within the last `deadtime`.
+   * Whether this daemon may treat the peer of a two-node cluster as failed if it sends no
+   * heartbeat, as the previous daemon process would have done. That applies if the peer's
+   * heartbeats were already late before the restart. It also applies if the peer had acknowledged a
+   * message within `deadtime` before the restart.
    */
   #inheritsFailure(name: NodeName): boolean {
     const granted = this.#inherited?.peers[name];
@@ -305,16 +311,17 @@ export class MajorityLease {
 
   /**
    * Whether the peer of a two-node cluster appears to have failed around the time of this daemon's
-   * restart: `#inheritsFailure` is true and the peer has sent nothing since. Any heartbeat from the
-   * peer's last known generation ends this state, even over a one-way link.
+   * restart, and has sent nothing since. Any heartbeat from the peer's last known generation makes
+   * this false, even over a one-way link.
    */
   #hasJustFailed(name: NodeName): boolean {
     return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
   }
 
   /**
-   * Each peer's generation and last sequence number. The next daemon process on this node trusts
-   * these generations without a new replay check.
+   * The generation and sequence number of the last message from each peer. They are saved for this
+   * node's next daemon process, which accepts these generations without checking again for replayed
+   * messages.
    */
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
@@ -468,8 +475,8 @@ export class MajorityLease {
   }
 
   /**
-   * Whether the two-node rule applies, under which the surviving node has quorum alone. It does not
-   * apply while `wait_for_all` is waiting, or during and shortly after this node's isolation.
+   * Whether this node may have quorum alone as the survivor of a two-node cluster. It may not while
+   * it waits for its peer (`wait_for_all`), while it is isolated, or shortly after an isolation.
    */
   #isPair(quorumConfig: QuorumConfig): boolean {
     return isTwoNodeCluster(quorumConfig) && this.waitsFor.length === 0 &&
@@ -545,8 +552,9 @@ function voteTablesOf(
 const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(node) ?? 0;
 
 /**
- * Whether the peer's vote counts under this quorum configuration. A peer that has sent no heartbeat
- * yet counts, so that the lease it granted to the previous daemon process still applies.
+ * Whether the peer's vote counts under this quorum configuration. The vote also counts before the
+ * peer's first heartbeat, so that a lease inherited from this node's previous daemon process stays
+ * valid.
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
   voteCountsUnder(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, quorumConfig);

@@ -1,7 +1,8 @@
 /**
- * Implements the control API routes give-file, which validates a new cluster.toml on all nodes, and
- * apply-file, which commits it. Validation locks nothing, so a client that never applies blocks no
- * other change. Applying fails if the configuration has changed since the validation.
+ * Implements a configuration change in two control API requests: `give-file` validates a new
+ * cluster.toml on all nodes, and `apply-file` commits it. Validation takes no lock, so a client
+ * that never sends `apply-file` blocks no other change. `apply-file` fails if the configuration has
+ * changed since the validation.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, ConfigChangeRequests } from "./change_requests.ts";
@@ -19,7 +20,7 @@ export interface DistributedFileView {
   readonly verdicts: readonly {
     readonly node: NodeName;
     readonly word: "can" | "cannot" | "has";
-    /** The reason for "cannot"; otherwise empty. */
+    /** The reason why the node could not validate the file. Empty unless its result is "cannot". */
     readonly why: string;
   }[];
 }
@@ -27,8 +28,8 @@ export interface DistributedFileView {
 const REQUEST = { id: "give-file", what: "apply", login: null, force: false, withoutQuorum: false };
 
 /**
- * The nodes' results for a give-file request stay visible for this long, even if another change is
- * committed, because the client polls for them.
+ * How long the nodes' results of validating a new cluster.toml (the give-file request) stay
+ * available. They are kept even if another change is committed, because the client polls for them.
  */
 const VERDICT_RETENTION = 60_000;
 

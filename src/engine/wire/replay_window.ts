@@ -9,7 +9,9 @@ export class ReplayWindow {
   static readonly MARKED = 1024;
 
   #highest = -1;
-  /** A bit for each sequence number above `highest - SIZE`. */
+  /**
+   * A bitmap of the sequence numbers in the window. A bit is set if that number has been received.
+   */
   readonly #seen = new Uint32Array(ReplayWindow.SIZE / 32);
   /** The signature prefixes of the last `MARKED` datagrams. */
   #marks: Uint32Array | null = null;
@@ -23,8 +25,8 @@ export class ReplayWindow {
   }
 
   /**
-   * Whether a datagram with another signature (`mark`) had this sequence number, which means that
-   * two hosts send under one node name and generation.
+   * Whether this sequence number was already received with a different signature prefix (`mark`).
+   * If so, two hosts are sending under the same node name and generation.
    */
   conflictsWithSeen(seq: number, mark: number): boolean {
     return this.#marks !== null && seq > this.#highest - ReplayWindow.MARKED && this.has(seq) &&

@@ -8,8 +8,8 @@ import type { PathFacts } from "../../config/mod.ts";
 const MAX_LINKS = 40;
 
 /**
- * Returns the facts of every component from the root to the file itself, following links. Returns
- * an empty list if a component is missing.
+ * Returns the owner and permissions of every path component from the root to the file itself,
+ * following symbolic links. Returns an empty list if a component is missing.
  * @param path absolute, or relative to the working directory.
  */
 export function pathComponentFacts(path: string): readonly PathFacts[] {
@@ -65,7 +65,8 @@ let unknown: number | null | undefined;
 function unknownId(): number | null {
   if (unknown !== undefined) return unknown;
   try {
-    // The initial namespace maps all users (user_namespaces(7)).
+    // The initial user namespace maps all user IDs, so it needs no overflow ID
+    // (user_namespaces(7)).
     const isWhole = /^\s*0\s+0\s+4294967295\s*$/.test(Deno.readTextFileSync("/proc/self/uid_map"));
     unknown = isWhole ? null : Number(Deno.readTextFileSync("/proc/sys/kernel/overflowuid"));
   } catch {

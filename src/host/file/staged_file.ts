@@ -20,8 +20,8 @@ export class TwoPhaseFileReplacement {
     }
     const { mode, uid, gid } = await Deno.stat(real);
     await Deno.chown(real + STAGED, uid, gid);
-    // The original file's mode is set too, unchanged, as a test: that fails if the file is
-    // immutable or on a read-only mount.
+    // Also set the original file to its current mode. This changes nothing, but it fails early if
+    // the file is immutable or on a read-only mount.
     for (const file of [real, real + STAGED]) await Deno.chmod(file, permissionsOf(mode));
   }
 

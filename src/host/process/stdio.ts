@@ -23,7 +23,7 @@ export const DEFAULT_OUTPUT_BYTES = 4096;
 /** The size above which the beginning of the output is dropped. */
 const MAX_BYTES = 1024 * 1024;
 
-/** Sources: memfd_create(2), fcntl(2). */
+/** Constants from memfd_create(2) and fcntl(2). */
 const MFD_ALLOW_SEALING = 2;
 const F_SETPIPE_SZ = 1031;
 const F_ADD_SEALS = 1033;
@@ -35,7 +35,10 @@ export class ProgramOutput {
    * could not be created.
    */
   readonly path: string;
-  /** True if the host has no descriptor or memory left, so that the output would be lost. */
+  /**
+   * True if the output file could not be created because the host has run out of file descriptors
+   * or memory. The program's output would then be lost.
+   */
   readonly isLacking: boolean;
   readonly #fd: number;
   readonly #file: Deno.FsFile | null;
@@ -51,10 +54,10 @@ export class ProgramOutput {
   }
 
   /**
-   * Drops the beginning of an output that has grown too long. To be called regularly.
+   * Drops the beginning of the output if it has grown too long. Call it regularly.
    *
-   * Deno 2.4.2 runs a cleared timer once more if the timer and the end of the child are due in the
-   * same turn of the event loop. So this may be called after `close`.
+   * It is safe to call after `close`. That can happen because Deno 2.4.2 runs a cleared timer once
+   * more if the timer is due in the same turn of the event loop in which the child exits.
    */
   trim(): void {
     if (this.#closed || this.#file === null) return;

@@ -16,7 +16,10 @@ export function readResourceMeta(pairs: NvPairs, health: HealthScores): Resource
   return meta;
 }
 
-/** The values that the keyword `default` selects, regardless of `rsc_defaults`. */
+/**
+ * The value of each meta attribute if it is set to the keyword `default`. These values ignore
+ * `rsc_defaults`.
+ */
 const NORMAL: Readonly<Record<string, string>> = {
   "is-managed": "true",
   "resource-stickiness": "0",

@@ -64,8 +64,9 @@ export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
 
 /**
- * Limits of a runtime setting's logical timestamp, which is the seconds since 1970 or one more than
- * the highest known timestamp. 2^40 seconds are 34,000 years.
+ * Upper limits of a logical timestamp, such as that of a runtime setting: one for saved values and
+ * one for values in messages. A new timestamp is the seconds since 1970 or the highest known
+ * timestamp plus one, whichever is greater. 2^40 seconds are 34,000 years.
  */
 export const MAX_SAVED_STAMP = 2 ** 40;
 export const MAX_STAMP = 2 ** 48;

@@ -243,7 +243,8 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     ...config,
     // With a placement strategy, ties can depend on node ids, which hb does not have.
     options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
-    // Pacemaker breaks ties by node name, which the exported CIB documents.
+    // Sort the nodes by name, because Pacemaker breaks ties in that order. The exported CIB
+    // mentions this difference.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
     // Pacemaker counts a fence device as a resource when it breaks placement ties.
     fencing: DEFAULT_FENCING_CONFIG,

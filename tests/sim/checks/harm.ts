@@ -24,8 +24,8 @@ import { Violation } from "./violation.ts";
 const REACTION = 6;
 
 /**
- * The rate of lost and late datagrams above which needless stops are not reported, because a lease
- * can then expire at any time.
+ * The highest share of lost and late datagrams at which unjustified stops are still reported. Above
+ * it, a lease can expire at any time.
  */
 const MAX_LOSS = 0.055;
 
@@ -46,7 +46,10 @@ export class HarmChecker {
   readonly #leaving = new Set<NodeName>();
   /** When the last quick restart of each node's daemon ends. */
   readonly #restartEnds = new Map<NodeName, number>();
-  /** Resources that have failed. Their recovery can wait for a cleanup or a retry. */
+  /**
+   * Resources that have failed. They are remembered because their recovery may begin only after a
+   * later cleanup or retry.
+   */
   readonly #failed = new Set<string>();
 
   constructor(
@@ -60,8 +63,9 @@ export class HarmChecker {
     const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
     this.#dependencies = dependencyGraphOf(config);
     this.#reaction = config.initdead + expiry + REACTION * config.deadtime;
-    // Disable the check in mixed-version runs, which replace some messages and their
-    // retransmissions with messages of an unknown kind.
+    // Disable the check if too many datagrams are lost or late. Also disable it if the run
+    // simulates mixed hb versions, because the nodes then cannot read some messages or their
+    // retransmissions.
     this.#isActive = loss + late <= MAX_LOSS && spec.hardware.versions === undefined;
     for (const name of cluster.names) this.#absent.set(name, cluster.now);
     if (spec.permanentFaults === undefined) return;
@@ -223,8 +227,8 @@ export class HarmChecker {
   }
 
   /**
-   * Returns true if fencing the node is justified. For a node that shut down cleanly, that requires
-   * another node to have failed or left since.
+   * Returns true if fencing the node is justified. A node that shut down cleanly may be fenced only
+   * if another node has also failed or left.
    */
   #mayFence(node: NodeName): boolean {
     if (this.#mayLoseLease(node)) return true;
@@ -260,8 +264,8 @@ export class HarmChecker {
   }
 
   /**
-   * Returns true if the resource's group also runs on another, faulty host. After such a split
-   * brain, the DC may stop either copy.
+   * Returns true if the resource or a member of its group also runs on another host that has a
+   * fault. After such a split brain, the DC may stop either copy.
    */
   #isDuplicate(id: ResourceId, node: NodeName): boolean {
     const { cluster } = this;

@@ -35,8 +35,8 @@ export class ConfigAdmin {
    */
   #mayConflict = false;
   /**
-   * True if a daemon restarted after hb had installed a cluster.toml but before it had recorded
-   * that in its saved state. The daemon then treats the file as manually edited.
+   * True if a daemon restarted between installing a cluster.toml and recording the installation in
+   * its saved state. The restarted daemon then treats the file as manually edited.
    */
   #hasUnsavedInstall = false;
   /** The text of the last cluster.toml that hb installed on each host. */
@@ -47,8 +47,8 @@ export class ConfigAdmin {
    */
   readonly #forced = new Map<string, readonly string[]>();
   /**
-   * The backup suffix of each node whose cluster.toml was replaced by a conflicting one from its
-   * peer, and which has not logged a warning yet.
+   * The nodes whose cluster.toml was replaced by a conflicting file from the peer, and that have
+   * not logged a warning about it yet. Each maps to the suffix of its backup file.
    */
   readonly #unreportedForks = new Map<NodeName, string>();
 
@@ -81,8 +81,8 @@ export class ConfigAdmin {
   }
 
   /**
-   * Throws if hb is about to lose a change that it must keep by replacing the host's cluster.toml
-   * with `text`. `backup` is the suffix under which hb saves the old file.
+   * Called before hb replaces the host's cluster.toml with `text`. Throws if the replacement would
+   * lose a change that hb must keep. `backup` is the suffix under which hb saves the old file.
    */
   onInstall(name: NodeName, text: string, backup: string): void {
     const before = this.#fileOf(name);
@@ -92,8 +92,8 @@ export class ConfigAdmin {
     const isManual = this.#edited.get(name) === before;
     if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
     for (const marker of lost) this.#ledger.finish(marker, "superseded");
-    // `hb apply --force` may overwrite a change that committed only after the administrator had
-    // merged the nodes' files.
+    // `hb apply --force` is allowed to overwrite a change that the administrator did not see,
+    // because it was committed after the administrator had merged the nodes' files.
     const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
     if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
     if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
@@ -148,8 +148,9 @@ export class ConfigAdmin {
   }
 
   /**
-   * Adds a unique node attribute (marker) with `hb set`, and returns its name. With `force`, uses
-   * `hb apply --force` and also includes the markers of all nodes' files.
+   * Makes a configuration change that adds a unique node attribute, as `hb set` does, and returns
+   * the attribute's name. With `force`, the change acts as `hb apply --force`, and also includes
+   * the attributes from every node's cluster.toml.
    */
   #change(name: NodeName, force = false): string {
     const { cluster } = this;
@@ -216,8 +217,9 @@ export class ConfigAdmin {
    * changes of all of them.
    */
   #merge(name: NodeName): void {
-    // Files can also conflict without a manual edit: a partitioned node that is fenced before it
-    // records its own change treats that cluster.toml as manually edited.
+    // The files can conflict even without a manual edit. If a partitioned node is fenced after it
+    // installs a new cluster.toml but before it records that, it later treats the file as manually
+    // edited.
     const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
     const mayConflict = this.#mayConflict ||
       (this.#hasUnsavedInstall && this.#isFork(first, second));
@@ -257,8 +259,8 @@ export class ConfigAdmin {
 }
 
 /**
- * Returns the changes, identified by their marker attributes, that the cluster.toml `source` has
- * and `text` lacks.
+ * Returns the changes that the cluster.toml `source` contains but the cluster.toml `text` lacks.
+ * Each change is identified by the unique node attribute that it added.
  */
 const missingFrom = (text: string, source: string): readonly string[] =>
   markersIn(source).filter((marker) => !markersIn(text).includes(marker));

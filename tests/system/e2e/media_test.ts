@@ -18,8 +18,8 @@ import { SerialCable } from "./serial_cable.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
 /**
- * The [[link]] keys other than `interface`, for each kind of network link. `at` is the network's
- * index.
+ * For each kind of network link, a function that returns the TOML lines of its [[link]] table,
+ * except `interface`. `at` is the index of the test network.
  */
 const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
   broadcast: () => `kind = "bcast"`,

@@ -125,8 +125,8 @@ class Administrator {
 type Hosts = readonly [BootedHost, BootedHost, BootedHost];
 
 /**
- * Defines a test that begins with the last release on three hosts. `play` must not disturb the
- * service on n1.
+ * Defines a test that begins with the last release on three hosts. The test body, `play`, must not
+ * interrupt the service on n1.
  */
 function fromRelease(
   name: string,

@@ -157,7 +157,7 @@ Deno.test("hb node add resets a former member, but refuses a node of another clu
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
 
-Deno.test("hb node remove warns if only one node remains, and hb node add does not warn that the new node may still be running", async () => {
+Deno.test("hb node remove warns if only one node remains, and adding the node again gives no warning that it may still be running", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));
@@ -184,7 +184,7 @@ Deno.test("hb node remove refuses in maintenance mode, because hb would not noti
   }
 });
 
-Deno.test("hb node remove refuses to cause a loss of quorum, and without quorum add and remove suggest --without-quorum", async () => {
+Deno.test("hb node remove refuses to cause a loss of quorum, and both hb node add and remove suggest --without-quorum if quorum is already lost", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   crash(rig, n3);
   await expect(rig, "node remove n2 --yes", /^\[1\].*would lose quorum/s);

@@ -110,7 +110,7 @@ Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
   );
 });
 
-Deno.test("pgrep -f does not match the shell that runs the check", async () => {
+Deno.test("a check command that uses pgrep -f does not match its own shell", async () => {
   await withCheck(async ({ act, told }) => {
     await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
     assertEquals(told(), "1");
@@ -138,7 +138,7 @@ Deno.test("with init_fail a check passes only after `rise` successes, and a chec
   });
 });
 
-Deno.test("a check of a tracked file turns the file's number into a score, or with weight 0 passes only if that number is 0", async () => {
+Deno.test("a check that reads a number from a file converts it to a score, and with weight 0 passes only if the number is 0", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);

@@ -50,7 +50,7 @@ case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 const calls = async (dir: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(`${dir}/calls`)).trim().split("\n");
 
-Deno.test("a fence agent gets its options on standard input, with the target under whichever of `plug` and `port` the agent declares", () =>
+Deno.test("a fence agent gets its options on standard input, and the target in `plug` or `port` if it declares that option", () =>
   inDirectory(async (dir, host) => {
     for (
       const [parameters, plugs] of [

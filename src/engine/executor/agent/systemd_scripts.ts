@@ -1,13 +1,15 @@
 /**
  * The shell scripts that start, stop and monitor a systemd unit. `$0` is the unit's full name.
  *
- * A successful job proves little. A start job succeeds if a condition is not met, and for
- * Type=simple before the program is executed. A stop job succeeds although processes survive. So
- * each job is verified: by the unit's control group if that is conclusive, which needs no further
- * process, and otherwise by `systemctl show`.
+ * A successful systemd job does not prove the unit's state. A start job succeeds even if a
+ * condition of the unit is not met. For Type=simple, it succeeds before the program is executed. A
+ * stop job succeeds even if processes survive. The scripts therefore verify each job. They first
+ * inspect the unit's control group, which needs no further process, and call `systemctl show` if
+ * that is inconclusive.
  *
- * The scripts wait while a unit is in transition and while systemd does not respond (systemctl
- * daemon-reexec). The operation's timeout ends them; their last line is then the failure's reason.
+ * The scripts wait while a unit is changing state and while systemd does not respond (systemctl
+ * daemon-reexec). If the operation times out, the script's last line of output becomes the
+ * failure's reason.
  */
 import type { Millis } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
@@ -41,7 +43,10 @@ const RESTARTED_STRAY = "RestartedStray=yes";
 export const wasAwaitingSystemd = (output: string): boolean =>
   output.trimEnd().split("\n").at(-2) === NO_RESPONSE;
 
-/** Whether a start restarted a unit that was active outside of hb. */
+/**
+ * Whether the start script's output shows that it restarted a systemd unit that was already active
+ * outside of hb.
+ */
 export const hasRestartedStrayService = (output: string): boolean =>
   output.split("\n").includes(RESTARTED_STRAY);
 
@@ -127,13 +132,14 @@ is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
 `;
 
 /**
- * `find_group` sets `group` to the unit's control group. systemd may no longer report the group of
- * a stopped unit, so the slices are searched for its name, too. `has_processes` sets `pids` to the
- * processes of the group and its sub-groups.
+ * Shell functions that find the processes of the systemd unit.
  *
- * `has_survivors` keeps those that must not outlive a stop. With KillMode=process or none that is
- * only the main process: the others are meant to stay (containers, virtual machines). Source:
- * systemd.kill(5).
+ * - `find_group` sets `group` to the unit's control group. It also searches the slices for the
+ *   unit's name, because systemd may no longer report the group of a stopped unit.
+ * - `has_processes` sets `pids` to the processes of the group and its sub-groups.
+ * - `has_survivors` keeps only the processes that must not outlive a stop. With KillMode=process or
+ *   none, that is only the main process, because the others (containers, virtual machines) are
+ *   meant to stay. Source: systemd.kill(5).
  */
 const CONTROL_GROUP = `root=/sys/fs/cgroup
 [ -e $root/cgroup.controllers ] || root=$root/systemd
@@ -194,13 +200,13 @@ esac
 `;
 
 /**
- * A shell snippet that starts the unit, and prints a hint if systemd's start limit refused the
- * start. hb's drop-in disables that limit (`daemon/agent/unit_overrides.ts`), but another drop-in
- * can override it.
+ * A shell snippet that starts the systemd unit, and prints a hint if systemd's start limit refused
+ * the start. hb's drop-in disables that limit (`daemon/agent/unit_overrides.ts`), but another
+ * drop-in can override it.
  *
- * After such a refusal, `Result` may still show the unit's earlier failure. The refusal is then
- * recognized as a state change from "failed" to "failed", which otherwise happens only with the
- * result "resources".
+ * After such a refusal, systemd's `Result` property may still show an earlier failure. The snippet
+ * therefore also treats a state change from "failed" to "failed" as a refusal. The only other cause
+ * of that change is `Result=resources`.
  */
 const START = `run_job || {
   read_state

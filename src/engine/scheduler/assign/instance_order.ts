@@ -15,8 +15,8 @@ import { mergeColocationScores } from "./colocated_scores.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
- * Sorts clone instances in place into the order in which they are assigned. The optional comparator
- * `before` takes precedence over the usual criteria.
+ * Sorts clone instances in place, in the order in which the scheduler assigns them to nodes. The
+ * optional comparator `before` is applied first, and the usual criteria break its ties.
  */
 export function sortCloneInstances(
   a: AssignmentState,

@@ -25,8 +25,8 @@ export function clearFlag(
 }
 
 /**
- * Clears a flag of `action`. If the causing action `because` belongs to another resource, it is
- * recorded as the reason.
+ * Clears a flag of `action`. `because` is the action that caused the change. It is recorded as the
+ * reason if it belongs to another resource.
  */
 export function clearFlagWithReason(
   action: GraphAction,

@@ -89,9 +89,11 @@ export class HistoryRecords {
   }
 
   /**
-   * Adds an operation to a resource's history on `node`, replacing any entry with the same id.
-   * `names` lists the ids that the resource may have there. The first id with a history is used; if
-   * none has one, a history is created under the last id.
+   * Adds an operation to a resource's history on `node`, and replaces any entry with the same
+   * operation id.
+   *
+   * `names` lists the resource ids under which the history may be stored. The first one that has a
+   * history is used. If none has one, a history is created under the last one.
    */
   add(
     node: string,

@@ -121,8 +121,8 @@ function devicesIn(
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
     const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
-      // Drop a target that is the only node allowed to use the device, because a node never fences
-      // itself.
+      // A node never fences itself. So omit a node from the device's targets if no other node may
+      // use the device.
       users === null || users.names.some((name) => name !== node)
     );
     const isOnlyItself = users !== null && plugs.length === 1 &&
@@ -267,7 +267,10 @@ function actionOf(value: string): string | null {
   return value === "off" || value === "reboot" ? value : null;
 }
 
-/** Parameters whose values hb determines or passes to the agent itself. */
+/**
+ * Matches the fence device parameters that need no conversion, because hb chooses their values or
+ * passes them to the agent itself.
+ */
 const NEEDLESS =
   /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;
 
@@ -356,8 +359,8 @@ function writeNodes(
 }
 
 /**
- * Returns the nodes that no location constraint bans from using the device. Null if none or all are
- * banned.
+ * Returns the nodes that may use the fence device according to its location constraints. Returns
+ * null if the constraints ban no node or every node.
  */
 function usersOf(
   configuration: CibConversionTracker,

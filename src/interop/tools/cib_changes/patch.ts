@@ -1,8 +1,9 @@
 /**
- * crm_diff, and the patches that it passes to `cibadmin --patch`.
+ * Implements crm_diff, and reads the patches that crm_diff produces for `cibadmin --patch`.
  *
- * Pacemaker detects an outdated patch by the CIB's version. hb has no such version, so a deletion
- * contains the old constraint, and the patch applies only if that constraint is unchanged.
+ * Pacemaker detects an outdated patch by the CIB's version, but hb has no such version. Instead, a
+ * patch that deletes a constraint includes the old constraint, and applies only if that constraint
+ * is unchanged.
  */
 import { childrenOf, type Element } from "../../../base/xml/mod.ts";
 import { type OptionSpellings, optionValue, toolWithOptions } from "../options.ts";

@@ -106,7 +106,10 @@ function node(
   }));
 }
 
-/** Sometimes makes the node pending, so that it accepts no actions, with or without a report. */
+/**
+ * Sometimes puts the node into a pending state, in which it accepts no actions. The node is then
+ * either joining, or unresponsive and without a report.
+ */
 const perhapsPending = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   known.standing === "offline" ? fc.constant(known) : fc.constantFrom<ClusterNodeState>(
     known,

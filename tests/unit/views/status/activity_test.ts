@@ -43,7 +43,7 @@ Deno.test("the history of active nodes starts a new time span, without a gap, wh
   assertEquals(spans(seen), [[0, 20, ["n1"]], [20, 30, []], [30, 40, ["n2"]]]);
 });
 
-Deno.test("the history of active nodes records nothing between snapshots far apart, and an unknown state without quorum", () => {
+Deno.test("the history of active nodes leaves a gap between distant snapshots, and records an unknown state if quorum is lost", () => {
   let seen = record([], runsOn(n1), 0);
   seen = record(seen, runsOn(n1), 300);
   assertEquals(spans(seen), [[0, 0, ["n1"]], [300, 300, ["n1"]]]);
@@ -62,7 +62,8 @@ Deno.test("the history of active nodes keeps at most 200 time spans and 24 hours
   let seen = record([], runsOn(n1), 0);
   for (let turn = 1; turn < 500; turn++) seen = record(seen, runsOn(turn % 2 ? n2 : n1), turn * 10);
   assertEquals(seen[0]?.spans.length, 200);
-  // The spans last 10 s each, up to 4990 s. Only those that ended after 3600 s remain.
+  // The recorded spans last 10 s each and end at 4990 s. At 90,000 s, the 24-hour limit drops those
+  // that ended before 3600 s.
   assertEquals(spans(record(seen, runsOn(n1), 90_000))?.length, 140 + 1);
   assertEquals(spans(record(record([], runsOn(n1), 100), runsOn(n1), 50)), [[50, 50, ["n1"]]]);
 });

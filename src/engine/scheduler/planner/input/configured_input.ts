@@ -68,8 +68,8 @@ const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredInstance[]>();
 const ONE: InstanceLimit = { active: 1, promoted: 0 };
 
 /**
- * Returns how many nodes may run a resource of this clone, or a resource outside any clone, at the
- * same time. `able` is the number of nodes that can run resources.
+ * Returns how many nodes may run one resource at the same time. `clone` is the resource's clone, or
+ * null if it has none. `able` is the number of nodes that can run resources.
  */
 const limitIn = (clone: CloneTraits | null, able: number): InstanceLimit =>
   clone === null ? ONE : {
@@ -175,8 +175,9 @@ export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
 });
 
 /**
- * The effective stickiness. Without auto_failback it is INFINITY, so a resource moves only if it
- * must or if `mayMove` allows it.
+ * Returns the resource's effective stickiness. Without auto_failback it is INFINITY, which keeps
+ * the resource on its node. The value is capped if `mayMove` allows the resource to move, as during
+ * `hb move`.
  */
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,

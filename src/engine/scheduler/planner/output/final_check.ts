@@ -22,10 +22,7 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
-/**
- * For each action that gives a node an instance or a promoted instance, the actions that take it
- * away from a node again.
- */
+/** Maps each action that starts or promotes a resource on a node to the actions that undo it. */
 const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
   start: ["stop", "migrate_to"],
   migrate_from: ["stop", "migrate_to"],
@@ -97,8 +94,8 @@ function violationsIn(
 }
 
 /**
- * Whether the resource may already be running on `node` while the action starts it on another node,
- * or be promoted on `node` while the action promotes it elsewhere.
+ * Whether `node` conflicts with an action on another node. It conflicts with a start if it may
+ * already run the resource, and with a promotion if it may already run the promoted instance.
  */
 function mayConflict(
   { kind, resource }: PlannedAction,

@@ -52,8 +52,8 @@ const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
 /**
- * Returns the unit's node in a partition without quorum. It has one only if it already runs there
- * and may keep running.
+ * Returns the unit's target node in a partition without quorum. That is its current node if it may
+ * keep running there, and otherwise null.
  */
 function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
@@ -93,8 +93,9 @@ function evaluateCandidate(
 }
 
 /**
- * The components of a node's score, named as in cluster.toml and summed by name. Scores from other
- * members of the group are omitted, because those members list them.
+ * Returns the components of a resource's score on a node, named as in cluster.toml and summed by
+ * name. Scores that come from other group members are omitted, because they are listed for those
+ * members.
  */
 function partsOf(
   resource: Resource,

@@ -45,9 +45,9 @@ export function stateAfterActions(
 }
 
 /**
- * Returns the administrator's moves with their destinations filled in from these actions, as the DC
- * does. A move without a destination means "away from the active node", so each later plan would
- * otherwise move the unit again.
+ * Gives each pending `hb move` without a destination the node that these actions chose, as the DC
+ * does. Such a move means "away from the active node". Without a destination, each later plan would
+ * move the unit again.
  */
 function withDestinations(
   actions: readonly PlannedAction[],
@@ -101,8 +101,9 @@ function reportAfter(
 }
 
 /**
- * Returns targets that keep the units affected by these actions on the nodes where they run in the
- * given state. Each instance of a unique clone gets its own target.
+ * Returns a placement target for each unit that these actions affect. The target keeps the unit on
+ * the nodes where it runs in the given cluster state. Each instance of a unique clone gets its own
+ * target.
  */
 export function currentTargetsOf(
   actions: readonly PlannedAction[],

@@ -69,7 +69,7 @@ const FILES: readonly InputFile[] = [
   { name: "corosync.conf", text: COROSYNC },
 ];
 
-Deno.test("mutated CIB, crm and corosync files convert to well-formed TOML with valid remarks", () => {
+Deno.test("randomly mutated CIB, crm and corosync files convert to well-formed TOML, and each conversion message has a text and a line number", () => {
   const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
     mutatedText(text).map((other) => ({ name, text: other.toWellFormed() }))
   );
@@ -83,7 +83,8 @@ Deno.test("mutated CIB, crm and corosync files convert to well-formed TOML with 
       );
       assert(remarks.every(({ statement: { line }, text }) => line > 0 && text !== ""));
       const { config: parsed, problems } = parseConfig(config, "cluster.toml");
-      // Input text must not break out of its comment or quotes, or create keys.
+      // Text copied from the input must stay inside its TOML comment or string. Otherwise it would
+      // cause a syntax error or an unknown key.
       const broken = problems.filter(({ message }) =>
         /Cannot read|no such (key|table)/.test(message)
       );
