@@ -23,7 +23,10 @@ type Feature = keyof typeof INTRODUCED;
 const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
   featureSet >= INTRODUCED[feature];
 
-/** The nodes that are known to run an hb without the feature. `hb` is null if it is unknown. */
+/**
+ * Returns the nodes whose hb release is known to lack the feature. A node's `hb` field is null if
+ * its release is unknown.
+ */
 export const nodesLackingFeature = <Name>(
   feature: Feature,
   nodes: readonly { readonly name: Name; readonly hb: Release | null }[],

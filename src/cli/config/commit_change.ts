@@ -21,8 +21,8 @@ type Outcome =
     readonly online: readonly NodeName[];
     readonly offline: readonly NodeName[];
     /**
-     * In a two-node cluster, the unreachable peer if it may still be running and have quorum
-     * itself. Otherwise null.
+     * In a two-node cluster, the unreachable peer, if it may still be running with a quorum of its
+     * own. Otherwise null.
      */
     readonly rival: NodeName | null;
     /** An offline node that still has the cluster's earlier two-node configuration, if any. */
@@ -31,8 +31,8 @@ type Outcome =
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
   /**
-   * The change is not known to be committed. `validated` is the result of a dry run that every
-   * online node would accept.
+   * The outcomes in which the change is not known to be committed. `validated` means that a dry run
+   * found that every online node would accept the change.
    */
   | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
 

@@ -127,8 +127,8 @@ function checkSides(
   const [targets, others] = [directory.targetsOf(one.name), directory.targetsOf(other.name)];
   const both = targets.find((name) => others.includes(name));
   if (both !== undefined) {
-    // An order may relate two actions of the same resource, such as a clone's start and its
-    // promotion.
+    // An order constraint may relate two different actions of the same resource, such as a clone's
+    // start and its promotion.
     const isStep = path[0] === "order" && one.name === other.name && one.word !== other.word;
     if (!isStep) {
       checking.error(path, `Cannot use ${title}: ${both} is on both sides of the constraint`);

@@ -40,7 +40,9 @@ function readPair(
     : refuse(`cannot use certificate ${certificate} with key ${key}: ${why}`);
 }
 
-/** The minimum token length. A shorter token could be guessed at 50 requests per second. */
+/**
+ * The minimum token length. An attacker could guess a shorter token even at 50 requests per second.
+ */
 const MIN_TOKEN_LENGTH = 16;
 
 function readToken(path: string): Result<string, string> {

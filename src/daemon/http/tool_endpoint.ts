@@ -22,7 +22,9 @@ import { type HttpCaller, type HttpHandler, UNKNOWN_CALLER } from "./server.ts";
 
 const PATH = "/tool";
 
-/** Wraps `handler` so that it also serves the tool requests. */
+/**
+ * Wraps `handler` so that it also serves the requests to run Pacemaker's tools inside the daemon.
+ */
 export const withToolEndpoint = (
   handler: HttpHandler,
   document: () => StatusDocument,

@@ -19,8 +19,8 @@ export interface NodeToFence {
   /** The delay before fencing, in addition to the delays of the first device. */
   readonly delay: Millis;
   /**
-   * An administrator requested it. There is then no delay, and the target may fence itself if it is
-   * the only node.
+   * True if an administrator requested the fencing. It then has no delay, and the target may fence
+   * itself if it is the only node.
    */
   readonly byOperator: boolean;
   /**
@@ -37,14 +37,14 @@ export interface FencerView {
   /** The node's latest generation that any member knows of. */
   readonly generationOf: (target: NodeName) => number;
   /**
-   * How long no member has received a heartbeat from the node. Null if a member may still receive
-   * them.
+   * The time since any member last received a heartbeat from the node. Null if a member may still
+   * be receiving its heartbeats.
    */
   readonly unreachableFor: (target: NodeName) => Millis | null;
   /**
-   * How long after the node became unreachable its watchdog resets it, according to its last
-   * report. By then the node has stopped its resources or stopped feeding the watchdog. Null if the
-   * watchdog was not armed, or if the node keeps running without quorum.
+   * The time from the node becoming unreachable until its watchdog resets it, according to the
+   * node's last report. By then the node has either stopped its resources or stopped feeding the
+   * watchdog. Null if the watchdog was not armed, or if the node keeps running without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */

@@ -23,8 +23,8 @@ export interface UnseenPeer {
   readonly kind: "unseen";
   readonly dead: boolean;
   /**
-   * The node is being added to the cluster, so no node waits for its heartbeats. This does not mean
-   * that it runs no resources.
+   * True if the node is being added to the cluster, so that no node waits for its heartbeats. It
+   * may nevertheless be running resources.
    */
   readonly isUnexpected?: boolean;
 }
@@ -40,7 +40,10 @@ export interface AlivePeer {
   readonly lastHeartbeatAt: Instant;
   /** When a datagram last arrived from the peer directly, without a relay. */
   readonly directAt: Instant;
-  /** Whether two hosts send as this generation, as after the cloning of a virtual machine. */
+  /**
+   * Whether two hosts send messages with this node name and generation, as after the cloning of a
+   * virtual machine.
+   */
   readonly twins: boolean;
   /** The estimated offset between the peer's clock and this node's. */
   readonly offset: ClockOffset | null;
@@ -50,8 +53,8 @@ export interface AlivePeer {
    */
   readonly aliveSince: Instant;
   /**
-   * In a two-node cluster, the peer cannot take over until one deadtime after this time, even if it
-   * has acknowledged no message of this node.
+   * The start of a grace period of one deadtime. In a two-node cluster, the peer cannot take over
+   * during that period, even if it has acknowledged no message of this node.
    */
   readonly graceSince: Instant;
   readonly late: boolean;
@@ -77,7 +80,10 @@ export interface AlivePeer {
    * that was at most one lease old.
    */
   readonly hearsUs: boolean;
-  /** When the peer sent its last heartbeat with `isolated`. Null if it has sent none. */
+  /**
+   * When the peer last sent a heartbeat that declared it isolated, which happens only in a two-node
+   * cluster. Null if it never has.
+   */
   readonly isolatedAt: Instant | null;
 }
 
@@ -93,8 +99,8 @@ export interface UnreachablePeer {
   /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
   readonly report: number | null;
   /**
-   * If the peer shut down cleanly, the start of the last lease that it granted, which stays valid.
-   * Otherwise null.
+   * The start time of the last lease that the peer granted to this node. That lease stays valid
+   * after a clean shutdown. Null if the peer did not shut down cleanly.
    */
   readonly echoedSentAt: Instant | null;
 }
@@ -139,9 +145,9 @@ export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): In
 }
 
 /**
- * The state of a peer at the first message of its new generation. A lease that its previous
- * generation granted stays valid, because a restarted peer listens for deadtime before it takes
- * over.
+ * Builds a peer's state when the first message of its new generation arrives. A lease that the peer
+ * granted before its restart stays valid, because a restarted peer waits for deadtime before it
+ * takes over.
  */
 export const newAlivePeer = (
   before: Peer,
@@ -201,8 +207,8 @@ export class LongestHeartbeatGaps {
 
   /**
    * Records the heartbeat gap of a peer that was wrongly declared dead. The gap is ignored if the
-   * peer kept sending throughout, because that was a network partition, which no deadtime would
-   * have covered.
+   * sequence numbers show that the peer kept sending. The cause was then a network partition, which
+   * a longer deadtime would not have covered.
    */
   noteReturn(
     node: NodeName,

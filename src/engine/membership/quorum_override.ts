@@ -20,8 +20,8 @@ import type { Peer } from "./peer.ts";
 interface ProxyVote {
   readonly proxy: NodeName;
   /**
-   * When the vote expires. On the node that casts it (`proxy`), this is `NEVER` until the absent
-   * node returns.
+   * When the absent node's vote stops counting. On the node that casts the vote in its place, this
+   * is `NEVER` until the absent node returns.
    */
   readonly until: Instant;
 }
@@ -67,8 +67,8 @@ export class QuorumOverride {
     for (const node of this.nodes) {
       const peer = this.peers.get(node);
       if (peer === undefined) this.#votes.delete(node);
-      // The absent node has returned. Cast its vote for one more lease, because its own vote counts
-      // only after a heartbeat round trip.
+      // The absent node has returned. Keep casting its vote for one more lease period, because the
+      // node's own vote counts only after a heartbeat round trip.
       else if (peer.kind === "alive") {
         this.#votes.set(node, { proxy: this.self, until: later(peer.aliveSince, lease) });
       }
@@ -84,7 +84,10 @@ export class QuorumOverride {
     }
   }
 
-  /** Returns an event if `nodes` has changed since the last call. */
+  /**
+   * Returns an event if the list of nodes whose votes this node casts has changed since the last
+   * call.
+   */
   drain(): readonly Event[] {
     const { nodes } = this;
     if (nodes.join() === this.#logged.join()) return [];

@@ -30,9 +30,10 @@ export const bansIn = (settings: Settings, config: ClusterConfig): readonly Reso
     }));
 
 /**
- * Returns a ban's current ID and resource. DRBD's fence handlers name their ban
- * PREFIX-RESOURCE-CLONE. If that clone was renamed, the ban moves to the clone that now manages the
- * DRBD resource, because the banned replica is still outdated.
+ * Returns the current ID and resource of a stored ban. They differ from the stored ones only for a
+ * ban by a DRBD fence handler, whose ID is PREFIX-RESOURCE-CLONE. If that clone was renamed, the
+ * ban moves to the clone that now manages the DRBD resource, because the banned replica is still
+ * outdated.
  */
 function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;
@@ -57,8 +58,9 @@ export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
 ) => SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
 /**
- * Like `setBan`, but raises the ban's last-writer-wins counter by only one instead of using the
- * current time, so that a later command still wins.
+ * Updates a ban like `setBan`, but never supersedes a later command. The write with the highest
+ * counter wins. This function only increments the ban's counter, whereas a command sets it from the
+ * current time.
  */
 export function amendBan(
   settings: Settings,

@@ -25,8 +25,8 @@ interface PendingPostNotification {
 interface SentPreNotification {
   readonly notice: PlannedAction;
   /**
-   * The operations announced by this notification that have begun. If one is repeated, it needs a
-   * new notification.
+   * The operations that this pre-notification announced and that have since begun. Repeating one of
+   * them requires a new notification.
    */
   readonly operations: PlannedAction[];
 }
@@ -52,8 +52,8 @@ export class CloneNotifications {
         this.#wasSent(action) && !isUnderWay(action.resource, action.node)
       ).map(({ id }) => id),
     );
-    // The resources whose actions must wait for a post-notification. A notification that involves a
-    // node without a current report delays nothing.
+    // Find the resources whose actions must wait for a post-notification. Skip a notification if
+    // any node that it involves has no current report.
     const owing = new Set(
       [...this.#pendingPost.values()].filter(({ notice, operations }) =>
         [notice, ...operations].every(({ node }) => reportOf(node) !== null)
@@ -75,7 +75,8 @@ export class CloneNotifications {
   }
 
   /**
-   * Records the dispatched actions. The plan must be the original one, not the result of `prepare`.
+   * Records the dispatched actions. Pass the plan as the scheduler produced it, before `prepare`
+   * changed its notifications.
    */
   begin(begun: readonly PlannedAction[], { actions }: Transition): void {
     const byId = new Map(actions.map((action) => [action.id, action]));

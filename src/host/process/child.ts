@@ -120,8 +120,8 @@ function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError
     return refuse(systemErrorOf(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
-  // Read the start time before lowering the child's priority, because the read blocks until the
-  // child has completed its exec.
+  // Read the child's start time before lowering its priority. The read blocks until the child has
+  // completed its exec, which could take long at normal priority.
   const startedAt = startTimeOf(id);
   resetChildPriority(id);
   return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });

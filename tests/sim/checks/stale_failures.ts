@@ -38,8 +38,8 @@ export function checkStaleFailures(
   checker.operator.cleanUpAll();
   settle();
   const started = [...servicesOf(cluster).difference(before)];
-  // Accept a cleanup that also moved a running service, because hb deliberately waits much longer
-  // before such a disruptive retry.
+  // Tolerate a cleanup that started a resource if it also moved a running one. hb deliberately
+  // waits much longer before it makes such a disruptive retry by itself.
   if (started.length === 0 || !instances.isSubsetOf(instancesOf(cluster))) return;
   throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
 }

@@ -6,8 +6,8 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
 /**
- * Picks an exit status for a failing agent that does not misreport whether the resource runs. False
- * reports are simulated separately, by the `AgentFault` "lies".
+ * Picks an exit status for a failing agent. The status never misrepresents whether the resource is
+ * running. Agents that do misrepresent it are simulated separately, by the `AgentFault` "lies".
  */
 export function randomFailureStatus(
   random: Random,

@@ -41,7 +41,8 @@ export class SimulatedSite {
   /** Called when a daemon starts without an inherited lease, or resumes after a hang. */
   onColdStart: (name: NodeName) => void = () => {};
   /**
-   * The parsed configuration files, which spare the hosts from parsing the files that they receive.
+   * The configuration files, already parsed, so that the simulated hosts need not parse the files
+   * that they receive.
    */
   readonly #files: ClusterConfig[];
 

@@ -20,7 +20,8 @@ export async function verifyAgentInstalled(
   agent: AgentRef,
   host: Host,
 ): Promise<ReadinessProblem | null> {
-  // Only systemd knows its generated and masked units.
+  // Ask systemd instead of searching for unit files, because only systemd knows its generated and
+  // masked units.
   const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
   if (systemctl !== null) return await verifyUnit(fullSystemdUnitName(agent.type), systemctl, host);
   const absent = explainMissingAgent(agent, host);
@@ -51,8 +52,8 @@ async function verifyUnit(
       : `${unit} cannot be loaded (${state})`;
     return await fileProblem(`/etc/systemd/system/${unit}`, reason);
   }
-  // A unit with its own root has its programs in another file system tree, so they are not
-  // verified.
+  // Skip a systemd unit that has its own root directory, because its programs are in another file
+  // system tree.
   if (/^Root(Directory|Image)=./m.test(output)) return null;
   for (
     const [, program = ""] of output.matchAll(/^Exec\w+=\{ path=(.+?) ; .* ignore_errors=no /gm)
@@ -79,7 +80,10 @@ const fileProblem = async (path: string, reason: string): Promise<ReadinessProbl
   reason,
 });
 
-/** Unlike realpath(3), this follows a link whose target is missing, as on unmounted storage. */
+/**
+ * Resolves the symbolic links in a path. Unlike realpath(3), it also follows a link whose target is
+ * missing, as on unmounted storage.
+ */
 async function followLinks(path: string, limit: number): Promise<string> {
   for (let prefix = path; prefix !== "/" && limit > 0; prefix = dirname(prefix)) {
     const target = await Deno.readLink(prefix).catch(() => null);

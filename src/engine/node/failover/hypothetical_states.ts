@@ -29,8 +29,10 @@ export interface FailoverInput {
  * Returns the cluster state after the node `lost` has failed and any fencing has succeeded.
  *
  * The state omits data that only the DC has, because the DC may be the lost node. All nodes
- * therefore reach the same result. `retryFailed` is off, because a node that is only tried as a
- * last resort is not ready.
+ * therefore reach the same result.
+ *
+ * The state also disables the retry of failed resources (`retryFailed`). A node on which a resource
+ * would be retried only as a last resort does not count as ready to take over.
  */
 export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
   const { cluster } = input;

@@ -144,9 +144,10 @@ export class Inbox {
   }
 
   /**
-   * True if this node should relay from `from` to `to`. The relays are the first nodes in
-   * configuration order that have a direct path from the sender and to the recipient. If there is
-   * none, every node forwards the datagrams that were relayed to it.
+   * Whether this node should relay a datagram from the node `from` to the node `to`. The candidates
+   * are the nodes with a direct path from the sender and to the recipient, and the first of them in
+   * configuration order relay. If there is no candidate, every node forwards the datagrams that
+   * reached it through another relay.
    */
   #isRelay(
     from: NodeName,

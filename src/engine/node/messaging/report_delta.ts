@@ -6,7 +6,10 @@ import type { OwnState, ReportedFields } from "./own_state.ts";
 /** The inputs of the last report, kept to detect changes. */
 export interface LastReport extends Pick<OwnState, "settings"> {
   readonly reported: ReportedFields;
-  /** The blocked units, the pending fencings and the followed DC, as JSON. */
+  /**
+   * A JSON string of the blocked units, the pending fencing actions and the DC that this node
+   * follows.
+   */
   readonly others: string;
   readonly executor: number;
   readonly version: number;
@@ -18,7 +21,10 @@ export interface ReportDelta
     Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
     Pick<ReportMessage, "settings"> {
   readonly base: number;
-  /** The executor's change counter at the time of the report version `base`. */
+  /**
+   * The value of the executor's counter of resource changes in the report that this delta is based
+   * on.
+   */
   readonly executor: number;
 }
 
@@ -48,7 +54,8 @@ export const withoutHistories = (report: SentReport): SentReport => ({
 
 /**
  * True if no field of the report has changed. Fields are compared by identity, because each is the
- * same object until it changes. `unsaved` is less urgent and is not compared.
+ * same object until it changes. The list of state not yet saved to disk (`unsaved`) is ignored,
+ * because reporting it is less urgent.
  */
 export const areReportedFieldsSame = (one: ReportedFields, other: ReportedFields): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&

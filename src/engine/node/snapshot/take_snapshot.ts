@@ -52,7 +52,7 @@ import { buildUnitViews } from "./unit_view.ts";
 
 export interface SnapshotSources extends NodeParts, ClusterView {
   readonly generation: number;
-  /** The derived state of each node. */
+  /** This node's view of the state of each node. */
   readonly seen: readonly ObservedNodeState[];
 }
 
@@ -142,8 +142,8 @@ function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
 }
 
 /**
- * Returns the units that are blocked because the DC's older configuration lacks one of their
- * resources. The DC cannot report those itself.
+ * Returns the units that are blocked because the DC has an older configuration that lacks one of
+ * their resources. The DC cannot report these units itself.
  */
 function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
@@ -194,8 +194,8 @@ function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): No
 }
 
 /**
- * The resources that a node left running at its shutdown. They count until the node is confirmed
- * off.
+ * Returns the resources that a node left running at its shutdown. They are treated as running until
+ * the node is confirmed to be off.
  */
 function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
@@ -225,8 +225,9 @@ function viewSelf(seen: ObservedNodeState, sources: SnapshotSources): NodeView {
 }
 
 /**
- * Returns whether a peer sends heartbeats, has shut down, is unreachable or was never seen. After a
- * daemon restart, a saved shutdown or fencing gives the peer the status that it had before.
+ * Classifies a peer: it sends heartbeats, has shut down, is unreachable, or was never seen.
+ * `ending` is the saved record of the peer's shutdown or fencing. It preserves the peer's status
+ * across a restart of this node's daemon.
  */
 function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";

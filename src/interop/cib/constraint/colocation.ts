@@ -107,8 +107,9 @@ function colocateWithinSet(
 }
 
 /**
- * Colocates two adjacent sets. A sequential `first` contributes only its first member, and a
- * sequential `second` only its last. A non-sequential set contributes all members.
+ * Colocates two adjacent resource sets. If the first set is sequential, only its first member is
+ * used. If the second set is sequential, only its last member is used. A set that is not sequential
+ * uses all its members.
  */
 function colocateBetweenSets(
   tie: ColocationSettings,

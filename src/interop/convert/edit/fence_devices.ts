@@ -30,7 +30,10 @@ export interface FenceDeviceEntry {
   readonly id: string;
   /** The keys of the device's [[fence]] table, except `nodes` and `level`. */
   readonly keys: TomlTable;
-  /** The plug of each target node. `levels` has each target's fencing level. */
+  /**
+   * Maps each target node to its plug on the fence device. The next field maps each target node to
+   * its fencing level.
+   */
   readonly plugs: ReadonlyMap<string, string>;
   readonly levels: ReadonlyMap<string, number>;
   /** The device has no host list, so it also covers nodes that are added later. */
@@ -185,7 +188,8 @@ export function updateFenceDevice(
 
 /**
  * Returns the nodes that a fence device currently fences, as a `pcmk_host_list` or `pcmk_host_map`
- * parameter. Empty if the device fences all nodes or `values` names new nodes.
+ * parameter. The result is empty if the device fences all nodes, or if the updated parameters
+ * (`values`) name the target nodes themselves.
  */
 function targetParams(
   file: EditedConfigFile,

@@ -23,14 +23,15 @@ import { openEnvelope } from "../../../engine/wire/mod.ts";
 import type { HeartbeatPeer, UpgradeFlag } from "./partner.ts";
 
 /**
- * After the protocol switch, a node keeps its resources under a lease of this fraction of initdead.
- * It is below 1 because the peer may have switched, and begun its initdead wait, slightly earlier.
+ * The fraction of initdead for which a node's lease lasts after the switch to hb's native protocol.
+ * It is below 1 because the peer may have switched slightly earlier, and so may finish waiting for
+ * initdead earlier.
  */
 const LEASE_FRACTION = 0.75;
 
 /**
- * The number of keepalive intervals for which a node announces that it is ready before it switches
- * protocols, because one heartbeat may be lost.
+ * The number of keepalive intervals for which a node announces that it is ready to switch protocols
+ * before it does so. It is more than one because a heartbeat may be lost.
  */
 const REPEATS = 2;
 
@@ -70,16 +71,16 @@ export class ProtocolUpgrade {
   }
 
   /**
-   * Returns the flag by which `status` messages show whether this node is ready to switch
-   * protocols. `isAtRest` is true if no group is moving.
+   * Returns the flag for this node's Heartbeat `status` messages, which tells the peer whether this
+   * node is ready to switch to hb's native protocol. `isAtRest` is true if no group is moving.
    */
   flag(isAtRest: boolean): UpgradeFlag {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
   /**
-   * Whether the peer may be silent only because it has switched to hb's native protocol. Such a
-   * peer is declared dead after initdead instead of deadtime.
+   * Whether the peer's heartbeats may have stopped only because it has switched to hb's native
+   * protocol. Such a peer is declared dead after initdead instead of deadtime.
    */
   mayHaveSwitched(now: Instant): boolean {
     return this.#next !== null && this.partner.hb === "leaves" &&

@@ -5,8 +5,9 @@
 import { type Instant, later, type Millis } from "../../../model/mod.ts";
 
 /**
- * The delay before a missing message is first requested, in case it was merely reordered, and the
- * interval between further requests, which is the same as in Heartbeat.
+ * The delays for retransmission requests. The first request waits briefly, because the missing
+ * message may only have been reordered. Further requests follow at the same interval as in
+ * Heartbeat.
  */
 const FIRST_REQUEST: Millis = 100;
 const NEXT_REQUEST: Millis = 250;

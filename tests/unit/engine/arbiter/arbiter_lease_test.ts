@@ -81,7 +81,7 @@ Deno.test("a node that crashed with the vote reacquires it immediately after a r
   assert(untilHeldBy(contest, "n1") <= SOON);
 });
 
-Deno.test("the owner keeps the vote without a gap if the store expires its lease early", () => {
+Deno.test("a node keeps the arbiter's vote without a gap if the store expires its lease early", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);
@@ -130,7 +130,7 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, a node never counts the arbiter's vote until a quarter of ttl after another node last counted it", () => {
+Deno.test("under random faults, at least a quarter of ttl passes between two different nodes counting the arbiter's vote", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,

@@ -32,7 +32,7 @@ Deno.test("a fencing result names the device and the target's known generation",
   ]);
 });
 
-Deno.test("a node that still needs fencing after a success is fenced again only after a pause", () => {
+Deno.test("a node that still needs fencing after it was fenced successfully is fenced again only after a pause", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(9000);
@@ -41,7 +41,7 @@ Deno.test("a node that still needs fencing after a success is fenced again only 
   assertEquals(cluster.calls.length, 2);
 });
 
-Deno.test("a fencing result does not apply to a generation of the target that starts during the fence call", () => {
+Deno.test("if the target's daemon restarts during a fence call, the result does not apply to its new generation", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -74,7 +74,7 @@ Deno.test("the next fencing level is tried if a device of the current level fail
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
 });
 
-Deno.test("a reboot through several devices powers all off, succeeds, and then powers all on", () => {
+Deno.test("a reboot through several fence devices succeeds once all have cut the power, and then restores it", () => {
   const cluster = new FencingSimulation(
     [pdu1, pdu2],
     ({ action }) => action === "on" ? fails("stuck") : done(),
@@ -309,7 +309,7 @@ Deno.test("a new DC waits for the previous DC's running call before it uses the 
   assertEquals(cluster.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
-Deno.test("a manual fence device lets earlier levels be retried and blocks later levels", () => {
+Deno.test("a manual fence device lets earlier fencing levels be retried, but prevents later levels from being tried", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
   const cluster = new FencingSimulation([ipmi, hand, last], () => fails("no route to host"));

@@ -46,7 +46,7 @@ for (const [one, other] of LINKS) {
 }
 
 for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
-  Deno.test(`${nodes} nodes avoid a split brain if only one peer receives heartbeats from the DC, which runs the resource (${ways}-way failure)`, () => {
+  Deno.test(`${nodes} nodes avoid a split brain if the DC runs the resource and its heartbeats reach only one peer (${ways}-way link failures)`, () => {
     const rig = started(nodes);
     const coordinator = rig.leader;
     rig.place("web", coordinator);

@@ -1,4 +1,4 @@
-/** `failback_delay` postpones moves to a better node, and nothing else. */
+/** Tests that `failback_delay` postpones only moves to a better node. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";

@@ -1,4 +1,7 @@
-/** A cleanup names a resource, while a node records each instance of a unique clone separately. */
+/**
+ * Tests the cleanup of a unique clone. The command names the resource, but a node records each of
+ * its instances separately.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName, resourceId } from "../../../../src/model/mod.ts";

@@ -1,4 +1,4 @@
-/** A single lost or late report does not invalidate the known state of a healthy member. */
+/** Tests that one lost or late report does not invalidate the known state of a healthy node. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

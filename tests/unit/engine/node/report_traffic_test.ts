@@ -1,4 +1,7 @@
-/** A full report of many resources takes hundreds of datagrams, which delay heartbeats. */
+/**
+ * Tests that nodes avoid needless full reports. A full report of many resources takes hundreds of
+ * datagrams, which delay heartbeats.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -51,7 +54,7 @@ const attributeOnN2 = (rig: Rig) =>
   rig.daemons.get(N2)!.node.clusterState(rig.now).nodes.find(({ name }) => name === N1)?.attributes
     .a;
 
-Deno.test("report requests that were sent while a full report was in transit are not answered again", () => {
+Deno.test("a full report is sent only once, even if it is requested again while in transit", () => {
   const rig = missOneReport(250);
   assert(rig.messagesSentBy(N2).filter(({ kind }) => kind === "want").length > 2);
   assertEquals([fullReports(rig), attributeOnN2(rig)], [1, "30"]);

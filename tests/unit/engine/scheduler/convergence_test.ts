@@ -85,7 +85,8 @@ function chainOfPromotions(): ScheduleInput {
     resources,
     clones,
     orders,
-    // The second clone could be promoted if it could start.
+    // This constraint gives the second clone a promotion score, so it could be promoted if it could
+    // start.
     locations: [{
       id: "b-promoted",
       resource: "all-b",

@@ -25,8 +25,8 @@ import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
 
 /**
- * Describes which resources can move. `obstructed` has those that cannot start on any node now.
- * `mayMove` is true for those that may leave their node despite stickiness.
+ * Describes which resources can move. `obstructed` lists the resources that cannot start on any
+ * node now. `mayMove` returns true for a resource that may leave its node despite stickiness.
  */
 interface MoveConditions {
   readonly obstructed: ReadonlySet<string>;
@@ -183,9 +183,9 @@ const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint
   );
 
 /**
- * Prefers the nodes that reach more ping nodes (Heartbeat: ipfail). Nodes that reach fewer are not
- * banned, so they still run units that no other node can. Only a node that reaches none is banned,
- * unless the unit is pinned (`stays`).
+ * Returns location constraints that prefer the nodes that reach more ping nodes, like Heartbeat's
+ * ipfail. A node that reaches fewer is not banned, so it can still run units that no other node
+ * can. A node that reaches none is banned, unless `stays` is true, which pins the unit to its node.
  */
 function byPingNodes(
   unit: Unit,
@@ -285,8 +285,8 @@ export function nodeWithFewerPingNodesThan(
 }
 
 /**
- * The location score for each additional ping node that a node reaches. Four times this score
- * exceeds all configured preferences, but not the score of an administrator's move.
+ * The location score for each additional ping node that a node reaches, up to four. The maximum
+ * total exceeds all configured preferences, but not the score of an administrator's move.
  */
 const PING_NODE_SCORE: Score = INFINITY / 10;
 const MAX_PING_DIFFERENCE = 4;

@@ -37,8 +37,8 @@ export function nextScheduleInput(
   }
   const { input, transition } = last;
   const wasIdle = isIdlePlan(transition);
-  // After a plan with nothing to do, only an external cause such as a date rule can lead to new
-  // actions, so cycle detection starts afresh.
+  // Restart the detection of planning loops after a plan with nothing to do. Any new action must
+  // then have an external cause, such as a date rule.
   const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
   // Discard the previous plan's target nodes if node attributes have changed, because a newly
   // started instance may now be the best one to promote.
@@ -83,8 +83,8 @@ export const hasExternalChange = (before: ScheduleInput, now: ScheduleInput): bo
 const textOf = (value: unknown): string => JSON.stringify(value);
 
 /**
- * Whether a node's state has changed in a way that hb's own actions cannot explain. Being briefly
- * pending does not count, because the node reports its state afterwards.
+ * Whether a node's state has changed in a way that hb's own actions cannot explain. A brief change
+ * to the node state "pending" does not count, because the node reports its state afterwards.
  */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
@@ -123,8 +123,9 @@ const isGone = ({ standing }: ClusterNodeState): boolean =>
 type Reports = Readonly<Record<string, ResourceReport>>;
 
 /**
- * Whether a failure has occurred, been cleared or become due for a retry, or a resource's state has
- * become unknown or known.
+ * Whether the resource reports differ in a way that no plan has caused. That is the case if a
+ * failure has occurred, has been cleared or is due for a retry. It is also the case if a resource's
+ * state has changed to or from unknown.
  */
 const hasUnplannedChange = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {

@@ -77,8 +77,8 @@ export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
   );
 
 /**
- * Assumes that resources without a report are stopped. Only hypothetical nodes and resources lack
- * one; a reported "unknown" stays unknown.
+ * Assumes that a resource is stopped on every node that has not reported its state. This happens
+ * only for hypothetical nodes and resources. A state that was reported as "unknown" stays unknown.
  */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
@@ -94,8 +94,8 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
 }
 
 /**
- * Marks as `assumed` each resource state that no node has reported and that the forecast only
- * presumes to be stopped.
+ * Sets the flag `assumed` on each resource state that no node has reported. The prediction only
+ * presumes that such a resource is stopped.
  */
 function withProbes(live: LiveSchedulerInput, { nodes }: ScheduleInput): LiveSchedulerInput {
   const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));

@@ -43,13 +43,16 @@ export function withOverlappingMoves(
  * before they stop on the old one.
  */
 interface Changes {
-  /** Starts to remove, because a healthy copy already runs on the node. */
+  /** The start actions that are removed, because a healthy copy already runs on the node. */
   readonly done: ReadonlySet<ActionId>;
-  /** Starts to move before all stops. */
+  /** The start actions that are moved before all stop actions. */
   readonly early: ReadonlySet<ActionId>;
-  /** Stops to move after all starts. */
+  /** The stop actions that are moved after all start actions. */
   readonly late: ReadonlySet<ActionId>;
-  /** Actions that must wait for the starts in `early`: the unit's stops and their prerequisites. */
+  /**
+   * The actions that must wait for the start actions that were moved forward (`early`). They are
+   * the unit's stop actions and their prerequisites.
+   */
   readonly held: ReadonlySet<ActionId>;
   readonly starts: readonly ActionId[];
 }
@@ -116,7 +119,10 @@ function inNewOrder(
   own: ReadonlySet<ActionId>,
 ): readonly PlannedAction[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
-  /** An action's prerequisites, where removed or moved actions pass on their own prerequisites. */
+  /**
+   * Returns an action's prerequisites in the new order. If a prerequisite was removed or moved, the
+   * action inherits the prerequisites that it had.
+   */
   const before = (action: PlannedAction): readonly ActionId[] =>
     action.after.flatMap((id) => {
       const earlier = byId.get(id);
@@ -134,8 +140,9 @@ function inNewOrder(
 }
 
 /**
- * Adds stops for the extra copies of `overlap` resources that are no longer needed, ordered after
- * the unit's starts on other nodes.
+ * Adds stop actions for the unneeded extra copies of resources that allow `overlap`, which may run
+ * on two nodes during a move. A healthy copy stops only after the unit has started on another node,
+ * unless the plan already stops part of the unit on the copy's node.
  */
 function withStops(
   plan: readonly PlannedAction[],
@@ -208,7 +215,10 @@ function stopOf(
   };
 }
 
-/** Whether a state-changing operation of the unit is running. Another start may follow it. */
+/**
+ * Whether an operation that changes the state of one of the unit's members is pending on any node.
+ * The plan after it may contain another start.
+ */
 const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
   nodes.some((node) => members.some((member) => resourceStatusOn(node, member).changing));
 

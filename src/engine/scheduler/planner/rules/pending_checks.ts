@@ -56,8 +56,8 @@ export function actionsAwaitingHealthChecks(
     const used = pending.filter((one) => usesCheck(unit, one));
     const targets = new Set(actions.filter(isActivation).map(({ node }) => node));
     const isSingle = unit.clone === null;
-    // If the plan has no start for the unit, any node may be its target, because the start is
-    // missing while the target is still probing the resource.
+    // If the plan has no start for the unit, treat every node as a possible target. The plan omits
+    // the start while the target node is still probing the resource.
     const mayBeTarget = (node: NodeName): boolean => targets.size === 0 || targets.has(node);
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
