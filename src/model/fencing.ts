@@ -90,7 +90,7 @@ export interface FenceDeviceConfig {
  * PCMK_panic_action for `panic`.
  */
 export interface FencingConfig {
-  /** If false, only `hb fence` uses the devices. */
+  /** If false, hb never fences automatically, and only the command `hb fence` uses the devices. */
   readonly enabled: boolean;
   readonly action: "off" | "reboot";
   /** Whether a node that has not been seen since this one started is fenced (startup-fencing). */
@@ -153,7 +153,10 @@ export const fenceAttemptSchema = (strictness: FieldSchemas) =>
     state: v.picklist(["underWay", "done", "failed"]),
     /** One line of the agent's output, truncated. Empty if there was none. */
     why: strictness.sentence,
-    /** When the call began. `took` is its duration, or 0 while it is in progress. */
+    /**
+     * When the call began. The next field, `took`, is the call's duration, or 0 while it is in
+     * progress.
+     */
     wall: WALL_TIME_SCHEMA,
     took: strictness.number,
   });

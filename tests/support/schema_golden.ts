@@ -58,8 +58,8 @@ export function breakingSchemaChanges(
 }
 
 /**
- * True if the field on this line of a golden file, or an object that contains the field, has a
- * default and is absent from the old schema `before`.
+ * True if older data may lack the field on this line of a golden file. That is so if the field, or
+ * an object that contains it, has a default and is new since the schema `before`.
  */
 function isOptional(line: string, before: readonly string[]): boolean {
   const path = line.split(": ")[0] ?? "";

@@ -1,4 +1,7 @@
-/** Prints the results of trying the health checks that a configuration change adds or changes. */
+/**
+ * Prints the results of the test runs of new or changed health checks, which the nodes perform for
+ * a configuration change.
+ */
 import type { ChangedHealthCheck } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
@@ -35,8 +38,8 @@ export function printHealthCheckTrials(trials: readonly NodeCheckTrials[], world
 }
 
 /**
- * Warns of each new or changed health check that no node has tried, because the resource is not
- * running or a node has an older hb.
+ * Warns of each new or changed health check that no node could test before the configuration
+ * change. Either the resource is not running, or a node has an older hb.
  */
 export function warnOfUntriedHealthChecks(
   changed: readonly ChangedHealthCheck[],

@@ -68,8 +68,9 @@ export interface SafetyFacts {
 }
 
 /**
- * Whether fencing protects every failover. With the kind `covers`, a lost node's resources fail
- * over only after its fencing is confirmed; with `none`, they may fail over without it.
+ * Whether fencing protects every failover. `covers` means that a lost node's resources fail over
+ * only after its fencing is confirmed. `none` means that they may fail over without confirmed
+ * fencing.
  */
 export type FencingEffectiveness =
   | {

@@ -5,9 +5,9 @@ import { RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
 /**
- * Sends SIGCONT to the stopped processes of a service. Without systemd, these are the processes in
- * its PID files, those whose environment contains `mark` from its start operation, and their
- * descendants.
+ * Sends SIGCONT to a service's processes that a signal has suspended. For a service outside
+ * systemd, it considers the processes in the PID files, the processes whose environment contains
+ * `mark`, and their descendants. `mark` identifies the operation that started the service.
  */
 export async function resumeService(
   { resource: { agent }, pidFiles = [] }: Operation,

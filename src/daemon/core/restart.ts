@@ -57,8 +57,9 @@ const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
 
 /**
- * Returns null if systemd is not restarting this daemon. Otherwise `why` is the reason why the next
- * daemon cannot resume with the resources running, or null if it can.
+ * Checks whether resources can keep running through a systemd restart of this daemon. Returns null
+ * if no such restart is in progress. Otherwise the result's `why` is null if they can keep running,
+ * or the reason why they cannot.
  */
 export async function checkSystemdRestart(
   options: DaemonOptions,

@@ -50,7 +50,8 @@ export class SerialLink implements LinkTransport {
   /** True if the last frame, apart from heartbeats, came from the queue of short messages. */
   #wasShort = false;
   /**
-   * True if the reports of this event loop turn are dropped. Null before the turn's first report.
+   * True if the reports that are sent in the current event loop iteration are being dropped. Null
+   * until the iteration's first report.
    */
   #isLeftOut: boolean | null = null;
   #timer: ReturnType<typeof setTimeout> | null = null;

@@ -44,14 +44,15 @@ export interface StartDelay {
 }
 
 /**
- * Returns how long a daemon that starts `now` must wait, and how many consecutive runs, up to
- * `last`, ended soon after they began.
+ * Returns how long a daemon that starts `now` must wait. Also returns the number of consecutive
+ * runs, including `last`, that exited soon after their start.
  */
 export function startDelayAfter(last: LastDaemonRun | null, now: Instant): StartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
-  // If the last run began more than `MAX_WAIT` in the future, its record is from another boot. A
-  // nearer future time means that the daemon exited during its start delay.
+  // The recorded start time includes the start delay, so it is in the future if the daemon exited
+  // during that delay. If it is more than `MAX_WAIT` in the future, the record is from another
+  // boot.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? UNEXPLAINED_EARLY_EXIT : EARLY_EXIT)) {
     return { count: 0, wait: 0 };
@@ -79,7 +80,10 @@ export class CrashLoopBackoff {
     this.#path = `${directory}/last-life`;
   }
 
-  /** Records this start. Returns the delay that it must observe, or null if there is none. */
+  /**
+   * Records this start of the daemon. Returns how long the daemon must wait because of a crash
+   * loop, or null if it need not wait.
+   */
   begin(): CrashLoopDelay | null {
     if (!this.#isCounting) return null;
     const last = this.#read();

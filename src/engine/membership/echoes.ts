@@ -16,12 +16,13 @@ type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
 type Peers = ReadonlyMap<NodeName, Peer>;
 
 /**
- * A peer counts as relayed once no direct datagram has arrived for this many keepalive intervals.
+ * If no datagram has arrived directly from a peer for this many keepalive intervals, the peer
+ * counts as reachable only through other nodes.
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /**
- * A peer also counts as relayed once no direct datagram has arrived for this fraction of deadtime,
- * if that is sooner than `DIRECT_TIMEOUT_KEEPALIVES`.
+ * The upper limit, as a fraction of deadtime, for the time without a direct datagram after which a
+ * peer counts as reachable only through other nodes.
  */
 const DIRECT_TIMEOUT_FRACTION = 0.5;
 
@@ -39,9 +40,9 @@ export function isDirectlyReachable(
 }
 
 /**
- * The echoes for this node's heartbeat, which acknowledge the last message from each peer.
- * Unreachable peers are included, so that a host that was rolled back to a snapshot can detect the
- * rollback.
+ * Returns the acknowledgements for this node's heartbeat, which name the last message received from
+ * each peer. Unreachable peers are included, so that a host that was rolled back to a snapshot can
+ * detect the rollback.
  */
 export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
@@ -80,8 +81,9 @@ export const lastReceivedByPeer = (
   );
 
 /**
- * Whether a trusted peer's heartbeat shows that the message is not a replay: that peer considers
- * the sender's generation alive, and has received no later message from it.
+ * True if a trusted peer's heartbeat shows that the message is not a replay. That peer must
+ * consider the sender's generation alive, and must not have received a later message from the
+ * sender.
  */
 export const isVouchedForByPeer = (
   { from, generation, seq }: ReceivedDatagram,

@@ -48,8 +48,8 @@ const REHEARSE_EVERY: Millis = 300_000;
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
   /**
-   * The planner's dry run that is in progress, or null. A large one advances by one stage per call
-   * of `rehearse`.
+   * The planner's dry run that is in progress, or null. A large dry run advances by one planning
+   * stage on each call of the method `rehearse`.
    */
   #rehearsal: Coordinator | null = null;
 

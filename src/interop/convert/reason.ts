@@ -8,7 +8,10 @@ export interface OmissionReason {
 export const reasonNotNeeded = (text: string): OmissionReason => ({ fate: "needless", text });
 export const reasonNotConverted = (text: string): OmissionReason => ({ fate: "left", text });
 
-/** Builds a map from keywords to reasons. A key may list several keywords, separated by spaces. */
+/**
+ * Builds a map from each keyword to the reason why it is omitted from cluster.toml. A key in the
+ * argument objects may list several keywords, separated by spaces.
+ */
 export const omissionReasonsByKeyword = (
   ofNeedless: Readonly<Record<string, string>>,
   ofLeft: Readonly<Record<string, string>>,

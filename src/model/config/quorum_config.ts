@@ -26,7 +26,10 @@ export const QUORUM_CONFIG_KEYS = [
 
 /** The values of the quorum configuration that vote counting needs. */
 export interface QuorumConfig {
-  /** The digest that nodes compare. If null, every node's vote counts under this configuration. */
+  /**
+   * The hash that identifies this quorum configuration. Nodes compare it to decide whose votes
+   * count. If it is null, every node's vote counts.
+   */
   readonly digest: string | null;
   readonly nodes: readonly Pick<NodeConfig, "name" | "votes">[];
   readonly arbiter: ArbiterConfig | null;
@@ -38,8 +41,8 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
   /** The digest of the active quorum configuration. */
   inForce: NAME_SCHEMA,
   /**
-   * The version number of the quorum configuration, which increases with each change. 0 means that
-   * no majority has used the file yet.
+   * The version number of the quorum configuration, which increases with each change. It is 0 until
+   * a majority of nodes has used this cluster.toml.
    */
   number: wholeNumberUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
@@ -71,10 +74,10 @@ export const NO_MAJORITY_QUORUM_CONFIG: Omit<QuorumConfig, "deadtime"> = {
 };
 
 /**
- * True if a node's vote counts under this quorum configuration, because it is the node's active or
- * proposed one.
+ * True if a node's vote counts under the given quorum configuration. It does if that is the node's
+ * active or proposed configuration.
  *
- * @param advertised null if the node's version does not advertise its quorum configuration.
+ * @param advertised null if the node's hb version does not advertise its quorum configuration.
  */
 export const voteCountsUnder = (
   advertised: AdvertisedQuorumConfig | null,
@@ -114,8 +117,8 @@ export function mergeLinks(
 }
 
 /**
- * Returns the links whose port, kind or address differs between two configurations, so that they
- * cannot serve both at once.
+ * Returns the links whose port, kind or address differs between two configurations. Such a link
+ * cannot work for both configurations at once.
  */
 export function incompatibleLinks(
   one: readonly LinkConfig[],

@@ -13,8 +13,9 @@ import { SimulatedSite } from "./site.ts";
 import { applicableSteps, type SequenceStep } from "./steps.ts";
 
 /**
- * How long the simulation runs after an administrator's command. After other steps it runs for
- * `SHORT_WAIT`, or for `LONG_WAIT` if a node is absent, which only a timeout can reveal.
+ * How long the simulation runs after an administrator's command. After any other step it runs for
+ * `SHORT_WAIT`. If a node is absent it runs for `LONG_WAIT`, because the other nodes detect that
+ * only by a timeout.
  */
 const COMMAND_WAIT: Millis = 1000;
 const SHORT_WAIT: Millis = DEADTIME / 2;
@@ -134,8 +135,8 @@ class Sequence {
   }
 
   /**
-   * Fails the node in the worst way that hb guarantees to survive in this configuration: a hang,
-   * else a network partition, else a power loss.
+   * Fails the node in the worst way that hb guarantees to survive in this configuration. From worst
+   * to mildest, the ways are a hang, a network partition and a power loss.
    */
   #lose(name: NodeName): void {
     const { site } = this;

@@ -3,7 +3,10 @@ import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import { HelperProcess, reportToParentProcess } from "../../../src/cli/demo/lab/child_process.ts";
 import { scriptCommand } from "./script_command.ts";
 
-/** The helper process that listens on a UDP port and reports every datagram until it is killed. */
+/**
+ * Runs in a child process. Listens on a UDP port and passes every datagram to the parent process,
+ * until it is killed.
+ */
 async function playListener(port: string): Promise<void> {
   const socket = Deno.listenDatagram({
     transport: "udp",
@@ -15,7 +18,10 @@ async function playListener(port: string): Promise<void> {
   for await (const [bytes] of socket) reportToParentProcess({ bytes: toHex(bytes) });
 }
 
-/** The helper process that sends each line of its input, in hexadecimal, as one datagram. */
+/**
+ * Runs in a child process. Decodes each hexadecimal line of standard input, and sends it as one
+ * datagram.
+ */
 async function playSender(port: string, hostname: string): Promise<void> {
   const socket = Deno.listenDatagram({ transport: "udp", hostname: "0.0.0.0", port: 0 });
   let rest = "";

@@ -101,7 +101,7 @@ Deno.test("a port that only the active node can reach causes a warning on every 
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("external checks cause no alert if they fail on both nodes, the standby stalls, or failures are brief", async () => {
+Deno.test("a health check from the standby causes no alert if it also fails on the active node, is inconclusive, or fails only briefly", async () => {
   const pair = new Pair();
   await pair.run(8, FAILED, FAILED);
   await pair.run(1, PASSED, FAILED);

@@ -1,6 +1,6 @@
 /**
- * Tests a resource's preflight command (such as `nginx -t`) when its private namespace cannot be
- * set up, although an earlier trial of the isolation succeeded.
+ * Tests a resource's preflight command (such as `nginx -t`) if its private mount namespace cannot
+ * be set up, although an earlier check found such namespaces available.
  */
 import { assertMatch } from "@std/assert";
 import { runPreflight } from "../../../src/daemon/checks/readiness/preflight.ts";

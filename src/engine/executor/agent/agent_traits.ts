@@ -25,7 +25,10 @@ export interface AgentTraits {
   readonly pidFiles?: readonly string[];
   /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
-  /** The reason why the meta-data is unavailable. If it is set, the timeouts are provisional. */
+  /**
+   * The reason why the agent's meta-data is unavailable. If it is set, the timeouts are only
+   * fallback values.
+   */
   readonly problem?: string;
 }
 
@@ -66,7 +69,10 @@ export function actionTimeoutOf(
  */
 export const PROVISIONAL_TIMEOUT: Millis = 300_000;
 
-/** The traits of an agent whose meta-data has not been read yet. */
+/**
+ * The long timeouts and other defaults that hb assumes for an agent whose meta-data has not been
+ * read yet.
+ */
 export const PROVISIONAL_TRAITS: AgentTraits = {
   timeouts: Object.fromEntries(ACTIONS_WITH_TIMEOUT.map((action) => [action, PROVISIONAL_TIMEOUT])),
   reload: null,

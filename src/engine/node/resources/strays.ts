@@ -18,13 +18,17 @@ import {
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
- * The maximum number of stray services and addresses in a report, because every report repeats
- * them. Further ones appear when these are fixed.
+ * The maximum number of services and addresses that a node reports as outside hb's control. The
+ * list is limited because every report repeats it. Omitted entries appear once the listed ones are
+ * fixed.
  */
 const MAX_REPORTED = 16;
 
 export class StrayResourceTracker {
-  /** The services and addresses that the last host scan found, but that hb does not run here. */
+  /**
+   * The services and addresses that the last periodic check of this host found, but that hb does
+   * not run here.
+   */
   #suspects: readonly Stray[] = [];
   readonly #reported = new Map<NodeName, readonly Stray[]>();
 
@@ -35,8 +39,8 @@ export class StrayResourceTracker {
   ) {}
 
   /**
-   * The stray services and addresses on this node, or undefined if there are none. It is the same
-   * array until it changes.
+   * The services and addresses on this node that are outside hb's control, or undefined if there
+   * are none. The array is replaced only if its content changes.
    */
   get report(): readonly Stray[] | undefined {
     return this.#reported.get(this.self);
@@ -44,8 +48,8 @@ export class StrayResourceTracker {
 
   noteScan(findings: readonly Stray[], now: Instant): readonly Event[] {
     const suspects = this.#unexplained(findings);
-    // Report no new stray service while a start is running, because systemd may activate other
-    // managed units as its dependencies before hb starts them.
+    // While a start is running, report no new service as running outside hb's control. systemd may
+    // start other hb-managed units as dependencies of that start, before hb starts them itself.
     const isStarting = suspects.length > 0 &&
       Object.values(this.executor.changesSince(0, now).resources)
         .some(({ busy }) => busy === "start");
@@ -55,8 +59,8 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Stops reporting a service or address as stray as soon as hb starts the resource here, or stops
-   * managing it.
+   * Withdraws the finding that a service or address is outside hb's control. That happens as soon
+   * as hb starts the resource here, or the resource becomes unmanaged.
    */
   settle(): readonly Event[] {
     if (this.#suspects.length === 0) return [];
@@ -65,16 +69,16 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Logs the stray services and addresses in a peer's report. Every node logs them, because an
-   * administrator reads the log of the active node first.
+   * Logs the services and addresses that a peer reports as outside hb's control. Every node logs
+   * them, because an administrator reads the log of the active node first.
    */
   notePeer(report: NodeReport | null): readonly Event[] {
     return report === null ? [] : this.#update(report.node, report.strays ?? []);
   }
 
   /**
-   * Returns the scan findings that hb does not account for. Two resources may share a systemd unit,
-   * so a running unit is expected if either resource runs here.
+   * Returns the services and addresses found on this host that are outside hb's control. Two
+   * resources may share a systemd unit, so a running unit is expected if either resource runs here.
    */
   #unexplained(findings: readonly Stray[]): readonly Stray[] {
     if (findings.length === 0) return findings;

@@ -22,8 +22,8 @@ import {
 } from "../../../model/mod.ts";
 
 /**
- * The arbiter's vote is requested when this fraction of the peers' lease remains, so that the vote
- * arrives before it is needed.
+ * This node requests the arbiter's vote when only this fraction of the lease from its peers
+ * remains. The vote then arrives before it is needed.
  */
 const MARGIN_FRACTION = 1 / 3;
 
@@ -39,7 +39,7 @@ export class ArbiterVotePolicy {
   #wanted = false;
   /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
-  /** When this node last let its peers count the arbiter's vote too, or null if it never did. */
+  /** When this node last shared the arbiter's vote with its peers, or null if it never did. */
   #lentAt: Instant | null = null;
   #nextCheckAt: Instant = NEVER;
 
@@ -55,16 +55,16 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if this node may share the arbiter's vote with its peers. Two nodes that reach each other
-   * have a majority without it.
+   * True if this node may share the arbiter's vote with its peers. That is never needed in a
+   * two-node cluster, because two connected nodes have a majority without the vote.
    */
   get #mayLend(): boolean {
     return this.membership.names.length > 1;
   }
 
   /**
-   * Returns the time until which an arbiter vote that the previous daemon process obtained may
-   * still be counted, even if it saved no lease file.
+   * Returns the time until which the cluster may still count an arbiter vote that the previous
+   * daemon process obtained. The result is valid even if that process saved no lease file.
    */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, inheritableLease: { arbiter } } = this.membership;
@@ -89,8 +89,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * Returns how long peers may count the arbiter's vote too, or null if they may not or do not need
-   * it.
+   * Shares the arbiter's vote, which this node has, with its peers. Returns how long they may count
+   * it towards their quorum. Returns null if they may not count it or do not need it.
    *
    * @param until when this node's own lease on the vote expires, or null if it has none.
    */
@@ -106,7 +106,10 @@ export class ArbiterVotePolicy {
     return this.#lentAt !== null && since(this.#lentAt, now) < deadtime;
   }
 
-  /** True if some connected peer and this node do not form a majority by themselves. */
+  /**
+   * True if a connected peer may need to count the arbiter's vote, because its votes and this
+   * node's together are not a majority.
+   */
   #isNeededByOthers(config: ClusterConfig): boolean {
     const own = config.nodes.find(({ name }) => !this.membership.names.includes(name));
     return config.nodes.some(({ name, votes }) =>
@@ -115,14 +118,16 @@ export class ArbiterVotePolicy {
     );
   }
 
-  /** When `settle` must run again, even without an input. */
+  /**
+   * When this node must decide again whether it needs the arbiter's vote, even if no input arrives.
+   */
   get deadline(): Instant {
     return this.#nextCheckAt;
   }
 
   /**
-   * True if the peers' leases give this node a majority without the arbiter, and are not about to
-   * expire (`MARGIN_FRACTION`).
+   * True if the leases that peers have granted give this node a majority without the arbiter. A
+   * lease does not count if it is about to expire (see `MARGIN_FRACTION`).
    */
   #hasMajorityWithoutArbiter(config: ClusterConfig, now: Instant): boolean {
     const voters = config.nodes.filter(({ name }) =>
@@ -132,8 +137,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the peer is not off and its lease to this node is not about to expire
-   * (`MARGIN_FRACTION`).
+   * True if the peer is not off, and the lease that it granted to this node is not about to expire
+   * (see `MARGIN_FRACTION`).
    */
   #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
@@ -141,8 +146,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the arbiter's vote would give this node quorum, or if it has quorum. Otherwise another
-   * partition may need the vote.
+   * True if this node has quorum, or would gain it with the arbiter's vote. If neither holds, the
+   * vote should stay free for another partition.
    */
   #isVoteUseful(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);
@@ -170,8 +175,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the peer sends heartbeats but follows no DC, and has acknowledged none of this node's
-   * for a whole lease period.
+   * True if the peer apparently cannot hear this node. It still sends heartbeats, but follows no DC
+   * and has acknowledged no heartbeat of this node for a whole lease period.
    */
   #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);

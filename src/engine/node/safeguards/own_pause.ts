@@ -26,8 +26,9 @@ interface WakeContext extends PeerKnowledge {
 }
 
 /**
- * Handles a late wake. The pause does not count against the peers' deadtime. If it was long enough
- * for the peers to take over, this node stops its resources and rejoins.
+ * Handles a pause of this daemon, which shows as a timer that fires late. The pause is not counted
+ * as silence of the peers. If it was long enough for them to take over, this node stops its
+ * resources and rejoins.
  */
 export function handleDaemonPause(node: WakeContext, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
@@ -41,7 +42,10 @@ export function handleDaemonPause(node: WakeContext, now: Instant): readonly Eve
   return [{ kind: "paused", length }, ...stopAndRejoin(why, node, now)];
 }
 
-/** Whether `handleDaemonPause` would stop all resources now. */
+/**
+ * True if this daemon was paused for so long that its peers may have taken over.
+ * `handleDaemonPause` would then stop all resources.
+ */
 export const hasStalled = (node: WakeContext, now: Instant): boolean =>
   isLate(node, now) && unsafeHeartbeatGap(node, now) !== null;
 
@@ -60,15 +64,18 @@ export function stopAndRejoin(
   return lifecycle.startOver(why, now);
 }
 
-/** The time since this node's last heartbeat if its peers may have taken over, otherwise null. */
+/**
+ * Returns the time since this node's last heartbeat if it is so long that the peers may have taken
+ * over. Otherwise returns null.
+ */
 function unsafeHeartbeatGap(
   { membership, config, lastKeepaliveAt }: WakeContext,
   now: Instant,
 ): Millis | null {
   const { names, lease, isAlone } = membership;
   const gap = since(lastKeepaliveAt, now);
-  // A node that runs alone can be replaced only by a peer that boots, and such a peer waits for
-  // initdead instead of deadtime.
+  // If this node runs alone, only a booting peer can take over from it. Such a peer waits for
+  // initdead instead of deadtime, so a longer pause is safe.
   const limit = isAlone ? config.initdead * LEASE_FRACTION : lease;
   return names.length > 0 && gap > limit ? gap : null;
 }

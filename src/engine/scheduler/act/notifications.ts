@@ -129,7 +129,8 @@ interface Notice {
 
 function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts): void {
   const { operation } = notice.points;
-  // Stop notifications are never skipped, because a stop implied by fencing may have no action.
+  // Skip the notifications if no instance performs the operation. Stops are an exception, because a
+  // stop that fencing implies may have no action in the plan.
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {

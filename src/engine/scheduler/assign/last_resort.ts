@@ -66,8 +66,8 @@ export function lastResortRankForPromotion(working: WorkingSet, instance: ChildR
 }
 
 /**
- * Returns a function that gives a node's worst last-resort rank over `first` and all resources that
- * must run on the same node as `first`.
+ * Returns a function that ranks a node (0 is best) for `first` and all resources that must run on
+ * the same node. The node gets its worst rank for any of these resources.
  */
 function rankingOf(
   { input: { lastResorts } }: WorkingSet,

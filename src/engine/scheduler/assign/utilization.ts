@@ -101,7 +101,11 @@ function addGroupNeed(group: Group, all: ReadonlySet<Resource>, sum: Map<string,
   }
 }
 
-/** Adds the utilization of one instance, unless `all` already contains an instance of the clone. */
+/**
+ * Adds the utilization of the clone's first instance to `sum`, unless the set `all` already
+ * contains one of its instances. If `all` contains only members of a cloned group, that group's
+ * utilization is added instead.
+ */
 function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
   let existing = false;
   for (const child of clone.children) {

@@ -112,8 +112,8 @@ function enoughInstances(first: Resource, order: OrderConstraint): number {
 }
 
 /**
- * Orders `then` after a pseudo action that becomes runnable when `enough` instances can run their
- * action (clone_min_ordering).
+ * Implements clone-min: `then` waits until at least `enough` instances of the clone `first` can run
+ * their action. A pseudo action between them counts those instances. Source: clone_min_ordering.
  */
 function orderAfterEnough(
   working: WorkingSet,

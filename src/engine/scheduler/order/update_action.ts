@@ -60,7 +60,10 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
 
 const allFlags = (action: GraphAction): number => ownActionFlags(action) | (action.shown ? 8 : 0);
 
-/** Resets the count of runnable predecessors of an action that needs only some of them. */
+/**
+ * Resets the count of an action's runnable predecessors. It applies to an action that needs only
+ * some of its predecessors to be runnable.
+ */
 function beginCount(then: GraphAction): void {
   then.requiredBefore.runnable = 0;
   if (then.requiredBefore.count === 0) then.requiredBefore.count = 1;
@@ -85,7 +88,8 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   if (end !== first) {
     if (!orderActions(end, then, edge.type)) return CHANGED_ACTION_BITS.nothing;
     edge.type = ORDERING_FLAGS.none;
-    // Report `then` as changed, so that its new edge from the completion action is evaluated.
+    // Mark the action `then` as changed, so that its new ordering after the completion action (such
+    // as `running`) is evaluated.
     s.touch(then);
     return CHANGED_ACTION_BITS.then;
   }

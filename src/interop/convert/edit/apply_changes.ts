@@ -177,8 +177,8 @@ function add(file: EditedConfigFile, element: Element, replace: boolean): void {
 }
 
 /**
- * Returns the keys of a table that Pacemaker cannot express. They are kept when a crm or pcs
- * command replaces the object.
+ * Returns the hb-specific keys of a TOML table, which Pacemaker cannot express. These keys are kept
+ * when a crm or pcs command replaces the object.
  */
 const nativeKeys = (table: TomlTable): TomlTable =>
   Object.fromEntries(

@@ -30,9 +30,9 @@ export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
 }
 
 /**
- * Whether PGSQL.lock keeps the server from starting on this node. The pgsql agent demotes by
- * stopping the server and leaves the lock, so a demote after a failure counts even before a start
- * has failed.
+ * True if PGSQL.lock keeps the server from starting on this node. The pgsql agent demotes by
+ * stopping the server, and leaves the lock file behind. So a demote after a failure already implies
+ * the lock, even if no start has failed yet.
  */
 function isLockedOut({ state, lastFailure, history }: ResourceOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;

@@ -135,7 +135,7 @@ for (const issuer of [N1, N2]) {
 
 for (const count of [2, 3]) {
   for (const node of [null, N1]) {
-    Deno.test(`${count} nodes remember across reboots that a node shut down with resources running during maintenance of ${node ?? "all"}`, () => {
+    Deno.test(`in a ${count}-node cluster, rebooted peers remember that a node shut down with resources running (maintenance: ${node ?? "all"})`, () => {
       const rig = cluster({ nodes: count });
       const others = rig.names.slice(1);
       command(rig, N2, maintenance(true, node));
@@ -158,7 +158,7 @@ for (const count of [2, 3]) {
 }
 
 for (const outage of [10, 6000]) {
-  Deno.test(`a probe from before maintenance does not prove a stop, ${outage} ms into a one-way partition`, () => {
+  Deno.test(`a resource that was moved manually in maintenance is not started twice if maintenance ends ${outage} ms into a one-way partition`, () => {
     const rig = cluster({ more: POWER });
     const dc = snapshot(rig, N1).coordinator;
     const host = dc === N2 ? N3 : N2;
@@ -172,7 +172,7 @@ for (const outage of [10, 6000]) {
   });
 }
 
-Deno.test("maintenance mode does not keep a resource on the active node if the isolated standby has not acknowledged it", () => {
+Deno.test("a resource fails over if maintenance mode is enabled during a link failure and the standby has not acknowledged it", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.external.unreachablePings.add("10.0.0.1<n2");
@@ -193,7 +193,7 @@ Deno.test("a daemon that restarts in a minority partition stops its resources ev
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("the node that kept a resource after a split brain is probed before another start", () => {
+Deno.test("a resource is not started elsewhere until the node that kept it after a split brain has been probed", () => {
   const rig = Rig.settled({ ...SHAPE, nodes: 2 });
   isolate(rig, N1);
   rig.run(5000);

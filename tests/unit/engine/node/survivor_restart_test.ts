@@ -1,4 +1,4 @@
-/** A restart of the daemon on the last of two nodes. */
+/** Tests daemon restarts on the only remaining node of a two-node cluster. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -100,7 +100,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
   });
 }
 
-Deno.test("a restarted daemon hands its resources over to a peer that reappears before deadtime but receives no heartbeats", () => {
+Deno.test("a restarted daemon hands its resources over if the peer's heartbeats resume before deadtime but the peer still cannot hear this node", () => {
   const rig = pair({});
   const doubles = rig.splitBrainsDuring(() => {
     rig.network.cut(N1, N2);
@@ -156,7 +156,7 @@ for (const after of [0, 300, 3000, 4900]) {
   });
 }
 
-Deno.test("a restarted surviving node stops its resources before a returning peer that receives nothing takes over", () => {
+Deno.test("a two-node cluster's survivor restarts and stops its resources before a returning peer, which cannot hear it, takes over", () => {
   const rig = survivor({}, "power loss");
   const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);

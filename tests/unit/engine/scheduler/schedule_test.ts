@@ -120,7 +120,8 @@ Deno.test("a group member stops only after the later members on its node", () =>
         const index = unit?.members.findIndex((one) => one.id === resource) ?? 0;
         const agent = unit?.members[index]?.agent;
         const isSpared = agent !== undefined && isIpAddressAgent(agent);
-        // A unit with `overlap` may briefly run without its virtual IPs.
+        // Skip the virtual IPs of a group that has members with `overlap = true`. Those members may
+        // briefly keep running after the virtual IP has stopped.
         if (unit && isSpared && overlappingMembersOf(unit, input.config).length > 0) continue;
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
@@ -141,7 +142,8 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
   fc.assert(
     fc.property(arbitraryScheduleInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
-      // After a move or a split brain, a unit may move again to a better node.
+      // Skip cases with a move or a split brain if `auto_failback` or ping nodes are in use. The
+      // unit may then move again to a better node in a second plan.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
       // Skip cases with both a split brain and a move, because the unit moves only after its extra
