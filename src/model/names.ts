@@ -44,8 +44,8 @@ export const carrierAttribute = (address: ResourceId): string => `cable-${addres
 
 /**
  * Returns the name of the transient attribute that is set to "out" while only the default route is
- * lost. It is separate from `carrierAttribute`, on which location rules may ban a node, because the
- * node can still serve its subnet.
+ * lost. Such a node can still serve its subnet. It therefore does not use `carrierAttribute`, which
+ * may make a location rule ban the node.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 

@@ -194,8 +194,8 @@ async function rehearse(
     interrupted.resolve(null);
   });
   /**
-   * A `World` whose pauses never end after Ctrl-C. This freezes the interrupted `hb move`, so that
-   * it prints nothing while the drill moves the resource back.
+   * An I/O environment for `hb move` in which `pause` never returns after Ctrl-C. This freezes the
+   * interrupted `hb move`, so that it prints nothing while the drill moves the resource back.
    */
   const interruptible: World = {
     ...world,

@@ -1,10 +1,11 @@
 /**
- * Decides which copies of a systemd service a start may adopt.
+ * Decides whether a start adopts a systemd service that is already active, or restarts it.
  *
- * A copy that was started outside of hb has missed every reload on the active node, so the start
- * restarts it. But hb's own starts also activate units, as dependencies or through a socket.
- * Restarting such a unit would restart the running services that require it. So a start adopts a
- * unit that became active during the current sequence of starts on this node, such as a takeover.
+ * A service that was started outside of hb has missed every reload on the active node, so the start
+ * restarts it. But hb's own starts also activate systemd units, as dependencies or through a
+ * socket. Restarting such a unit would restart the running services that require it. So a start
+ * adopts a unit that became active during the current sequence of starts on this node, such as a
+ * takeover.
  */
 import type { InterpretedAgentResult, Operation } from "../../engine/executor/mod.ts";
 import type { Millis, ResourceId } from "../../model/mod.ts";
@@ -17,8 +18,9 @@ const MAX_PAUSE: Millis = 30_000;
 
 export class StartSequence {
   /**
-   * Resources that were last seen stopped. Only their starts may restart a service, so that a
-   * repeated start does not restart one that hb already runs.
+   * The resources that were last seen stopped. Only the start of such a resource may restart an
+   * active systemd service. This keeps a repeated start from restarting a service that hb already
+   * runs.
    */
   readonly #stopped = new Set<ResourceId>();
   readonly #starting = new Set<number>();
@@ -29,9 +31,9 @@ export class StartSequence {
   constructor(private readonly now: () => Millis) {}
 
   /**
-   * Records that an operation begins. If it starts a stopped resource, the returned copy has
-   * `staleBefore`: a systemd service that has been active since before that time is restarted
-   * instead of adopted.
+   * Records that an operation begins, and returns it. For the start of a stopped resource, it
+   * returns a copy with the time `staleBefore`. A systemd service that became active before that
+   * time is restarted instead of adopted.
    */
   begin(operation: Operation): Operation {
     const { id, action, resource } = operation;

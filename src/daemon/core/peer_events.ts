@@ -23,8 +23,9 @@ export const MAX_PEER_HISTORY_BYTES = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
- * The number of requests for each chunk of a peer's history. Together they last longer than the
- * peer waits for its disk, so a peer with a hung disk can still respond.
+ * The maximum number of attempts to request one chunk of a peer's history. The attempts together
+ * last longer than the peer waits for its disk, so even a peer with a hung disk can respond in
+ * time.
  */
 const ATTEMPTS = 8;
 /**
@@ -78,8 +79,9 @@ export class PeerEventTransfers {
   async #serve(to: NodeName, { id, bytes, offset }: GetEventsRequest): Promise<void> {
     let served = this.#served.get(to);
     if (served?.id !== id) {
-      // Ignore a request from the middle of an unknown transfer, because newly compressed data
-      // would not match the chunks that the peer already has.
+      // Ignore a request for a later chunk if this node no longer has the transfer's data.
+      // Compressing the history again would give data that does not match the chunks that the peer
+      // already has.
       if (offset > 0) return;
       served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY_BYTES)).then(pack) };
       this.#served.set(to, served);
@@ -120,8 +122,8 @@ export class PeerEventTransfers {
     const lines = unpack(data);
     if (lines === null) return refuse("its response is damaged");
     const { chunk: { truncated }, clockOffset, roundTrip } = fastest;
-    // A clock offset is significant only above half the round trip plus 1 ms, the resolution of
-    // both clocks.
+    // Treat a clock offset as 0 if it is within the measurement error. That error is half the round
+    // trip, plus 1 ms for the resolution of the clocks.
     const isMeasurable = Math.abs(clockOffset) > roundTrip / 2 + 1;
     return ok({ lines, truncated, clockOffset: isMeasurable ? Math.round(clockOffset) : 0 });
   }

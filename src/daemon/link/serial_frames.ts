@@ -55,7 +55,10 @@ const DICTIONARY = new TextEncoder().encode(
 const [BEGIN, MIDDLE, END] = [0x40, 0x80, 0xc0] as const;
 const POSITION_MASK = 0xc0;
 
-/** A longer frame is noise, or has lost its closing flag. */
+/**
+ * The maximum length of a frame. A longer one is line noise, or has lost the flag byte that ends
+ * it.
+ */
 const MAX_FRAME_BYTES = 4096;
 
 /**
@@ -89,8 +92,8 @@ export class SerialFrameReader {
   #pieces: readonly number[] | null = null;
 
   /**
-   * Returns the datagrams that this chunk completes. Noise yields nothing, or a datagram with an
-   * invalid signature.
+   * Returns the datagrams that this chunk of bytes completes. Line noise is either dropped or
+   * returned as a datagram whose signature is invalid.
    */
   take(chunk: Uint8Array): readonly Uint8Array[] {
     const found: Uint8Array[] = [];

@@ -1,10 +1,12 @@
 /**
  * Adds or removes the addresses of all pending `hb:vip` operations before those operations run.
  *
- * An operation costs several times as much as the kernel's part of it, and a node that has lost
- * quorum has a deadline for its last address. So the kernel's part goes first, with many addresses
- * in each system call. The batch decides no result. Each operation then reads the kernel's state,
- * makes any change that the batch skipped or the kernel refused, and reports the errors.
+ * A whole operation takes several times as long as the address change in the kernel. A node that
+ * has lost quorum must remove all its addresses before a deadline. So the addresses are changed
+ * first, many in each system call.
+ *
+ * The batch does not decide whether an operation succeeds. Each operation later reads the kernel's
+ * state, makes any change that the batch skipped or the kernel refused, and reports the errors.
  */
 import type { IpAddress, Result } from "../../base/mod.ts";
 import type { ResourceId } from "../../model/mod.ts";

@@ -87,13 +87,14 @@ export class Planner {
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return later(now, 1);
     const due = this.#isPostponed ? this.#nextPlanAt : this.#retryAt;
-    // An overdue plan sets no timer: the DC is waiting for nodes to join, and plans once they have.
+    // Set no timer if the plan is already overdue. The DC is then waiting for nodes to join, and
+    // will plan as soon as they have.
     return due > now ? due : NEVER;
   }
 
   /**
-   * Computes the next stage of a large plan. Returns true if the plan is unfinished or the next one
-   * is rate-limited, so that the DC need not rebuild the cluster state yet.
+   * Computes the next stage of a large plan. Returns true if that plan is still unfinished, or if
+   * the rate limit delays the next plan. The DC then need not rebuild the cluster state yet.
    */
   continuePlanning(now: Instant): boolean {
     if (this.#planning === null) return this.#mustWait(now);
@@ -123,7 +124,8 @@ export class Planner {
       if (made === null) return null;
       if (!hasExternalChange(planned, input())) {
         this.#finish(old, planned, made, now);
-        // Actions that completed during planning need another plan.
+        // If the state changed during planning, for example because an action completed, another
+        // plan is needed.
         this.#isPostponed = !isSame(cacheKey, old);
         return made;
       }

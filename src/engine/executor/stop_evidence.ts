@@ -1,9 +1,9 @@
 /**
- * Decides whether the result of an agent that could not check its service counts as "stopped".
+ * Decides whether a resource counts as stopped if its agent could not check the service.
  *
- * An agent that is missing, lacks a tool or rejects its parameters reports nothing about the
- * service. That is normal on a node that never ran the resource. On a node that did, it may still
- * run.
+ * An agent that is missing, lacks a tool or rejects its parameters says nothing about the service.
+ * That is normal on a node that never ran the resource. On a node that has run it, the service may
+ * still be running.
  */
 import type { AgentAction } from "../../model/mod.ts";
 import {
@@ -39,8 +39,8 @@ const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRec
 
 /**
  * Whether a cleanup counts as the administrator's confirmation that the resource was stopped
- * manually. It does after a failed stop that no agent can verify, because the agent is missing or
- * the resource was removed.
+ * manually. This is true after a failed stop if hb cannot check the resource, because its agent is
+ * missing or it was removed from the configuration.
  */
 export const cleanupConfirmsStop = ({ state, config, lastFailure }: ResourceRecord): boolean =>
   state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);

@@ -1,7 +1,7 @@
 /**
- * Tracks the peer generations whose messages may be replays, and whose content is therefore
- * ignored. This node still acknowledges them, because a peer proves that it is running by
- * acknowledging that reply in turn.
+ * Tracks the peer generations that are not trusted yet, because their messages may be replays. This
+ * node ignores the content of those messages, but still acknowledges them. A peer then proves that
+ * it is really running by acknowledging this node's reply.
  */
 import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
@@ -12,17 +12,20 @@ interface UnverifiedGeneration {
   readonly direct: boolean;
   readonly lastReceivedAt: Instant;
   /**
-   * When this generation proved to be running while another generation of the same node was alive,
-   * which suggests two hosts with one name. Null if that has not happened.
+   * The time at which this generation was found to be running while another generation of the same
+   * node was alive. That suggests two hosts with one name. Null if it has not happened.
    */
   readonly duplicateSince: Instant | null;
-  /** Whether the `sameName` event has been emitted. */
+  /**
+   * Whether this node has already reported that two hosts use this node name (the `sameName`
+   * event).
+   */
   readonly isReported: boolean;
 }
 
 /**
- * The number of untrusted generations tracked for each peer. The highest is always kept, so that
- * replays of old ones cannot evict it.
+ * The maximum number of untrusted generations tracked for each peer. The highest generation is
+ * always kept, so that replayed messages of older ones cannot evict it.
  */
 const MAX_GENERATIONS_PER_NODE = 3;
 
@@ -61,9 +64,13 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Returns the generation of a second host that uses the node's name, or null. Each is returned
-   * only once. Both hosts are known to be alive if the trusted one has acknowledged a message sent
-   * (at `echoedSentAt`) after the second proved to be running.
+   * Returns the generation of a second host that uses the node's name, or null. Each generation is
+   * returned only once.
+   *
+   * The first host must be known to be alive at the same time. It is if it has acknowledged a
+   * message that this node sent after it found the second host running.
+   * @param echoedSentAt when this node sent the message that the first, trusted host has
+   * acknowledged.
    */
   duplicateOf(node: NodeName, echoedSentAt: Instant): number | null {
     const duplicate = this.#known.get(node)?.find(({ duplicateSince, isReported }) =>
@@ -105,8 +112,8 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * The acknowledgements that this node's heartbeat carries for untrusted generations, with each
-   * peer's latest generation first.
+   * Returns the acknowledgements that this node's heartbeats send to peer generations that have not
+   * passed the replay check. Each peer's latest generation comes first.
    */
   echoes(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
@@ -122,8 +129,8 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * The latest untrusted generation of each peer. This node sends a heartbeat immediately if the
-   * result changes.
+   * Returns each peer's latest generation that has not passed the replay check. When this list
+   * changes, this node sends a heartbeat immediately.
    */
   latest(): readonly (readonly [NodeName, number])[] {
     return [...this.#known].flatMap(([node, [one]]) =>

@@ -44,23 +44,26 @@ export const REVISION_ANCESTOR_SCHEMA = v.object({
 const REVISION_CONTENT_SCHEMA = v.object({
   text: v.string(),
   /**
-   * A node rejects the revision unless its cluster.toml has one of these hashes. Null allows any
-   * file (`--force`).
+   * The hashes of the cluster.toml versions that this revision may replace. A node with any other
+   * version rejects the revision. Null allows any file (`--force`).
    */
   expects: v.nullable(v.array(NAME_SCHEMA)),
   /** The most recent committed revisions before this one, oldest first. */
   ancestors: v.array(REVISION_ANCESTOR_SCHEMA),
-  /** `ancestors` lists every earlier committed revision from this revision number on. */
+  /**
+   * The revision number from which the history is complete. `ancestors` has every committed
+   * revision from that number up to this revision.
+   */
   completeFrom: WHOLE_NUMBER_SCHEMA,
   /**
-   * The hashes of the most recent earlier versions of cluster.toml that were loaded from disk
-   * without a commit.
+   * The hashes of recent versions of cluster.toml that preceded this revision and were only
+   * reloaded from disk, never committed.
    */
   reloaded: v.array(NAME_SCHEMA),
   withoutQuorum: v.boolean(),
   /**
-   * If true, the revision is accepted even if its health checks fail their trial run. A null
-   * `expects` implies it.
+   * If true, the revision is accepted even if its changed health checks fail when they are tested
+   * before the commit. `--force` (`expects` is null) has the same effect.
    */
   forceChecks: v.optional(v.boolean()),
   /** True if every node that voted for this revision had already loaded its text from disk. */
@@ -114,8 +117,8 @@ export interface RevisionInstallRecord extends Infer<typeof INSTALL_RECORD_SCHEM
 const LOADED_RECORD_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   /**
-   * The digest of the loaded cluster.toml under the current cluster key. `revision.digest` may use
-   * a retired key.
+   * The digest of the loaded cluster.toml, computed with the current cluster key. It can differ
+   * from `revision.digest`, which may have been computed before a key rotation.
    */
   digest: NAME_SCHEMA,
   /** True if the revision is uncommitted and the node may propose it. */

@@ -66,15 +66,21 @@ export interface RevisionsView {
   readonly changes: readonly (Pick<ConfigChangeOutcome, "state" | "why"> & {
     readonly id: string;
     readonly number: number | null;
-    /** Each node's trial runs of the changed health checks. Absent if no node ran any. */
+    /**
+     * Each node's results from testing the changed health checks before the change is committed.
+     * Absent if no node tested any.
+     */
     readonly trials?: readonly NodeCheckTrials[];
   })[];
   readonly discarded: SavedRevision["discarded"];
-  /** The reason why the loaded revision is not committed. Absent if it is, or is about to be. */
+  /**
+   * The reason why the cluster.toml that this node has loaded is not committed. Absent if it is
+   * committed, or is about to be.
+   */
   readonly uncommitted?: string;
   /**
-   * The node that was offline when the two-node cluster gained a third vote, and may still claim
-   * quorum alone.
+   * The node that was offline when the two-node cluster gained a third vote. It may still apply the
+   * two-node rule and claim quorum alone.
    */
   readonly twoNodePeer?: NodeName;
 }

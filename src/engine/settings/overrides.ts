@@ -101,8 +101,9 @@ export type Override =
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
 /**
- * Writes an override. It gets a new last-writer-wins stamp even if its value is unchanged, so that
- * it wins over an earlier command that has not reached this node yet.
+ * Writes a runtime setting that overrides cluster.toml, such as a target role. It gets a new
+ * last-writer-wins timestamp even if its value is unchanged, so that it wins over an earlier
+ * command that has not reached this node yet.
  */
 export const setOverride: SettingWriter<[wish: Override]> = (settings, override, ...now) => {
   switch (override.kind) {
@@ -111,7 +112,7 @@ export const setOverride: SettingWriter<[wish: Override]> = (settings, override,
     case "managed":
       return SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
     case "restart":
-      // A restart ends by itself, so an unchanged value needs no new stamp.
+      // A restart request is cleared automatically, so an unchanged value needs no new timestamp.
       return SETTING_KINDS.restart.change(settings, [override.name], override.value, ...now);
     case "maintenance":
       return SETTING_KINDS.maintenance.write(settings, [], override.value, ...now);

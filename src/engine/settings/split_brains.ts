@@ -1,8 +1,8 @@
 /**
- * Split brains that no administrator has acknowledged yet.
+ * Records the split brains that no administrator has acknowledged yet.
  *
- * They are runtime settings, because every node saves and forwards those, also an older hb. A
- * record therefore survives restarts and changes of the DC.
+ * The records are stored as runtime settings, which every node saves and forwards, even if it runs
+ * an older hb. A record therefore survives restarts and changes of the DC.
  */
 import { type Millis, type Settings, settingsSizeError } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
@@ -27,8 +27,8 @@ const MAX_RECORDS = 16;
  */
 const MAX_NODES = 8;
 /**
- * Records that are at most this far apart describe the same split brain, because two DCs can record
- * it with slightly different clocks.
+ * Two split-brain records describe the same incident if the gap between them is at most this long.
+ * Two DCs can record one incident with slightly different clocks.
  */
 const CLOCK_TOLERANCE: Millis = 2000;
 

@@ -208,7 +208,8 @@ const mustTerminate = (value: string | undefined): boolean =>
   isTrue(value) || /^[1-9]/.test(value ?? "");
 
 /**
- * Converts a node for the scheduler. Old Pacemaker versions set `probe_complete` once all probes on
+ * Converts a CIB node to the scheduler's input. Probes are scheduled on it unless its
+ * `probe_complete` attribute is false. Old Pacemaker versions set that attribute once all probes on
  * a node had run.
  */
 export const toNodeInput = (node: CibNode): NodeInput => ({

@@ -8,8 +8,9 @@ import { element, elementIfHasChildren } from "./xml.ts";
 const score = "-INFINITY";
 
 /**
- * Returns the bans to show in the CIB. DRBD resumes writing once it finds its fencing constraint in
- * the CIB, so such a ban is hidden while it is unconfirmed and could still be lost.
+ * Returns the bans to show in the CIB. A ban with a custom ID, such as DRBD's fencing constraint,
+ * is hidden until a quorum has stored it, because it could still be lost. DRBD resumes writing as
+ * soon as it finds its constraint in the CIB.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
   bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isBanLiftedFor(ban, node));

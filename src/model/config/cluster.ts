@@ -246,13 +246,14 @@ export interface ArbiterConfig {
   /** URLs such as `http://host:2379`. If one does not respond, the next is tried. */
   readonly endpoints: readonly string[];
   /**
-   * The etcd key that names the node with the arbiter's vote. `KEY/turn` names the node that had
-   * the vote last.
+   * The etcd key that stores which node holds the arbiter's vote. A second key, with `/turn`
+   * appended, stores which node held it last.
    */
   readonly key: string;
   /**
-   * How long other nodes wait to take the arbiter's vote after etcd has expired its holder's lease.
-   * The holder counts the vote for ¾ of this time, and etcd expires the lease after half of it.
+   * The duration that governs the arbiter's vote. etcd expires the holder's lease after half of it,
+   * and the holder counts the vote for three quarters of it. Other nodes wait for the full duration
+   * after the expiry before they take the vote.
    */
   readonly ttl: Millis;
   /** The timeout for one request. */
@@ -286,8 +287,8 @@ export interface HeartbeatConfig {
   /** True if the peer's ha.cf has `auto_failback legacy`, or no auto_failback. */
   readonly legacyFailback: boolean;
   /**
-   * For each group, the first resource of its haresources line, which Heartbeat uses as the line's
-   * name. A group is omitted if hb derives the same name.
+   * Maps each group to the name of its haresources line. Heartbeat names a line after its first
+   * resource. A group is omitted if hb derives the same name by itself.
    */
   readonly lines: Readonly<Record<UnitName, string>>;
 }

@@ -27,8 +27,8 @@ export interface PlannedChange {
   /** The change is blocked if this action is not runnable. */
   readonly action: GraphAction;
   /**
-   * The action whose reason explains the change. Null if the reason comes from the `action` field
-   * above.
+   * The action that supplies the reason for the change. If it is null, this change's own `action`
+   * supplies the reason.
    */
   readonly source: GraphAction | null;
 }

@@ -49,8 +49,9 @@ const ABOUT_SETTINGS =
   /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
 
 /**
- * Turns off `interleave` for clones in a negative colocation. By design, hb keeps such a clone away
- * from every instance of the other clone, and Pacemaker from only one (see `ensureConvergence`).
+ * Turns off `interleave` for clones in a negative colocation, because hb and Pacemaker differ there
+ * by design. hb keeps such a clone away from every instance of the other clone. Pacemaker keeps it
+ * away from only one instance (see `ensureConvergence`).
  */
 function withoutInterleavedAvoidance(config: ClusterConfig): ClusterConfig {
   const isNegative = ({ score }: { readonly score: number | null }): boolean => (score ?? 0) < 0;
@@ -93,8 +94,8 @@ withPacemaker(
 withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", async () => {
   for (const [name, config] of EXAMPLES) {
     assert(plannedByHb(config).length > 0, name);
-    // Skip routed.toml: its location rule needs a node attribute that hb's simulation assumes its
-    // check agent will set, and crm_simulate does not.
+    // Skip routed.toml, whose location rule needs a node attribute that a check agent sets. hb's
+    // simulation assumes that the agent will set it, but crm_simulate does not.
     if (name === "routed.toml") continue;
     assertEquals(await plannedByPacemaker(config), plannedByHb(config), name);
   }

@@ -64,8 +64,8 @@ export class CoverageCounts {
 }
 
 /**
- * The number of simulation events between two samples of a node's state. Taking a snapshot is
- * slower than processing an event.
+ * The number of simulation events between two samples of a node's state. Sampling after every event
+ * would be too slow, because a sample costs more than an event.
  */
 const SAMPLE_PERIOD = 20;
 

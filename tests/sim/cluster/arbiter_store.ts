@@ -22,8 +22,8 @@ export class ArbiterStore {
   }
 
   /**
-   * The node that holds the arbiter's vote, or null if none does. With several vote keys, the first
-   * held key counts.
+   * The node that holds the arbiter's vote, or null if none does. If the nodes use several etcd
+   * keys for the vote, this is the holder of the first key that has one.
    */
   get holder(): string | null {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;

@@ -13,7 +13,7 @@ export type UnscheduledLoad = "groups" | "mixture";
 export type SimulatorLoad = UnscheduledLoad | ScheduledLoad;
 
 /**
- * The loads whose faults are scheduled before the run:
+ * The simulator workloads whose faults are scheduled before the run:
  * - world: fencing, votes, arbiters and all host faults (`run_spec.ts`).
  * - cuts, late, busy, fencing, arbiter: small clusters with one kind of fault (`focused.ts`).
  * - deaf: one of two nodes receives nothing (`receive_loss.ts`).

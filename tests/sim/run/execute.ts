@@ -109,8 +109,8 @@ export function executeRun(
       repairAllFaults(context);
       cluster.admin.verify();
     }
-    // If the cluster may have split into two, only an administrator can merge them, so recovery is
-    // not checked.
+    // Skip the recovery check if the faults may have created two separate clusters, because only an
+    // administrator can merge them.
     if (short || !staysOneCluster(spec)) return;
     if (permanentFaults === undefined) checkRecovery(context, checker);
     else checkDegradedService(context, checker, permanentFaults, new Random(seed));

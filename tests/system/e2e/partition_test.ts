@@ -132,14 +132,14 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
   // A quarter of deadtime is available for stopping nginx, which is slow on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
 }, async ({ lab, n1, n2, probe, holding }) => {
-  // n2 no longer receives heartbeats, and its own heartbeats show that to n1.
+  // Drop n2's incoming packets. n1 learns from n2's heartbeats that n2 no longer hears it.
   await n2.cables[0]?.deafen();
   await until("n2 is shown as deaf", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
-  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 cannot receive its clients'
-  // packets either, but it cannot know that, and preventing a split brain has priority.
+  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 then takes over although no
+  // client can reach it. It cannot know that, and preventing a split brain has priority.
   await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();
   await n2.cables[0]?.undeafen();

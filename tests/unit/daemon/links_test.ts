@@ -307,8 +307,8 @@ Deno.test("a link state change that occurs before any listener is registered is 
   };
   links.listen(events);
   links.listen(events);
-  // A link that a restarted daemon reads from its predecessor's restart hint file may have its
-  // fields in another order. It is still the same link, so it must stay open.
+  // A restarted daemon first reads its links from a file that the previous daemon left in /run. The
+  // fields may then be in another order, but it is the same link, so it must stay open.
   const { name, ...rest } = bcast("nowhere0");
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);

@@ -25,7 +25,10 @@ export function mayRecoverAutomatically(record: ResourceRecord): boolean {
 interface Schedule {
   readonly cause: RetryStatus["cause"];
   readonly backoff: Backoff;
-  /** The delays from the last failure until the retry is due and until it is overdue. */
+  /**
+   * The delays after the last failure. After `due`, hb may retry the resource on this node. After
+   * `overdue`, it may also move running services for that retry.
+   */
   readonly due: Millis;
   readonly overdue: Millis;
 }
@@ -34,13 +37,13 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
   const short = shortRetryDelay(backoff.failures);
-  // If the health check has since passed on another node, use the short delay even for a retry that
-  // must move the running service.
+  // A retry that must move a running service normally has a long delay. Use the short delay instead
+  // if the health check has since passed on another node.
   const long = backoff.passedElsewhere ? short : longRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
-    // A failed probe is retried with a probe, not a start, because an agent that cannot work on
-    // this node would also fail the stop after the failed start.
+    // Retry a failed probe with another probe, not with a start. If the agent cannot work on this
+    // node, the start would fail, and so would the stop that follows a failed start.
     return failures.some(({ action }) => action === "probe")
       ? { cause: "probe", backoff, due: short, overdue: Infinity }
       : { cause: "failures", backoff, due: short, overdue: long };

@@ -31,8 +31,8 @@ export class PausedMonitors {
   }
 
   /**
-   * Whether the resource must be probed because its monitors have just resumed. After a failed
-   * stop, an administrator must clean up first.
+   * Whether the resource must be probed because its monitors have just resumed. A resource whose
+   * stop has failed is not probed until an administrator has cleaned it up.
    */
   needsProbe(record: ResourceRecord): boolean {
     return this.#toProbe.has(record) && record.state !== "stopFailed";

@@ -27,7 +27,10 @@ export interface OwnState
   readonly follows: FollowedDc | null;
 }
 
-/** The parts of a report besides the resources. Each is the same object until it changes. */
+/**
+ * The fields of a report other than its resources. Each field's value keeps its object identity
+ * until its content changes.
+ */
 export type ReportedFields = Pick<
   NodeReport,
   | "attributes"
@@ -60,15 +63,15 @@ type LeadershipField =
   | "missingReports";
 
 /**
- * The character limit for all reasons in a report why units are blocked. If there are many, each is
- * truncated.
+ * A report explains why each blocked unit cannot run. This is the limit on the total length of
+ * those explanations, in characters. If there are many, each is truncated.
  */
 const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;
 
 /**
- * Returns the length limit for each of `count` reasons why units are blocked. Receivers reject a
- * reason that is longer than `MAX_REASON_LENGTH`.
+ * Returns the maximum length of each explanation if `count` units are blocked. It never exceeds
+ * `MAX_REASON_LENGTH`, because receivers reject a longer explanation.
  */
 const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));

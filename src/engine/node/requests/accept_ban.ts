@@ -30,8 +30,8 @@ import type { BanRequest, ClearRequest } from "../input.ts";
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
 /**
- * True if the ban's keys in the runtime settings fit the length limit. The key of its expiry time
- * is the longest, because it contains the ban's key.
+ * True if all runtime-setting keys that the ban needs fit the length limit. Only the key for its
+ * expiry time is checked, because that is the longest.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
@@ -85,7 +85,8 @@ export function acceptBan(
   }
   if (validateOnly) return ok(settings);
   const current = existing === undefined || isBanLiftedFor(existing, self) ? null : existing;
-  // A client repeats a request whose result is unknown, so the ban may have the new scope already.
+  // Refuse unless the ban has the scope that the client expects. The new scope is accepted too,
+  // because a client repeats a request if it does not know whether the first attempt succeeded.
   if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
   }
@@ -113,8 +114,8 @@ export function acceptClearRequest(
     (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
   );
   if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);
-  // Also write removals for bans that this node does not know, because an unreachable node may have
-  // accepted one earlier.
+  // Also record the removal of bans that this node has never seen. A node that is now unreachable
+  // may have accepted such a ban earlier.
   const unseen = id !== null || promoted
     ? []
     : config.nodes.filter((one) => node === null || one.name === node)

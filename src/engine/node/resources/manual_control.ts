@@ -1,19 +1,21 @@
 /**
- * Decides when a reported state is outdated because an administrator may have changed it.
+ * Decides when a resource's reported state is outdated because an administrator may have started or
+ * stopped it manually.
  *
  * No monitor runs for a stopped resource, so hb does not notice a manual start. An administrator
  * may start a resource anywhere if it is unmanaged, if the cluster is in maintenance, or if it runs
  * on a node in maintenance (a manual move). On a node in maintenance, they may start any resource.
  *
- * 1. Each node derives a tag from these conditions, and reports it with every "stopped".
- * 2. If the tag changes, the DC may be free to start the resource, so the node probes it again.
- * 3. The DC may notice the change first. It derives the same tag, and treats a "stopped" with an
- *    outdated tag as unknown.
+ * - Each node summarizes these conditions in a short string, the tag. It reports the tag with every
+ *   stopped resource.
+ * - If the tag changes, the DC may be free to start the resource, so the node probes it again.
+ * - The DC may notice the change first. It computes the same tag, and treats a stopped resource
+ *   with an outdated tag as being in an unknown state.
  *
- * Likewise, maintenance pauses the monitors that would notice a manual stop. Such a "started" holds
- * until another node runs the resource too. It is then unknown until a probe has told a manual move
- * from a split brain. An earlier probe would make hb start a service that an administrator has
- * stopped.
+ * hb does not notice a manual stop either, because maintenance pauses the monitors. Such a resource
+ * still counts as started until another node runs it too. Its state is then unknown until a probe
+ * has distinguished a manual move from a split brain. An earlier probe would make hb start a
+ * service that an administrator has stopped.
  */
 import { createHash } from "node:crypto";
 import { type Executor, UNMONITORED_TAG } from "../../executor/mod.ts";
@@ -34,8 +36,8 @@ import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts"
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
- * The `manualControl` value in the report of an unmanaged resource. No node starts such a resource,
- * so its stopped state needs no new probe.
+ * The value of the `manualControl` field in an unmanaged resource's report. It is constant, so it
+ * causes no new probe. None is needed, because hb does not start an unmanaged resource.
  */
 const UNMANAGED = "*";
 
@@ -139,9 +141,9 @@ export class ManualControl {
   }
 
   /**
-   * Returns a token for the conditions under which an administrator may start the resource on the
-   * node. A stopped resource is probed again when its token changes. Undefined if only hb may start
-   * it there.
+   * Returns a string that summarizes the conditions under which an administrator may start the
+   * resource on the node. Returns undefined if only hb may start it there. A stopped resource is
+   * probed again when this string changes.
    */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
     if (this.runtimeSettings.unmanaged.onAllNodes(id)) return UNMANAGED;
@@ -154,8 +156,8 @@ export class ManualControl {
 }
 
 /**
- * True if the resource runs, or ran before a probe that is still pending. A pending probe must not
- * change the result, or two nodes would probe in turns forever.
+ * True if the resource is running, or was running before a probe that is still pending. If a
+ * pending probe changed the result, two nodes would make each other probe again forever.
  */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&
@@ -167,8 +169,9 @@ const limitsIn = (config: ClusterConfig) =>
 const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
 
 /**
- * Returns a predicate for the resources that a node may run without a lease. For hb 0.2.0, which
- * does not report `manualControl`, this identifies the unmanaged resources.
+ * Returns a predicate for the resources that a node may run without a lease. It serves to identify
+ * the unmanaged resources of a node that runs hb 0.2.0, whose reports lack the `manualControl`
+ * field.
  */
 function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
   const exemption = currentLeaseExemptionOf(settings, report);

@@ -1,8 +1,9 @@
 /**
  * Keeps the interchangeable instances of an anonymous clone on their current nodes. If an instance
- * runs on the node that was assigned to another instance, the two exchange assignments. Pacemaker
- * would move the instances, one per transition; hb computes a new plan after every action, so it
- * would move them forever.
+ * runs on the node that was assigned to another instance, the two exchange assignments.
+ *
+ * Pacemaker would instead move the instances, one per transition. hb cannot do the same: it
+ * computes a new plan after every action, so the moves would never end.
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 

@@ -179,8 +179,8 @@ function scoreOf(rule: Element, health: HealthScores, matches: PatternSubmatches
 }
 
 /**
- * Parses the role that limits a location; null means all roles. `Unpromoted` also applies to
- * promoted instances, because every instance runs unpromoted first.
+ * Parses the role to which a location constraint is limited. Null means all roles. `Unpromoted` is
+ * treated as all roles, because every instance runs unpromoted before it is promoted.
  */
 function roleOf(text: string | undefined, startedIsAll = true): Role | null | "wrong" {
   if (text === undefined) return null;

@@ -64,8 +64,9 @@ export function addFencingLevel(file: EditedConfigFile, element: Element): void 
 }
 
 /**
- * Removes the matching fencing levels. In Pacemaker without a topology, any one device suffices to
- * fence a node. To get the same effect in hb, each device is put on its own level.
+ * Removes the matching fencing levels, which must be all levels of a node. In Pacemaker, any one
+ * device then suffices to fence the node. To get the same effect in hb, each device is put on its
+ * own level.
  */
 export function removeFencingLevels(
   file: EditedConfigFile,

@@ -136,7 +136,7 @@ Deno.test("with three nodes, a lease from one peer suffices, and it runs from wh
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
-Deno.test("a lease survives the peer's restart, until the peer has listened for a whole lease without acknowledging this node", () => {
+Deno.test("a lease survives the peer's restart, but ends if the restarted peer listens for one lease duration without acknowledging this node", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, echo(10));
@@ -150,8 +150,8 @@ Deno.test("a lease survives the peer's restart, until the peer has listened for 
   receiveFromSuccessor(1, 10, 1300);
   assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
-  // Simulate a pause of this host together with its clock: the restarted peer has already listened
-  // for a whole lease.
+  // Simulate that this host and its clock were paused. By the local clock the lease is still valid,
+  // but the restarted peer has already listened for one lease duration.
   receiveFromSuccessor(2, LEASE, 1400);
   assertEquals(node.membership.hasQuorumLease(instant(1400)), false);
 });
@@ -290,7 +290,8 @@ Deno.test("a restarted daemon inherits the previous process's lease, capped at o
     [instant(300), 300],
     [instant(1500), 1500],
     [null, 0],
-    // Such values come from a damaged lease file, or from a daemon that needed no peer for quorum.
+    // The next two expiry times are far in the future. They come from a damaged lease file, or from
+    // a daemon that needed no peer for quorum.
     [instant(1e15), 1500],
     [NEVER, 1500],
   ] as const;

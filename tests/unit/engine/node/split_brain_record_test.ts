@@ -10,7 +10,10 @@ import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
-/** The simulator's agents report no time of day, which would reset the engine's wall clock. */
+/**
+ * A test cluster that adds the time of day to every agent result. The simulator's agents supply
+ * none, which would reset the engine's wall clock.
+ */
 class RigWithWallClock extends Rig {
   override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
     super.deliver(
