@@ -37,8 +37,8 @@ interface Events {
    */
   quorumOverride: { nodes: readonly NodeName[] };
   /**
-   * The arbiter's vote was gained, lost for the reason `why`, or released voluntarily (`wanted:
-   * false`).
+   * This node has gained or lost the arbiter's vote. `why` is the reason for a loss, and `wanted`
+   * is false if the node released the vote voluntarily.
    */
   arbiterVote: { held: boolean; wanted: boolean; why: string };
   arbiterFails: { why: string };
@@ -66,13 +66,13 @@ interface Events {
    */
   isolation: { isolated: boolean };
   /**
-   * In a two-node cluster, the takeover is delayed because the peer still sends heartbeats,
-   * although it receives none.
+   * In a two-node cluster, the takeover is delayed because the peer is still sending heartbeats but
+   * does not receive this node's heartbeats.
    */
   takeoverHeld: { node: NodeName };
   /**
-   * In a two-node cluster, a virtual IP has begun or ceased to answer pings although the peer was
-   * never seen.
+   * In a two-node cluster, a takeover is held back because a virtual IP answers pings, although no
+   * heartbeat has arrived from the peer. `held` is false once the takeover is no longer held back.
    */
   addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
@@ -125,8 +125,8 @@ interface Events {
   severalHolders: { unit: UnitName; holders: readonly NodeName[]; kept: NodeName; rule: string };
   oneHolder: { unit: UnitName; kept: NodeName; together: Millis };
   /**
-   * The unit is now fully started or promoted on `node`. The DC reports this for units with one
-   * active or promoted instance.
+   * The unit is now fully started or promoted on `node`. The DC emits this event only for units
+   * that have a single active or promoted instance.
    */
   serves: {
     unit: UnitName;
@@ -178,7 +178,10 @@ interface Events {
   /** A resource runs, or would start, outside of hb on this node or on a peer. */
   strayFound: { node: NodeName; stray: Stray };
   strayCleared: { node: NodeName; stray: Stray };
-  /** This node's readiness for a resource has changed. `problem` is null if it is ready again. */
+  /**
+   * This node has become unable to run a resource, or able again. `problem` is the reason why it is
+   * not ready, or null if it is ready.
+   */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /**
    * These units could not fail over now. `why` gives the reason for the first of them. Only the DC

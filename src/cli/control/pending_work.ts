@@ -38,8 +38,8 @@ export function describePendingWork(
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = schedule(initialScheduleInput(picture));
-  // A temporarily blocked unit counts as pending work until the status shows it as blocked, which
-  // happens only after the block has lasted for deadtime.
+  // Count a temporarily blocked unit as pending work until the status shows it as blocked. The
+  // status does so only after the unit has been blocked for deadtime.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
   return [
     ...fences.map(({ node }) => `the fencing of ${node}`),

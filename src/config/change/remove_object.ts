@@ -75,9 +75,9 @@ export const dissolveGroupOrClone =
   };
 
 /**
- * Keeps the generated names of the remaining constraints stable after a removal. Similar unnamed
- * constraints are numbered and could be renumbered, so this edit writes the old name into each
- * affected table.
+ * Returns an edit that keeps the generated names of the remaining constraints unchanged after a
+ * removal. The generated names of similar constraints differ only by a number, which a removal can
+ * shift. The edit therefore writes the old name into each affected table.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
   composeEdits(

@@ -60,8 +60,9 @@ export function resourcesAtRiskFromSlowStop(
 }
 
 /**
- * Returns the precondition "the isolated node stops … within …" for the network partition
- * guarantee. Null if no resource is at risk from a slow stop.
+ * Returns the text "the isolated node stops … within …", which hb shows as a condition of its
+ * guarantee against split brain in a network partition. Null if no resource is at risk from a slow
+ * stop.
  */
 export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts): string | null {
   const slow = resourcesAtRiskFromSlowStop(config, grounds);

@@ -76,8 +76,8 @@ class Outliner {
     if (key === undefined) return;
     const first = this.#seen.get(key);
     if (first === undefined) this.#seen.set(key, line);
-    // Record the duplicate key only if its statement took one line, in which case the scanner is
-    // now on the next line.
+    // Record the duplicate key only if its statement fits on one line. The scanner has then
+    // advanced by exactly one line.
     else if (this.#line === line + 1) {
       this.#again.push({ line, first });
       this.#values -= 1;

@@ -44,7 +44,10 @@ export class Alerts {
   readonly #webhooks: Webhooks;
   #sequence = 0;
 
-  /** @param logError receives delivery errors, each only once until a delivery succeeds again. */
+  /**
+   * @param logError receives delivery errors. The same error is not logged again until a delivery
+   * has succeeded.
+   */
   constructor(
     private readonly logError: (text: string) => void,
     private readonly options: AlertsOptions = {},

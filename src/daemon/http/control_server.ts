@@ -70,8 +70,8 @@ async function removeStaleSocket(path: string): Promise<string | null> {
     (await Deno.connect({ transport: "unix", path })).close();
     return "another hb daemon is using it; stop that daemon, or choose another path with --socket";
   } catch (error) {
-    // Any other error may mean that a daemon is alive: this process may lack descriptors, or the
-    // other one may be busy.
+    // Only a refused connection proves that the socket is stale. After any other error a daemon may
+    // still be listening: it may be busy, or this process may be out of file descriptors.
     if (!(error instanceof Deno.errors.ConnectionRefused)) throw error;
     await Deno.remove(path);
     return null;

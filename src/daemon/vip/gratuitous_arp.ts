@@ -24,8 +24,9 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
     : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
 
 /**
- * If a repeated gratuitous ARP is overdue by more than this, it is sent only with the engine's
- * approval. This process may have stalled, and another node may have the address by now.
+ * If a repeated gratuitous ARP is overdue by more than this, the sender first checks that this node
+ * may still announce the address. This process may have stalled, and another node may have the
+ * address by now.
  */
 const MAX_REPEAT_LATENESS: Millis = 250;
 
@@ -110,8 +111,8 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Records the result of a duplicate probe for an address on this host. `mac` is null if no other
-   * host replied.
+   * Records the result of checking whether another host also uses one of this host's addresses.
+   * `mac` is the other host's MAC, or null if no other host replied.
    */
   noteAnswer(address: VipAddress, mac: string | null): void {
     const key = keyOf(address);

@@ -52,8 +52,8 @@ export class Leadership {
   hadQuorum = false;
   coordinating: Coordinator | null = null;
   /**
-   * The last DC under which this node had quorum, and when. Null once the loss of quorum has been
-   * logged.
+   * The DC and the time at which this node last had quorum. It is reset to null once the loss of
+   * quorum has been logged.
    */
   #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
   /** Whether this node had quorum before it detected another host with its name. */
@@ -66,9 +66,9 @@ export class Leadership {
   /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
   absences: AbsentNodeTracker;
   /**
-   * The absent nodes (unreachable, with an expired lease) for which the DC has since received
-   * current reports from a quorum. The DC therefore knows every change that was acknowledged while
-   * those nodes were members.
+   * The unreachable nodes whose lease has expired, and after whose expiry the DC has received
+   * current reports from a quorum. Those reports give the DC every change that was acknowledged
+   * while these nodes were members.
    */
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
@@ -108,8 +108,8 @@ export class Leadership {
   }
 
   /**
-   * The reason why this node follows no DC. Null if it follows one, or only lacks the votes to
-   * become DC.
+   * The reason why this node has no DC. Null if it has a DC, and also if it is the candidate for DC
+   * but lacks the votes.
    */
   get noCoordinatorReason(): Reason | null {
     return this.#electionResult.kind === "apart" ? this.#electionResult.because : null;
@@ -298,8 +298,9 @@ export class Leadership {
   }
 
   /**
-   * Updates `#readSince`. Each report carries its node's replicated state, so the current reports
-   * of a quorum contain every acknowledged change.
+   * Records whether the DC has received current reports from a quorum since each unreachable node's
+   * lease expired. Each report carries its node's replicated state, so a quorum of reports contains
+   * every acknowledged change.
    */
   #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;

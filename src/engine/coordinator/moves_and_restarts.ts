@@ -63,11 +63,12 @@ const gainsPromotedRole = (
   );
 
 /**
- * Updates the pending moves after a plan. A move ends if it is complete or no node can accept the
- * unit, and a move without a target gets the node that the plan chose.
+ * Updates the administrator's pending moves after a plan. A move ends if it is complete or no node
+ * can accept the unit. A move without a target node gets the node that the plan chose.
  *
- * No move ends while a related resource has pending actions. Capacity may soon be free, and a
- * colocated resource that has not followed yet would pull the unit back.
+ * No move ends while a related resource has pending actions. Those actions may free capacity for
+ * the unit. Also, a colocated resource that has not moved yet would pull the unit back to its old
+ * node.
  */
 export const updatePendingMoves = (
   settings: Settings,
@@ -103,8 +104,9 @@ export const updatePendingMoves = (
   }, settings);
 
 /**
- * Ends the stop phase of each restart whose resources are inactive or no longer configured, and
- * requests a move back to the previous node.
+ * Lets the resources of each requested restart start again once they have stopped everywhere, and
+ * requests a move back to their previous node. A restart also ends if its resources are no longer
+ * configured.
  */
 export function endRestartStopPhases(
   settings: Settings,
@@ -127,8 +129,8 @@ export function endRestartStopPhases(
 }
 
 /**
- * Whether a restarted unit can return to its node. The node must be online, and the unit must not
- * be an ordinary clone.
+ * Whether a restarted unit can be moved back to its previous node. That node must be online. A
+ * clone qualifies only if it is promotable.
  */
 function canReturn(
   unit: Unit | undefined,
@@ -142,8 +144,9 @@ function canReturn(
 }
 
 /**
- * Whether the node runs or operates on one of the resources. An unreachable node does not count,
- * because the planner blocks the start of anything that it may run.
+ * Whether one of the resources is active on the node or has an operation pending there. An
+ * unreachable node does not count, because the planner already blocks the start of any resource
+ * that such a node may be running.
  */
 const isActiveOn = (
   { resources, ordered }: ClusterNodeState,

@@ -1,8 +1,9 @@
 /**
  * Records each split brain in the runtime settings, where it stays until it is acknowledged.
  *
- * The DC writes a record when it detects the split brain, because it may fail before the end, and
- * updates the duration when only the allowed number of instances is left.
+ * The DC writes the record as soon as it detects the split brain, because the DC itself may fail
+ * before the split brain ends. It updates the duration once only the allowed number of instances is
+ * left.
  */
 import {
   type ClusterNodeState,

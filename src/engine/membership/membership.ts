@@ -106,7 +106,8 @@ export class Membership {
   }
 
   /**
-   * Marks the nodes that are being added. They may not have started yet, so no node waits for them.
+   * Marks the nodes that are being added to the cluster. Their daemons may not have started yet, so
+   * this node does not wait for their heartbeats.
    */
   expectNoHeartbeats(nodes: readonly NodeName[]): void {
     for (const [name, peer] of this.#peers) {
@@ -254,9 +255,9 @@ export class Membership {
     }
     const echo = liveEchoFor(heartbeat, this.self);
     const dated = echo?.generation === this.generation ? echoedAt : null;
-    // A peer that has listened for a whole lease and does not acknowledge this node has declared it
-    // dead. The lease is then void even if it looks valid here, as it does after a virtual machine
-    // was paused together with its clock.
+    // If a peer has been listening for a whole lease duration and still does not acknowledge this
+    // node, it has declared this node dead. Its lease is then void, even if the local clock says
+    // otherwise. That happens after a virtual machine was paused together with its clock.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
@@ -322,8 +323,8 @@ export class Membership {
   }
 
   /**
-   * One millisecond after a lease's `end`, when a timer must notice the expiry. `NEVER` if `tick`
-   * has already run since then.
+   * Returns the time at which a timer must fire to detect that a lease has expired: one millisecond
+   * after `end`. Returns `NEVER` if `tick` has already run at or after that time.
    */
   #afterTick(end: Instant): Instant {
     return later(end, 1) > this.#tickedAt ? later(end, 1) : NEVER;
@@ -422,7 +423,10 @@ export class Membership {
     return vote ? { proxy: vote.proxy, nodes } : null;
   }
 
-  /** The nodes that `wait_for_all` still waits for. Until then this node has no quorum. */
+  /**
+   * The nodes that this node is still waiting for because of `wait_for_all`. This node has no
+   * quorum until the list is empty.
+   */
   get waitsFor(): readonly NodeName[] {
     return this.#majority.waitsFor;
   }
@@ -449,9 +453,10 @@ export class Membership {
   }
 
   /**
-   * Whether this node may run resources: it has leases from a majority, so no other majority can
-   * declare it dead. In a two-node cluster it is enough that the peer acknowledges this node's
-   * messages, sends nothing, or reports that it is isolated.
+   * Whether this node may run resources. That requires leases from a majority, so that no other
+   * majority can declare this node dead. In a two-node cluster, it is enough that the peer does one
+   * of the following: it acknowledges this node's messages, it sends nothing, or it reports that it
+   * is isolated.
    */
   hasQuorumLease(now: Instant): boolean {
     return this.#majority.hasQuorumLease(now);
@@ -485,8 +490,8 @@ export class Membership {
   }
 
   /**
-   * Whether the peer appeared within the last keepalive interval. Heartbeats may then not show yet
-   * which nodes reach it directly.
+   * Whether the peer became alive within the last keepalive interval. If so, the other nodes'
+   * heartbeats may not yet show whether they reach it directly.
    */
   hasJustAppeared(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);

@@ -32,8 +32,8 @@ export interface PeerLink {
 }
 
 /**
- * How many bytes of queued reports a heartbeat can overtake on a serial link: one write to the
- * serial port, plus one datagram.
+ * The maximum number of queued report bytes that a heartbeat can be sent ahead of on a serial link.
+ * It equals one write to the serial port plus one datagram.
  */
 const MAX_OVERTAKEN_BYTES = 2000;
 
@@ -72,8 +72,8 @@ export class PeerLinks {
   }
 
   /**
-   * How long to wait for the report version that a peer's heartbeat names before the report counts
-   * as lost. It is 0 unless only serial links are up.
+   * Returns how long to wait for a peer's report after its heartbeat has announced a new report
+   * version. After that, the report counts as lost. The delay is 0 unless only serial links are up.
    */
   delay(node: NodeName): Millis {
     const up = [...this.#links.get(node) ?? []].filter(([, record]) => record.up);

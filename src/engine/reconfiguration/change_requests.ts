@@ -38,8 +38,8 @@ export interface ConfigChangeRequest {
   readonly force: boolean;
   readonly withoutQuorum: boolean;
   /**
-   * If true, the change is accepted even if its health checks fail their trial run on the nodes.
-   * `force` implies it.
+   * If true, the change is accepted even if the health checks of the new configuration fail when
+   * the nodes test them beforehand. `force` implies this option.
    */
   readonly forceChecks?: boolean;
   /** If true, the nodes only validate the new cluster.toml and run its health checks once. */
@@ -193,8 +193,9 @@ export class ConfigChangeRequests {
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
   ): NewRevisionContent {
     const hash = hashOfText(text);
-    // `expects` lists the hashes of the files that a node may replace. If this node has already
-    // loaded the new text, its earlier files are allowed too, so that the other nodes catch up.
+    // `expects` lists the hashes of the cluster.toml files that a node may overwrite with the new
+    // text. If this node has already loaded the new text, the list includes this node's earlier
+    // files, so that nodes that still have one can catch up.
     const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];
     return { text, expects: force ? null : expects, withoutQuorum, forceChecks };
   }

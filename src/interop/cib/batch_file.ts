@@ -23,18 +23,22 @@ export interface PcsBatchFile {
   readonly base: string;
   /** The edited cluster.toml, with its secrets. */
   readonly text: string;
-  /** True for the format of hb 0.2.0: a header line and the text, without XML. */
+  /**
+   * True if the file has the format of hb 0.2.0: a header line followed by cluster.toml, without
+   * XML.
+   */
   readonly isToml?: boolean;
 }
 
 /**
- * Stands in for the embedded cluster.toml when a CIB is printed to standard output, where that file
- * usually cannot be included. It holds only digests that identify the configuration.
+ * The digests that identify the configuration of a CIB that was printed to standard output. They
+ * replace the copy of cluster.toml that a batch file embeds, because such output usually cannot
+ * include that copy.
  */
 export interface BatchConfigReference {
   /**
-   * `shown` is the digest of the `ClusterConfig` from which the CIB was printed. `view` is the
-   * digest of the CIB's `<configuration>` element.
+   * The digest of the `ClusterConfig` from which the CIB was printed. The next field, `view`, is
+   * the digest of the CIB's `<configuration>` element.
    */
   readonly shown: string;
   readonly view: string;
@@ -42,8 +46,8 @@ export interface BatchConfigReference {
 }
 
 /**
- * Records what hb wrote to a batch file, so that edits can be detected: the digests of the base
- * configuration and of the embedded cluster.toml, and the XML itself.
+ * A record of what hb wrote to a batch file, by which later edits are detected. It holds the digest
+ * of the original configuration, the digest of the embedded cluster.toml, and the XML as written.
  */
 export interface BatchFileStamp {
   readonly base: string;

@@ -86,8 +86,8 @@ export function readOperation(
 export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "onFail"> {
   const onFail = readOnFail(settings.get("on-fail"));
   if (onFail === null) return {};
-  // The reactions `ban` and `restart-container` take effect when a recorded failure is interpreted.
-  // For scheduling actions, both count as a restart.
+  // Treat the `on-fail` values `ban` and `restart-container` as `restart` here. They differ from it
+  // only when a failure in the operation history is interpreted.
   return { onFail: onFail === "ban" || onFail === "restart-container" ? "restart" : onFail };
 }
 

@@ -45,8 +45,9 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   /** The nodes whose votes this node cast in a quorum override. */
   proxyFor: v.optional(v.array(nameSchema<NodeName>())),
   /**
-   * The last message received from each peer. A later message of the same generation cannot be a
-   * replay, even if the peer does not receive from this node.
+   * The generation and sequence number of the last message from each peer. A message with the same
+   * generation and a higher number cannot be a replay, so it is trusted even if the peer does not
+   * receive this node's messages.
    */
   heard: recordByName(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),

@@ -1,5 +1,6 @@
 /**
- * Strays: copies of a resource that run outside of hb's control, and units that would start one.
+ * Describes a resource that is active outside of hb's control, or a systemd unit that would start
+ * such a resource. hb calls both "strays".
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
@@ -16,7 +17,7 @@ export const STRAY_SCHEMA = v.object({
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
   /** The name of the systemd unit, or the IP address with its prefix length. */
   name: BOUNDED_TEXT_SCHEMA,
-  /** The interface of an address. */
+  /** The network interface that has the IP address. Absent for a systemd unit. */
   interface: v.optional(BOUNDED_TEXT_SCHEMA),
 });
 export interface Stray extends Infer<typeof STRAY_SCHEMA> {}

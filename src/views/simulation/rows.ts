@@ -150,8 +150,8 @@ const agentText = ({ class: standard, provider, type }: AgentName): string =>
 
 /**
  * Returns the reason for a failed probe on `node`, or on any node if `node` is null. As in crm_mon,
- * only history recorded under the name of the primitive or of the cloned resource counts, so a
- * cloned group never shows a probe failure.
+ * a clone's failures are looked up under the name of its direct child. A cloned group therefore
+ * never shows a probe failure, because history is recorded under its members' names.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
   const top = topLevelResourceOf(resource);

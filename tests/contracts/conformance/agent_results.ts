@@ -119,9 +119,11 @@ export async function pacemakerPlan(test: AgentResultCase): Promise<string> {
 }
 
 /**
- * Returns true if crm_simulate can inject the result with `-i`. Other results are written into the
- * CIB's history, because an injected operation always expects status 0, has no migration
- * attributes, and lacks the parameter digest that keeps a healthy resource from being restarted.
+ * Returns true if crm_simulate can inject the result with `-i`. Other results must be written into
+ * the CIB's history instead, because an injected operation has three limitations:
+ * - It always expects status 0.
+ * - It has no migration attributes.
+ * - It has no parameter digest, so a healthy resource would be restarted.
  */
 function isInjectable(test: AgentResultCase): boolean {
   const [, action, status] = test.result;

@@ -22,8 +22,8 @@ export const GUARANTEE_COLUMNS = [
 export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
 
 /**
- * The events that can follow the permanent network fault. "holder" is the active node, "lead" is
- * the DC, and "back" means that the node returns after three deadtimes.
+ * The events that can follow the permanent network fault. In their names, "holder" means the active
+ * node and "lead" means the DC. "back" means that the node returns after three deadtimes.
  */
 export const PAIR_EVENTS = [
   "nothing",

@@ -44,7 +44,7 @@ async function crashDaemon(host: BootedHost): Promise<void> {
   );
 }
 
-bareHostScenario("hb copes with RHEL's paths, units and host names", async (lab) => {
+bareHostScenario("hb works with RHEL's file paths, systemd units and host names", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await Promise.all(lab.hosts.map((host) => host.shell(HTTPS)));
   const group = {

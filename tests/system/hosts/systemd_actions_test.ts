@@ -16,7 +16,7 @@ import {
 } from "./host_scenario.ts";
 
 hostScenario(
-  "daemon-reexec causes no failure, hb overrides Restart=always, and a masked unit fails over",
+  "systemctl daemon-reexec causes no failure, hb overrides a service's Restart=always, and a masked service fails over",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

@@ -90,7 +90,8 @@ Deno.test("hb convert infers both ucast addresses if it runs on one of the two n
     await links("node N1 n2\nucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n", away),
     [0, "ucast", both.replace("n1", "N1")],
   );
-  // On a host that is not a node, a virtual IP on the same network implies that broadcast works.
+  // If hb convert runs on a host outside the cluster, and the virtual IP is on the network of the
+  // ucast address, it chooses a broadcast link.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
   const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
   assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);

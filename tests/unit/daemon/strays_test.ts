@@ -31,7 +31,7 @@ function found(agent: string, params: Readonly<Record<string, string>>): readonl
     .map((stray) => `${stray.name} ${stray.interface}`);
 }
 
-Deno.test("the scan for stray virtual IPs finds them, but ignores copies on loopback and tunnel interfaces that serve direct routing", () => {
+Deno.test("the scan finds virtual IPs that hb did not assign, but ignores direct routing copies on loopback and tunnel interfaces", () => {
   assertEquals(found("hb:vip", { address: "10.0.0.9/32 FD00:0::9/64" }), [
     "10.0.0.9/24 eth0",
     "fd00::9/64 eth0",
@@ -43,7 +43,7 @@ Deno.test("the scan for stray virtual IPs finds them, but ignores copies on loop
   ]);
 });
 
-Deno.test("a repeated scan for stray services calls systemctl once for all units and their sockets", async () => {
+Deno.test("a repeated scan for services that run outside of hb calls systemctl once for all systemd units and their sockets", async () => {
   const queries: (readonly string[])[] = [];
   const scanner = new SystemdUnitScanner((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);
@@ -58,7 +58,7 @@ Deno.test("a repeated scan for stray services calls systemctl once for all units
   assertEquals(queries.slice(2), [["a.service", "b.service", "a.socket"]]);
 });
 
-Deno.test("the scan for stray resources skips clones", () => {
+Deno.test("the scan for resources that run outside of hb skips clones", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip nginx"],

@@ -73,8 +73,9 @@ export class FailureClearing {
   }
 
   /**
-   * Handles the retry of a failed probe. Another failure keeps the ban and lengthens the back-off.
-   * Any other result clears the failure, and a regular probe follows.
+   * Handles the result of retrying a failed probe. If it fails again, the resource stays banned
+   * from this node and the back-off grows. Any other result clears the failure, and a regular probe
+   * follows.
    */
   noteRepeatedProbe(record: ResourceRecord, { outcome, wall }: OperationEnd, now: Instant): void {
     const meaning = interpretOutcome(definitionForAction(record, "probe").agent, "probe", outcome);
@@ -87,8 +88,9 @@ export class FailureClearing {
 
   tick(record: ResourceRecord, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
-    // A changed definition clears the failures only once the resource is started or stopped again,
-    // so that `on_fail` still applies and a failed stop still blocks the resource.
+    // Clear the failures if the resource's configuration has changed since it failed. Wait until
+    // the resource is cleanly started or stopped, so that `on_fail` still applies and a failed stop
+    // still blocks the resource.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && pendingActionOf(record) === null && isRedefinedSinceFailure(record)) {
       record.hasFailedCheck = false;

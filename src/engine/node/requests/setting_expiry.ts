@@ -1,14 +1,15 @@
 /**
  * Expires the runtime settings that have a time limit, as in `hb standby n2 --for 30m`.
  *
- * A node reads its wall clock once per setting, when it learns of it, and then counts on its boot
- * clock. A jump of the wall clock therefore has no effect, and the remaining time never exceeds the
- * requested duration.
+ * A node reads its wall clock only once per setting, when it first receives the setting. From then
+ * on it measures the time with its boot clock. A jump of the wall clock therefore has no effect,
+ * and the remaining time never exceeds the requested duration.
  *
- * The node that accepted the command expires the setting, so that one clock measures the whole
- * duration. The DC does so if that node is not a member. It also does so once it has known the
- * setting for the whole duration, because that node may have been downgraded to an hb without
- * expiry.
+ * The node that accepted the command normally expires the setting, so that one clock measures the
+ * whole duration. The DC expires it instead in two cases:
+ * - That node is no longer a member.
+ * - The DC has known the setting for its whole duration. That node may have been downgraded to an
+ *   hb version that does not expire settings.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
@@ -28,7 +29,10 @@ import type { RuntimeSettings } from "./runtime_settings.ts";
 
 interface Expiry extends TimedOverride {
   readonly end: Instant;
-  /** The time by which the whole duration has certainly passed, whatever the wall clocks show. */
+  /**
+   * The time at which this node has known the setting for its whole duration. The setting has
+   * certainly expired by then, even if the nodes' wall clocks differ.
+   */
   readonly latest: Instant;
 }
 
@@ -56,8 +60,8 @@ export class SettingExpiry {
   }
 
   /**
-   * The time at which this node next expires a setting. A setting that was already due when this
-   * node became responsible for it needs no timer, because the next call of `end` undoes it.
+   * Returns the next time at which this node must undo a time-limited setting. Settings that are
+   * already overdue are ignored, because the next call of `end` undoes them without a timer.
    */
   deadline(now: Instant): Instant {
     return earliest(
@@ -79,7 +83,10 @@ export class SettingExpiry {
     return expiresAt === undefined ? null : Math.max(0, since(now, expiresAt));
   }
 
-  /** When this node expires the setting, or `NEVER` if another node is responsible. */
+  /**
+   * Returns the time at which this node must undo the time-limited setting, or `NEVER` if another
+   * node is responsible for that.
+   */
   #localExpiryOf({ by, end: expiresAt, latest }: Expiry): Instant {
     if (by === this.self) return expiresAt;
     if (this.leadership.coordinating === null) return NEVER;

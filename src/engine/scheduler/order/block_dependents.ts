@@ -5,9 +5,9 @@ import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * If `action` is an unrunnable start or promote, makes the resources that have a mandatory
- * colocation with its resource unrunnable too. Does nothing if another instance can still run that
- * task.
+ * If `action` is an unrunnable start or promote, this function also makes the resources that depend
+ * on its resource through a mandatory colocation unrunnable. It does nothing if another instance of
+ * the resource can still be started or promoted.
  */
 export function blockColocationDependents(s: FlagPropagation, action: GraphAction): void {
   const { resource, task, runnable } = action;

@@ -59,8 +59,9 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
     );
     orderTasks(working, resource, "start", resource, "promote", needsFirst);
   }
-  // Delete the resource's history on a node before probing it there. A required probe cancels the
-  // deletion, because its result replaces the history.
+  // Order a pending deletion of the resource's history on a node before the probe on that node. If
+  // the probe is required, the deletion is cancelled, because the probe's result replaces the
+  // history.
   orderTasks(working, resource, "delete", resource, "monitor", sameNode | cancelsFirst);
   if (working.input.options.shutdownLock !== null) {
     orderTasks(working, resource, "lrm_delete", resource, "monitor", sameNode | cancelsFirst);

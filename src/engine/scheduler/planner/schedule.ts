@@ -39,15 +39,18 @@ export function* scheduleInStages(input: ScheduleInput): Generator<void, Transit
 }
 
 interface Plan extends Transition {
-  /** The input of the scheduler run that produced the actions, with all corrections. */
+  /**
+   * The input of the scheduler run that produced the actions. If the scheduler was rerun with
+   * corrected input, this is the input of the last run.
+   */
   readonly schedulerInput: LiveSchedulerInput;
 }
 
 /** Runs all stages of planning, including cycle detection and the final check. */
 export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
-  // The units have reached the target nodes that earlier plans chose. Plan again without those
-  // targets, in case better nodes exist now.
+  // An empty plan means that the units have reached the target nodes that earlier plans chose. Plan
+  // again without those targets, in case better nodes exist now.
   if (input.targets.length > 0 && isIdlePlan(plan)) {
     return yield* computeCheckedPlan({ ...input, targets: [] });
   }
@@ -110,8 +113,8 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     actions: [...actions, ...gratuitousArpActions(actions, input)],
     blocked: onePerUnit(withColocationBlocks(
       [
-        // Use the first scheduler run's result, because a corrected run omits the waiting starts
-        // and thus the reasons why they are blocked.
+        // Take the blocked units from the scheduler's first run. A rerun with corrected input omits
+        // the starts that must wait, so it no longer shows why they are blocked.
         ...blockedUnits(first, live, input, placements, actions),
         ...unitsBlockedByFencing(read.postponed, live, input),
         ...blocked,
@@ -138,8 +141,9 @@ const busyIn = ({ nodes }: ScheduleInput): BusyPredicate => (id, name, wanted) =
 };
 
 /**
- * Adds the units whose start a colocation blocks. Such a block is temporary only if the
- * colocation's other unit is itself temporarily blocked, or is changed by the plan.
+ * Adds the units that cannot start because of a colocation to the blocked units. Such a unit is
+ * only temporarily blocked if the other unit of the colocation is temporarily blocked too, or if
+ * the plan changes that other unit.
  */
 const withColocationBlocks = (
   blocked: readonly BlockedUnit[],
@@ -156,8 +160,8 @@ const onePerUnit = (blocked: readonly BlockedUnit[]): readonly BlockedUnit[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
 /**
- * Marks a block that waits for other units to change as permanent, for use while a scheduling cycle
- * pauses the plan.
+ * Marks a unit as permanently blocked if it is waiting for other units to change. They cannot
+ * change while the plan is paused because earlier plans led back to a previous state.
  */
 const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
   ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)
@@ -165,8 +169,9 @@ const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
     : blocked;
 
 /**
- * Pauses the plan because of a scheduling cycle: removes all actions except gratuitous ARP, and
- * reports the affected units as blocked.
+ * Pauses the plan because of a scheduling cycle, in which hb's own actions keep returning the
+ * cluster to an earlier state. Removes all actions except gratuitous ARP, and reports the affected
+ * units as blocked.
  */
 function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));
@@ -178,8 +183,8 @@ function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   return {
     ...plan,
     actions: plan.actions.filter(({ kind, after }) => kind === "announce" && after.length === 0),
-    // List the scheduling cycle first, so that it becomes each unit's reason. The plan's own
-    // reasons assume that its actions run.
+    // Each unit keeps only its first reason for being blocked, so list the scheduling cycle first.
+    // The plan's own reasons assume that its actions run, but the plan is paused.
     blocked: onePerUnit([...staying, ...plan.blocked.map(asPermanentBlock)]),
   };
 }

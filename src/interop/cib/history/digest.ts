@@ -15,8 +15,9 @@ import { type CibPrimitive, effectiveResourceParams } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
 
 /**
- * The result of comparing an operation's recorded digests with the configuration. `other` means
- * that a reload can apply the change, or that the history entry has no digest.
+ * The result of comparing an operation's recorded parameter digests with the configuration.
+ * `restart` means that the change requires a restart. `other` means that a reload can apply the
+ * change, or that the history entry has no digest.
  */
 export type DigestComparison = "same" | "other" | "restart";
 
@@ -31,8 +32,8 @@ interface CachedOperation {
   readonly task: string;
   readonly interval: Millis;
   /**
-   * The parameters by node name if rules can make them differ between nodes. Otherwise the only key
-   * is "".
+   * The operation's parameters and their digest, keyed by node name. If no rule can make them
+   * differ between nodes, there is a single entry with the key "".
    */
   readonly paramsByNode: Map<string, DigestedParams>;
   /**

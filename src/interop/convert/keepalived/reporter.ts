@@ -9,7 +9,10 @@ import type { KeepalivedEntry } from "./entry.ts";
 import type { OmissionReason } from "../reason.ts";
 import { isDirectiveTurnedOff } from "./omissions.ts";
 
-/** Reports each remark on a line only once, even if the line was read for several hosts. */
+/**
+ * Reports the conversion messages for lines of keepalived.conf. Each message is reported once per
+ * line, even if that line was read for several hosts.
+ */
 export class KeepalivedReporter {
   readonly #reported = new Set<string>();
 
@@ -28,8 +31,9 @@ export class KeepalivedReporter {
   }
 
   /**
-   * Marks keepalived.conf entries as converted, and returns their statements for the comment on the
-   * generated key. Lines that are identical on several hosts are returned once.
+   * Marks keepalived.conf entries as converted. Returns their source lines, which are quoted in a
+   * comment on the generated cluster.toml key. A line that is identical on several hosts is
+   * returned once.
    */
   cite(entries: readonly Pick<KeepalivedEntry, "statement">[]): readonly SourceStatement[] {
     const statements = entries.map(({ statement }) => statement);

@@ -46,10 +46,10 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
 }
 
 /**
- * Writes `agent` and `params`.
+ * Writes the `agent` and `params` keys of a converted resource.
  *
- * @param alone true if IPaddr2 may become hb:vip: the resource is not a template, is not cloned and
- * has no deep monitors.
+ * @param alone true if an IPaddr2 resource may be converted to hb:vip. That requires that it is not
+ * a template, is not cloned and has no monitor with a depth above 0.
  */
 export function writeAgentAndParams(
   configuration: CibConversionTracker,

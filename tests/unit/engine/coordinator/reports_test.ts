@@ -81,7 +81,7 @@ Deno.test("a report that is older than the stored one is ignored", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("a report delta is applied if its base version is older than the stored report", () => {
+Deno.test("a report delta is applied even if its base version is older than the stored report", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);

@@ -36,7 +36,7 @@ Deno.test("a monitor that cannot be spawned keeps the state, emits one event and
   assertEquals(stateAndFailcount(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
-Deno.test("a repeated monitor failure emits no new event if a monitor in between could not be spawned", () => {
+Deno.test("a repeated monitor failure emits no second event, even if a monitor between the two failures could not be spawned", () => {
   const rig = ExecutorRig.busy(dummyResource("a", { onFail: { monitor: "ignore" } }));
   rig.tick(10_000).end(ERROR).tick(20_000).end(EXHAUSTED).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);
@@ -206,7 +206,7 @@ Deno.test("a restarted daemon adopts and stops a resource that was removed from 
   assertEquals(second.executor.changesSince(0, instant(0)), { resources: {}, gone: [A.id] });
 });
 
-Deno.test("a start is saved before its agent runs, so that it is known after a daemon crash", () => {
+Deno.test("the executor saves a resource's start before it runs the agent, so that the start is known after a daemon crash", () => {
   const rig = ExecutorRig.idle(A);
   const before = rig.executor.savedVersion;
   rig.order("a", "start");

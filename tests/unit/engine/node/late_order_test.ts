@@ -27,7 +27,8 @@ Deno.test("a node that rejoins ignores a start that the DC ordered before the no
   assert(rig.until(() => ordersTo(rig, coordinator, target).length > 0, 1000) !== null, "no order");
   const [late] = ordersTo(rig, coordinator, target);
   assert(rig.until(() => activeNode() !== undefined, 5000) !== null, "no node takes over");
-  // Drop the queued datagrams, so that the order arrives only after the node has rejoined.
+  // Drop the queued datagrams, so that the DC's start command arrives only after the node has
+  // rejoined.
   rig.daemons.get(target)?.waiting.splice(0);
   rig.resume(target);
   rig.run(2000);

@@ -48,7 +48,7 @@ function lost(
 const unknown = ({ remarks }: ConversionResult) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
-Deno.test("hb convert cites every line of the golden Heartbeat configurations in cluster.toml or in a remark", () => {
+Deno.test("hb convert cites every line of the sample Heartbeat configurations, either in cluster.toml or in a conversion message", () => {
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
 });
 
@@ -62,7 +62,7 @@ Deno.test("the converter has a rule for every ha.cf directive", () => {
   }
 });
 
-Deno.test("mutated Heartbeat files convert to well-formed TOML without losing a line", () => {
+Deno.test("randomly mutated Heartbeat files convert to well-formed TOML, and every input line is converted or reported", () => {
   const anyFiles = fc.constantFrom(...sets).chain((files) =>
     fc.tuple(
       ...files.map(({ name, text }) =>

@@ -246,8 +246,8 @@ Deno.test("the force options of crm and crm_resource are passed to hb, to overri
     const answers = [
       await summarize(`${command} -f`, current),
       await summarize(command, current),
-      // This status has no readiness data, as from an older daemon, which would reject the force
-      // field.
+      // This call uses a status without readiness data, which indicates an older daemon. Such a
+      // daemon would reject the `force` field, so it must not be sent.
       await summarize(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);
