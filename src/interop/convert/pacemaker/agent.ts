@@ -49,7 +49,7 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
  * Writes the `agent` and `params` keys of a converted resource.
  *
  * @param alone true if an IPaddr2 resource may be converted to hb:vip. That requires that it is not
- * a template, is not cloned and has no monitor with a depth above 0.
+ * a template, is not cloned and does not set OCF_CHECK_LEVEL.
  */
 export function writeAgentAndParams(
   configuration: CibConversionTracker,
