@@ -12,3 +12,4 @@ export function assertStringIncludes(actual: string, expected: string, msg?: str
 export function assertLess<T>(actual: T, expected: T, msg?: string): void;
 export function assertLessOrEqual<T>(actual: T, expected: T, msg?: string): void;
 export function fail(msg?: string): never;
+export function equal(a: unknown, b: unknown): boolean;

@@ -1,7 +1,6 @@
 import "../../support/pure.ts";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, equal } from "@std/assert";
 import fc from "fast-check";
-import { isDeepStrictEqual } from "node:util";
 import { changedQuorumKeys, type ConfigDifference, diffConfigs } from "../../../src/config/mod.ts";
 import { type ClusterConfig, QUORUM_CONFIG_KEYS } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../support/cluster_config.ts";
@@ -129,9 +128,9 @@ Deno.test("diffConfigs names a constraint that is added or changed", () => {
 
 /** Yields copies of `value` with one change each: a part taken from `other`, or a reversed list. */
 function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
-  if (other !== undefined && !isDeepStrictEqual(value, other)) yield other;
+  if (other !== undefined && !equal(value, other)) yield other;
   if (typeof value !== "object" || value === null) return;
-  if (Array.isArray(value) && !isDeepStrictEqual(value, value.toReversed())) {
+  if (Array.isArray(value) && !equal(value, value.toReversed())) {
     yield value.toReversed();
   }
   for (const [key, item] of Object.entries(value)) {
