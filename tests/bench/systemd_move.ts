@@ -1,7 +1,8 @@
 /**
- * `deno task bench systemd [MOVES]`: the client's downtime during a planned move with the manual's
- * configuration, with Pacemaker, and during a bare stop and start of the same unit. Each has its
- * own booted hosts, and they take turns, so that load affects all equally.
+ * `deno task bench systemd [MOVES]` measures the client's downtime in three setups: a planned move
+ * with hb as the manual configures it, a planned move with Pacemaker, and a plain stop and start of
+ * the same systemd unit. Each setup has its own booted hosts. The setups take turns, so that the
+ * machine's load affects all equally.
  */
 import { assert } from "@std/assert";
 import {

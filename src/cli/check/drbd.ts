@@ -43,9 +43,9 @@ export async function checkDrbd(
 }
 
 /**
- * Warns if a new quorum could miss the ban that DRBD's fence-peer handler puts on an outdated
- * replica. Only nodes store bans, so this is possible if two quorums need not have a node in
- * common.
+ * Warns if a partition could gain quorum without knowing that DRBD's fence-peer handler has banned
+ * an outdated replica. Bans are stored only on nodes, so this can happen if two quorums can form
+ * without a common node.
  */
 function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
   const warning = (cause: string, remedy: string): string =>

@@ -82,8 +82,8 @@ interface Prepared {
   /** The cluster status before the configuration change. */
   readonly document: StatusDocument;
   /**
-   * The exit status for --dry-run or --check, unless a new health check fails. Absent if the change
-   * is really applied.
+   * The exit status that --dry-run or --check returns if all new health checks pass. Absent if the
+   * change is to be applied.
    */
   readonly previewStatus?: number;
 }
@@ -222,8 +222,9 @@ async function prepare(
 }
 
 /**
- * Reports the nodes' response to a dry run. Returns a failure status only if a new health check was
- * rejected, and null otherwise, so that a dry run works without root or quorum.
+ * Prints the nodes' response to a dry run. Returns a failure status only if they rejected a new
+ * health check. Other problems are warnings and return null, so that a dry run works without root
+ * or quorum.
  */
 function reportDryRun(
   what: string,

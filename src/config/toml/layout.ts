@@ -132,8 +132,9 @@ export function removeMember(text: string, container: Container, member: AST.TOM
   const comma = commaAfter(text, member);
   const rest = comma === null ? text : replaceTextRange(text, comma, comma + 1);
   if (hasOwnLines(rest, member)) return removeLines(rest, member);
-  // If the last member is removed, a comma before it on an earlier line can stay: only arrays span
-  // lines, and they allow a trailing comma.
+  // When the last member is removed, the preceding comma is removed only if it is on the same line.
+  // A comma on an earlier line is harmless, because only arrays span lines and they allow a
+  // trailing comma.
   return comma === null
     ? rest.slice(0, start).replace(/,[ \t]*$/, "") + rest.slice(end)
     : rest.slice(0, start) + rest.slice(end).replace(/^[ \t]+/, "");

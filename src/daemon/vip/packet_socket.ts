@@ -26,7 +26,10 @@ export interface ProbeTiming {
   readonly wait: Millis;
 }
 
-/** Longer frames are truncated, which is harmless because the addresses come first. */
+/**
+ * The number of bytes that are read from each frame. Truncating longer frames is harmless, because
+ * the addresses come first.
+ */
 const MAX_FRAME = 128;
 const SO_ERROR = 4;
 const SO_SNDBUFFORCE = 32;
@@ -123,8 +126,8 @@ class Receiver {
   /** Returns the function that ends the subscription. */
   subscribe(address: Bytes, listener: Listener): () => void {
     clearTimeout(this.#closing);
-    // Discard queued frames, because their sender may have released the address since. Clear the
-    // socket's error first, because a pending ENETDOWN would end that read early.
+    // Drain the queued frames, because their sender may no longer have the address. Reading
+    // SO_ERROR first clears a pending ENETDOWN, which would stop the draining early.
     socketOption(this.socket, SO_ERROR, 4);
     this.deliver();
     const key = String(address);
@@ -197,8 +200,8 @@ function open(
 }
 
 /**
- * Closes the socket on another thread, because the kernel first waits about 10 ms for all
- * processors.
+ * Closes the socket on another thread, because closing it blocks for about 10 ms while the kernel
+ * waits for all processors.
  */
 function close(socket: number): void {
   libc().closeBeside(socket);

@@ -57,8 +57,8 @@ const OCF_NOT_RUNNING = 7;
 const PROBE_TIMING: ProbeTiming = { probes: 5, wait: 30 };
 
 /**
- * If probing took longer, this process was paused. Another host may have the address by now, so the
- * probe is repeated.
+ * If a duplicate address probe takes longer than this, the daemon must have been paused. Another
+ * host may have taken the address meanwhile, so the probe is repeated.
  */
 const MAX_PROBE_DURATION: Millis = 400;
 
@@ -111,7 +111,10 @@ const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
   isAllowed: () => mayClaim(resource),
 });
 
-/** Call this whenever the interfaces may have changed. */
+/**
+ * Updates address tracking, gratuitous ARP and virtual IP repairs. Call it whenever the network
+ * interfaces may have changed.
+ */
 export function reviewVirtualIps(interfaces: NetworkInterfaces): void {
   hostAddresses.observe(interfaces);
   announcer.review(interfaces);
@@ -121,8 +124,8 @@ export function reviewVirtualIps(interfaces: NetworkInterfaces): void {
 const batch = new AddressBatch(vipRepairs, hostAddresses);
 
 /**
- * Queues the addition or removal of a starting or stopping resource's addresses, so that many share
- * one system call. The caller must then run `runVipAction` through the work queue.
+ * Adds the addresses of a starting or stopping resource to a batch, so that one system call can add
+ * or remove many addresses. The caller must then run `runVipAction` through the work queue.
  */
 export function queueVipAddressChanges(
   { action, resource, isLocal }: Operation,
@@ -148,8 +151,8 @@ export async function runVipAction(
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
-  // Each further address is a separate task in the work queue, so that it sees the interfaces after
-  // the changes for the previous addresses.
+  // Run each address after the first as a separate task in the work queue. Each task then sees the
+  // interface changes that were made for the previous addresses.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
@@ -158,7 +161,8 @@ export async function runVipAction(
         return await outcome ?? exited(OCF_ERR_GENERIC, "cancelled");
       })),
     );
-  // Secondary addresses go first, because the kernel moves or drops them with their primary.
+  // Remove the addresses in reverse order, so that secondary addresses go first. Removing a primary
+  // address makes the kernel promote or drop its secondary addresses.
   if (action === "stop") return await runAll(action, vips.value.toReversed());
   if (action !== "reload") return await runAll(action, vips.value);
   const had = readVipParams(before?.params ?? params, node);
@@ -226,8 +230,8 @@ async function runOne(
   signal: AbortSignal,
   resource: ResourceId,
 ): Promise<Outcome> {
-  // Record the address as a virtual IP here too, because a resource that is no longer configured
-  // still gets a probe or a stop.
+  // Register the address as a virtual IP. It may not be known from the configuration, because a
+  // removed resource still gets a probe or a stop.
   hostAddresses.noteVirtual(vip.address);
   if (action === "stop") vipRepairs.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
@@ -252,7 +256,8 @@ async function runOne(
 }
 
 /**
- * Confirms the absence of an IPv6 address with the kernel, which does not report every addition.
+ * Reads the network interfaces. If an IPv6 virtual IP is missing from the cached data, it asks the
+ * kernel again, because the kernel does not announce every added IPv6 address.
  */
 function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemError> {
   const interfaces = readInterfaces();
@@ -288,8 +293,9 @@ function outcomeWithoutInterface(action: AgentAction, vip: VipParams): Exited {
     case "announce":
       return exited(OCF_NOT_RUNNING, why);
     case "start": {
-      // A missing interface may exist on another node. An address without a matching subnet is
-      // treated as a configuration error.
+      // If the configured interface is missing, return a generic error, because it may exist on
+      // another node. If no interface is configured and no subnet matches the address, return a
+      // configuration error.
       const status = vip.interface === null ? OCF_ERR_CONFIGURED : OCF_ERR_GENERIC;
       return exited(status, `Cannot start ${formatVipAddress(vip)}: ${why}`);
     }
@@ -385,8 +391,8 @@ function probeInBackground({ address, signal }: ActionContext): void {
 }
 
 /**
- * Probes for a duplicate, and repeats the probe if this process was paused during it. That also
- * gives the engine time to cancel the start.
+ * Checks whether another host has the address, and repeats the check if this process was paused
+ * meanwhile. The repetition also gives the engine time to cancel the start.
  */
 async function probeWithoutStall(
   { address, signal }: Pick<ActionContext, "address" | "signal">,
@@ -443,8 +449,8 @@ function announceHeld(context: ActionContext): Exited {
 }
 
 /**
- * Sets the routes and returns any problems. They do not fail the resource, because a wrong route
- * would fail on every node.
+ * Sets the virtual IP's routes and returns any error messages. Such errors do not fail the
+ * resource: a wrong route would fail on every node, so a failover would not help.
  */
 const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
   ...addRoutes(vip.routes, address.place),

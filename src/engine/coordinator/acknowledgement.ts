@@ -18,9 +18,9 @@ export interface PartitionView {
 }
 
 /**
- * Whether `nodes` are enough to acknowledge a change. A majority of all nodes always is. The
- * arbiter and the two-node rule add votes but store no data, so if quorum depends on them, every
- * connected node must be in `nodes`.
+ * Whether acknowledgements from `nodes` are enough for a change. A majority of all nodes is always
+ * enough. Fewer nodes may have quorum through the arbiter or the two-node rule, but those extra
+ * votes store no data. In that case, `nodes` must include every connected node.
  */
 export function isAcknowledgementQuorum(
   nodes: readonly NodeName[],
@@ -29,8 +29,8 @@ export function isAcknowledgementQuorum(
 ): boolean {
   if (membership.shareOf(nodes) > 1 / 2) return true;
   const connected = [self, ...leadership.members, ...leadership.mutualPeers().map(nameOf)];
-  // Only the DC knows that it has the arbiter's vote. The other members infer it from the fact that
-  // the DC reports quorum.
+  // Only the DC knows directly whether this partition has the arbiter's vote. The other members
+  // assume that it does if the DC reports quorum.
   const hasArbiter = membership.hasArbiter(now) ||
     (leadership.coordinating === null && leadership.quorum.held && membership.hasQuorumLease(now));
   return connected.every((node) => nodes.includes(node)) &&

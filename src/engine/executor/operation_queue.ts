@@ -49,8 +49,8 @@ export class OperationQueue {
   }
 
   /**
-   * Dequeues the operations that may begin now. @param limit the maximum number of concurrent
-   * agents.
+   * Dequeues the operations that may begin now.
+   * @param limit the maximum number of concurrent agents.
    */
   begin(limit: number, now: Instant): readonly Operation[] {
     const free = take(this.#builtIn, Infinity).sort((one, other) =>

@@ -62,15 +62,16 @@ export const newDeviceQueue = (
 });
 
 /**
- * The first monitor runs at a random time, because all nodes start together and some devices accept
- * only one login.
+ * Picks a random time for a fence device's first monitor. The nodes may all start together, and
+ * some devices accept only one login at a time.
  */
 const firstMonitor = (
   { monitor, unfencing }: FenceDeviceConfig,
   random: Random,
   now: Instant,
 ): Instant =>
-  // A device with `unfencing` gets no monitor here, because `Unfencer` monitors it.
+  // Schedule no monitor if monitoring is off, or if the device supports unfencing. The `Unfencer`
+  // class monitors such devices instead.
   monitor === 0 || unfencing
     ? NEVER
     : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));

@@ -29,15 +29,16 @@ import type { RuntimeSettings } from "./requests/runtime_settings.ts";
 interface LocalStopState {
   readonly since: Instant;
   /**
-   * If true, the node neither sends nor receives until the stop ends, because peers may have taken
-   * over long ago.
+   * If true, the node sends and receives no messages until its resources have stopped, because its
+   * peers may have taken them over long ago.
    */
   readonly mute: boolean;
   /** Selects the resources that keep running while this node stops all others. */
   readonly keeps: ResourcePredicate;
   /**
-   * Selects the resources that keep running for as long as this node has its lease; until it loses
-   * the lease, the stops have no deadline. Absent if the node had no lease when it began to stop.
+   * Selects the resources that may keep running while this node still has its lease. Absent if the
+   * node had no lease when it began to stop its resources. The stops have no deadline until the
+   * lease is lost.
    */
   readonly keepsWithLease?: () => ResourcePredicate;
 }
@@ -50,8 +51,8 @@ export class Lifecycle {
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
   /**
-   * The time at which the shutdown began to wait for peers to acknowledge the resources that stay
-   * running here, or null.
+   * The time at which this node began to wait, during a shutdown, for its peers to acknowledge the
+   * resources that it leaves running. Null if it is not waiting.
    */
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
@@ -81,8 +82,9 @@ export class Lifecycle {
   }
 
   /**
-   * True if this node has been stopping its resources for longer than the time between lease expiry
-   * and `deadtime`, or if a stop has failed and this node may not run resources.
+   * True if resources should have stopped on this node by now, but have not. There are two cases:
+   * - The node has been stopping them for longer than the interval from lease expiry to `deadtime`.
+   * - A stop has failed, and the node is not allowed to run resources.
    */
   overdue(config: ClusterConfig, now: Instant): boolean {
     if (this.#localStop?.keepsWithLease && this.hasLeaseOrNeedsNone(config, now)) return false;
@@ -192,7 +194,8 @@ export class Lifecycle {
     now: Instant,
   ): readonly Event[] {
     if (this.#localStop !== null || this.mayRun(config, now)) return [];
-    // A daemon that starts without a lease gets one round of heartbeats to obtain one.
+    // Do not stop resources yet if the daemon has just started and is still probing. It gets one
+    // round of heartbeats to obtain a lease.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(units)
@@ -268,15 +271,18 @@ export class Lifecycle {
     if (!this.executor.stopLocally(this.#stopSteps(config), spared)) return [];
     const took = since(start, now);
     this.#localStop = null;
-    // The node ignored all messages during the stop, so its wait for peers restarts now.
+    // If the node ignored all messages while it stopped its resources, restart its wait for peers.
     if (mute) this.membership.resetAfterPause(now);
     return [{ kind: "released", took }];
   }
 
   /**
-   * True if start-up is complete: a DC is connected, or all peers are connected or off, or initdead
-   * has passed and all peers are alive or off. With `wait_for_all`, all nodes must first have been
-   * online together.
+   * True if start-up is complete, which is the case if any of these holds:
+   * - A DC is connected.
+   * - Every peer is connected or off.
+   * - initdead has passed, and every peer is alive or off.
+   *
+   * With `wait_for_all`, all nodes must first have been online together.
    */
   #isStartupComplete(now: Instant): boolean {
     const { membership } = this;

@@ -38,14 +38,15 @@ export const SAVED_STATE_SCHEMA = v.object({
   epoch: wholeNumberUpTo(MAX_SAVED_EPOCH),
   settings: recordByName(settingSchema(v.string(), v.string(), stamp)),
   /**
-   * For each one-shot runtime setting, such as a cleanup, the logical timestamp of the last write
-   * that this node has executed.
+   * For each runtime setting that triggers a single action, such as a cleanup, the logical
+   * timestamp of the last request that this node has executed.
    */
   cleaned: recordByName(stamp),
   resources: SAVED_RESOURCES_SCHEMA,
   /**
-   * The resources whose exemption from the lease the peers had not acknowledged (`LeaseExemption`).
-   * Absent if an hb version without exemptions saved the state.
+   * The resources that are to keep running if this node loses its lease, but for which the peers
+   * had not acknowledged that yet (`LeaseExemption`). Absent if an older hb without this feature
+   * saved the state.
    */
   unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),
   /**

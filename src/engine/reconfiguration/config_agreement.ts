@@ -41,15 +41,16 @@ interface Agreement extends ConfigChangeContext {
   readonly active: ClusterConfig;
   readonly next: ClusterConfig;
   /**
-   * Whether a peer that advertises this quorum configuration is ready for the next stage of the
-   * change: it has loaded the new configuration, or is also in joint consensus if this node is.
+   * Whether a peer is ready for the next stage of the change, judging by the quorum configuration
+   * that it advertises. At first, the peer must have loaded the new configuration. Once this node
+   * is in joint consensus, the peer must be too.
    */
   readonly agrees: (advertised: AdvertisedQuorumConfig) => boolean;
 }
 
 /**
- * Returns the conditions that block the activation of the pending configuration. Only the DC knows
- * them all; other nodes report only a missing DC.
+ * Returns the conditions that keep the pending configuration from becoming active. Only the DC can
+ * evaluate them. Any other node returns a condition only if its partition has no DC.
  */
 export function configChangeBlockersOf(
   agreement: Agreement,
@@ -80,9 +81,10 @@ export function configChangeBlockersOf(
 }
 
 /**
- * Returns the reason why a node blocks the change, or null. A node that is confirmed offline does
- * not block it, because it has no majority without the others. A node that is being removed must
- * run no resources, because nothing monitors it afterwards.
+ * Returns the reason why a node blocks the configuration change, or null. A node that is confirmed
+ * offline normally does not block it, because that node cannot form a majority alone. A node that
+ * is being removed blocks it until the node is known to run no resources, because nothing would
+ * monitor them afterwards.
  */
 function obstacleOf(
   name: NodeName,
@@ -126,8 +128,9 @@ function obstacleToWitness(
 }
 
 /**
- * Returns how long to wait after all nodes have loaded the next configuration. Before shorter
- * timeouts apply, every node must already have sent heartbeats at the new rate.
+ * Returns how long to delay a new configuration after all nodes have loaded it. The delay is 0
+ * unless it shortens deadtime or keepalive. In that case every node must send heartbeats at the new
+ * rate before the shorter timeouts apply.
  */
 export const delayBeforeShorterTimeouts = (active: ClusterConfig, next: ClusterConfig): Millis =>
   next.deadtime < active.deadtime || next.keepalive < active.keepalive ? next.deadtime : 0;
@@ -148,9 +151,9 @@ function hasMajority({ self, active, next, membership }: Agreement, now: Instant
 }
 
 /**
- * Whether a node that the new configuration adds exchanges heartbeats with all connected nodes. Its
- * vote must not count earlier: a node that depended on that vote would get no lease, and would stop
- * its resources.
+ * Whether a newly added node exchanges heartbeats with all connected nodes. Only then may its vote
+ * count. Otherwise a node whose quorum depends on that vote would get no lease, and would stop its
+ * resources.
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {
   const receives = (receiver: NodeName, sender: NodeName): boolean => {
@@ -163,9 +166,9 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
 }
 
 /**
- * Whether the change could cause a split brain: the unreachable nodes and the arbiter could form a
- * majority under the active configuration, while the reachable nodes form one under the new
- * configuration without that arbiter.
+ * Whether the change could create two partitions with quorum. One consists of the unreachable nodes
+ * and the arbiter, under the active configuration. The other consists of the reachable nodes, under
+ * the new configuration and without that arbiter.
  */
 function isSplitBrainPossible({ self, active, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";

@@ -73,8 +73,8 @@ export class RevisionInstaller {
   }
 
   /**
-   * Marks the committed revision as done without writing cluster.toml if this node has already
-   * loaded the same text from disk. This preserves any later edit of the file.
+   * Skips writing cluster.toml if this node has already loaded the committed revision's text from
+   * disk, and only records the revision as loaded. A later edit of the file is thus preserved.
    */
   #passReloaded(): void {
     const { missing, text, saved: { staged } } = this.loaded;

@@ -32,21 +32,23 @@ export const SAVED_REVISION_SCHEMA = v.object({
   /** The last committed revision that this node has loaded. */
   passed: v.nullable(REVISION_ANCESTOR_SCHEMA),
   /**
-   * The id of the proposed revision that this node has validated, and the hash of its cluster.toml
-   * at that time.
+   * The proposed revision that this node has validated (`id`), and the hash of the cluster.toml
+   * that this node had at that time (`over`).
    */
   staged: v.nullable(v.object({ id: NAME_SCHEMA, over: NAME_SCHEMA })),
   /**
-   * A revision that was overwritten because another partition committed a conflicting one, and the
-   * suffix of its backup file. The next revision resets this to null.
+   * The revision that this node lost because another partition committed a conflicting one.
+   * `backup` is the suffix of the file that preserves it. The next revision resets this field to
+   * null.
    */
   discarded: v.nullable(v.object({ number: WHOLE_NUMBER_SCHEMA, backup: NAME_SCHEMA })),
 });
 export interface SavedRevision extends Infer<typeof SAVED_REVISION_SCHEMA> {}
 
 /**
- * How many earlier versions of cluster.toml (committed revisions and reloaded files each) are
- * remembered, in order to recognize the outdated file of a returning node.
+ * The number of earlier cluster.toml versions that are remembered, so that a returning node's
+ * outdated file can be recognized. The limit applies separately to committed revisions and to
+ * reloaded files.
  */
 export const MAX_REMEMBERED_REVISIONS = 32;
 
@@ -106,8 +108,8 @@ export class LoadedRevision {
   }
 
   /**
-   * Records that this node once loaded the text of this committed revision, although it has loaded
-   * another file since.
+   * Marks a committed revision as already loaded, without activating it. This applies if the node
+   * loaded the revision's text earlier and has loaded another file since.
    */
   pass(entry: RevisionEntry): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };

@@ -1,7 +1,7 @@
 /**
- * A JSON value that is stored in the replicated runtime settings. The value with the highest stamp
- * wins; the caller chooses the stamp, so Paxos and not the time of the write orders the values. A
- * long value is split into several settings.
+ * A JSON value that is stored in the replicated runtime settings. The write with the highest stamp
+ * (logical timestamp) wins. The caller supplies the stamp, so Paxos decides the order of writes,
+ * not the clock. A long value is split into several settings.
  */
 import * as v from "valibot";
 import {
@@ -13,8 +13,8 @@ import {
 
 export class SettingsRegister<Value> {
   /**
-   * A cache of parsed values. The key is the setting that holds the value's first piece, because
-   * every write replaces that object.
+   * A cache of parsed values, keyed by the setting object that holds the first piece of the value.
+   * Every write replaces that object, so the cache never returns an outdated value.
    */
   readonly #parsed = new WeakMap<object, Value | null>();
 
@@ -23,7 +23,9 @@ export class SettingsRegister<Value> {
     private readonly schema: v.GenericSchema<unknown, Value>,
   ) {}
 
-  /** Returns null if the register is empty or has a form that this version does not know. */
+  /**
+   * Returns the stored value. Returns null if there is none, or if this hb version cannot parse it.
+   */
   read(settings: Settings): Value | null {
     const first = settings[this.#key(0)];
     if (first === undefined || first.value === null) return null;

@@ -59,7 +59,8 @@ export class ReloadedConfigCommitter {
 
   settle(now: Instant): void {
     const { replica, loaded } = this;
-    // Publish nothing if no node has ever loaded a changed cluster.toml from disk.
+    // Announce this node's loaded revision to its peers only after some node has loaded a changed
+    // cluster.toml from disk.
     if (!loaded.isUncommitted && replica.loadedRecords.length === 0) return;
     const { self } = replica.parts;
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
@@ -91,8 +92,8 @@ export class ReloadedConfigCommitter {
   }
 
   /**
-   * Whether the file may be a restored backup. It must not be committed then, because an offline
-   * node may have the only copy of the newer file.
+   * Whether the loaded cluster.toml may have been restored from a backup. Such a file must not be
+   * committed, because it could overwrite the only copy of a newer file on an offline node.
    */
   #mayBeRestored(): boolean {
     const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;

@@ -47,20 +47,23 @@ export interface SchedulerInput {
   /** Clone instances that are assigned to a node but will not start there in this plan. */
   readonly deferredInstances?: readonly DeferredInstance[];
   /**
-   * Enables extra rules for clones, so that repeated planning reaches a stable placement, which
-   * Pacemaker 2.1.5 does not always do. Interchangeable instances do not swap nodes, no node gets
-   * two of them, and an anti-colocation with a clone applies to each of its instances.
+   * Enables extra rules for clones, so that repeated planning reaches a stable placement. Pacemaker
+   * 2.1.5 does not always reach one. The rules are:
+   * - Interchangeable instances do not swap nodes.
+   * - No node gets two interchangeable instances.
+   * - An anti-colocation with a clone applies to each of its instances.
    */
   readonly ensureConvergence?: boolean;
   /**
-   * By id of an inactive group or standalone resource: the node on which it last ran, if that node
-   * could still run it. When resources are sorted for assignment, it counts as still running there;
-   * otherwise their order would change with every plan.
+   * Maps the id of an inactive group or standalone resource to the node on which it last ran, if
+   * that node could still run it. The scheduler sorts such a resource as if it still ran there.
+   * Without this, the order in which resources are assigned would change with every plan.
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
-   * The target nodes that an earlier plan chose, by id of a standalone resource, group, clone or
-   * unique instance. An eligible target node wins even if another node now scores higher.
+   * Maps a resource id to the nodes that an earlier plan chose for it. The id names a standalone
+   * resource, group, clone or unique instance. If a chosen node is still eligible, it wins even if
+   * another node now scores higher.
    */
   readonly intended?: ReadonlyMap<string, IntendedNodes>;
   /**
@@ -139,8 +142,8 @@ export interface DeferredInstance {
 export interface PlannerLocationConstraint extends LocationConstraint {
   readonly aim?: "move" | "stay";
   /**
-   * True if the constraint's score only ranks instances that are already eligible for promotion,
-   * and cannot make another instance eligible.
+   * If true, the constraint's score applies only to instances that are already eligible for
+   * promotion. It cannot make an instance eligible.
    */
   readonly onlyIfEligible?: true;
 }
@@ -321,8 +324,8 @@ export interface ResourceStateOnNode {
    */
   readonly definition: "same" | "reload" | "restart";
   /**
-   * If true, a next role that failures on previously listed nodes forced on the resource is
-   * discarded, and only this record's `nextRole` counts.
+   * Failures on the nodes listed earlier may have forced a next role on the resource. If true, that
+   * role is discarded, and only this record's `nextRole` applies.
    */
   readonly nextRoleCleared?: boolean;
   /** The reason to clear the fail count: the failures expired, or the definition changed. */

@@ -1,6 +1,7 @@
 /**
- * Administrators' fence requests and confirmations in the runtime settings. Each expires when the
- * daemon process that accepted the command exits, because the cluster may have changed since.
+ * Stores administrators' fence requests and fence confirmations in the runtime settings. A request
+ * or confirmation expires when the daemon process that accepted it exits, because it may be
+ * outdated by then.
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";

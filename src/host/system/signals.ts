@@ -39,9 +39,11 @@ export class DaemonSignals {
   }
 
   /**
-   * Replaces this process, unless a shutdown was requested. An exec would discard a SIGTERM that
-   * was caught but not yet handled. So SIGTERM terminates the process from here on, as it does
-   * right after the exec, and hb-cleanup.service stops the resources.
+   * Replaces this process by an exec, unless a shutdown was requested.
+   *
+   * An exec would lose a SIGTERM that was caught but not yet handled. This method therefore
+   * restores the default action of SIGTERM first, which also applies right after the exec. If a
+   * SIGTERM then terminates the process, hb-cleanup.service stops the resources.
    *
    * @param prepare runs immediately before the exec.
    * @returns the reason why the process was not replaced.

@@ -13,8 +13,9 @@ export interface WatchdogConfig {
 }
 
 /**
- * The longest time from the last feeding to the reset. If a hung daemon is killed just before the
- * timeout, the kernel feeds the device once more (watchdog_release in watchdog_dev.c).
+ * The longest time from the last feeding of the watchdog to the reset. It is twice the timeout,
+ * because the kernel feeds the device once more if a hung daemon is killed just before the timeout
+ * (watchdog_release in watchdog_dev.c).
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
@@ -22,7 +23,7 @@ export const WATCHDOG_REPORT_SCHEMA = v.object({
   armed: v.boolean(),
   /** The timeout that the kernel's watchdog driver actually uses. */
   timeout: v.number(),
-  /** The configured timeout, if the driver has set a longer one. */
+  /** The configured timeout. Present only if the kernel's watchdog driver uses a longer one. */
   requested: v.optional(v.number()),
   /** Why the watchdog is not armed, or null if it is. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { GENERATION_SCHEMA, type Infer } from "../schema.ts";
 
 /**
- * The reason why a node is known not to start resources in its last generation, from the weakest
+ * The reason why a node's last daemon run can no longer start resources, from the weakest
  * evidence to the strongest:
  *
  * - `added`: the node was added to the configuration and has never joined.

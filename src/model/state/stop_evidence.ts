@@ -1,6 +1,6 @@
 /**
- * The one rule for "stopped": a resource counts as stopped on a node only on evidence. Without
- * evidence its state is unknown, and the scheduler does not start it on another node.
+ * Defines when a resource counts as stopped on a node: only if there is evidence of the stop.
+ * Without evidence its state is unknown, and the scheduler does not start it on another node.
  */
 import type { ResourceId } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
@@ -16,8 +16,9 @@ export type StopEvidence =
   /** The node is a witness, or was added and has never joined. */
   | "neverEligible"
   /**
-   * The configuration accepts a timeout alone as evidence: two nodes without a third vote or
-   * fencing, `no_quorum = "ignore"` or `"freeze"`, or a node that `hb simulate` takes offline.
+   * The node is only assumed to have stopped its resources, after a timeout. This applies to
+   * two-node clusters without a third vote or fencing, to `no_quorum = "ignore"` or `"freeze"`, and
+   * to a node that `hb simulate` takes offline.
    */
   | "assumed";
 

@@ -112,8 +112,8 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
 }
 
 /**
- * Reasons for a resource's next role that the explanation's remarks omit, because its other fields
- * already show them.
+ * The reasons for a resource's next role that are not listed as remarks, because other parts of the
+ * placement explanation already show them.
  */
 const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 
@@ -164,8 +164,9 @@ function assessNode(plan: WorkingSet, resource: Primitive, node: SchedulerNode):
 }
 
 /**
- * Suggests changes that would make the resource prefer this node to its assigned node, whose score
- * is `best`. A score of INFINITY cannot be exceeded, but `hb move` overrides infinite stickiness.
+ * Suggests changes that would make the resource prefer the given node to its assigned node. `best`
+ * is the score of the assigned node. If that is INFINITY, no score can exceed it, so the suggestion
+ * is to remove the INFINITY preferences or, if there are none, to run `hb move`.
  */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,

@@ -1,6 +1,6 @@
 /**
- * Determines when this node cannot know the state of other nodes, so that commands do not report a
- * result that is unconfirmed.
+ * Detects the situations in which this node cannot know the state of other nodes. Commands use this
+ * to avoid presenting an unconfirmed result as fact.
  */
 import type { NodeName } from "../../model/mod.ts";
 import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts";

@@ -53,7 +53,8 @@ scenario(
     n1.start();
     await runs(2);
 
-    // The daemon re-executes itself in the same process, and must reap its earlier children.
+    // Replace the executable, so that SIGHUP makes the daemon re-execute itself. It keeps its PID,
+    // and must reap the children that it started before the exec.
     await Deno.copyFile(program, `${program}.new`);
     await Deno.rename(`${program}.new`, program);
     n1.signal("SIGHUP");

@@ -12,7 +12,7 @@ const HEARTBEAT: Readonly<Record<string, string>> = {
 };
 
 bareHostScenario(
-  "crm configure sets migration-threshold and failure-timeout, which move a failed nginx and expire its failure",
+  "after crm configure sets migration-threshold and failure-timeout, a failed nginx moves and its failure expires",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     await Promise.all(lab.hosts.map(async (host) => {

@@ -10,7 +10,7 @@ import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_
 const HB = "/usr/local/bin/hb";
 const FILE = "/etc/hb/cluster.toml";
 const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
-/** With this deadtime, a restart leaves the resources running. */
+/** This deadtime is long enough for the daemon to restart without a failover. */
 const CLUSTER = { deadtime: "3s" };
 /**
  * Milliseconds within which nginx must stop. It is longer than the systemd unit's stop timeouts,
@@ -83,8 +83,8 @@ hostScenario("resources stop if the daemon does not come back", CLUSTER, async (
     await active.shell(command);
     await standby.sees(GROUP_NAME, standby.name, EVENTUAL_TIMEOUT_MS);
     assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
-    // If the removal of the virtual IP interrupts a request, nginx's stop takes longer than
-    // deadtime.
+    // Wait for nginx separately, because it can take longer than deadtime to stop if removing the
+    // virtual IP has interrupted a request.
     await until(
       `nginx has stopped after ${fault}`,
       NGINX_STOP_LIMIT,

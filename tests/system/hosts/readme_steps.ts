@@ -1,4 +1,7 @@
-/** The manual's two-node set-up, with the lab's names and addresses. */
+/**
+ * Reads the manual's steps for setting up two nodes, and substitutes the test lab's host names and
+ * addresses.
+ */
 import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Collects the JSON lines that a helper process prints, in a file in /dev/shm.
+ * Collects the JSON lines that a child process prints, through a file in /dev/shm.
  *
  * A pipe can only be read asynchronously, so a test that was delayed would see outdated lines and
  * mistake its own delay for downtime. The file is instead read synchronously to its end on every

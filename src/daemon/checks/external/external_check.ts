@@ -36,8 +36,8 @@ export class ExternalCheck {
   failure: ExternalCheckFailure | null = null;
   unreachable: UnreachableService | null = null;
   /**
-   * Each standby's failure count when the local check began to pass. Null while the local check is
-   * not passing.
+   * The number of failures that each standby node had reported when the health check began to pass
+   * on this node. Null while the check does not pass here.
    */
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 
@@ -84,8 +84,8 @@ export class ExternalCheck {
     if (verdict === "unknown") return;
     if (verdict === "failed") return this.#withdraw();
     const before = this.#baseline;
-    // When the local check first passes, `nodes` holds failure counts from before that check. So
-    // the baseline stays empty until the next update.
+    // Leave the baseline empty the first time that the local check passes, because the failure
+    // counts in `nodes` were read before the check ran. The next update fills it.
     this.#baseline = new Map(
       before &&
         failures.map((

@@ -1,6 +1,7 @@
 /**
- * Scans this host for the systemd units and virtual IPs of cluster resources. The engine decides
- * which of them are strays, that is, active or enabled outside of hb.
+ * Scans this host for the systemd units and virtual IPs of cluster resources. The engine then
+ * decides which of them are active or enabled outside of hb's control; the code calls those
+ * "strays".
  */
 import {
   type ClusterConfig,
@@ -19,8 +20,9 @@ import { SystemdUnitScanner } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
- * The delay before the next scan if the findings have changed. It is short because the engine needs
- * two scans to confirm a finding.
+ * The delay before this host's systemd units and virtual IPs are scanned again if the last scan
+ * found a change. It is short, because the engine acts on a finding only after a second scan
+ * confirms it.
  */
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
@@ -31,8 +33,8 @@ export class StrayScanner {
   #watched: ReadonlySet<ResourceId> = new Set();
   #owners: VirtualIpOwners = new Map();
   /**
-   * The systemd units and virtual IPs that the last successful scan found. A failed scan keeps
-   * them, because it does not prove that they have stopped.
+   * The systemd units and virtual IPs that the last successful scan of this host found. They are
+   * kept if a scan fails, because a failed scan does not prove that they have stopped.
    */
   #found: Record<"units" | "addresses", readonly Stray[]> = { units: [], addresses: [] };
   #lastReport = "[]";

@@ -2,7 +2,7 @@
 import { stripControlCodes } from "../../../base/mod.ts";
 import { truncate } from "../../../model/mod.ts";
 
-/** A service's state. `like` is the equivalent OCF exit status. */
+/** The state of a service. The field `like` holds the equivalent OCF exit status. */
 export interface ServiceState {
   readonly like: 0 | 1 | 5 | 6 | 7;
   readonly reason: string;
@@ -17,14 +17,17 @@ export const parseUnitProperties = (output: string): ReadonlyMap<string, string>
     }),
   );
 
-/** Pacemaker 2.1 checks a unit this long after its start, and fails the start if it is down. */
+/**
+ * Pacemaker 2.1 checks a systemd unit this long after starting it, and treats the start as failed
+ * if the unit is down.
+ */
 const START_PHASE_MICROSECONDS = 2_000_000;
 
 const SIGKILL = "9";
 
 /**
- * Whether a unit failed right after it became active. A SIGKILL does not count, because its cause
- * is outside the service.
+ * Whether a systemd unit failed right after it became active. A SIGKILL does not count, because it
+ * comes from outside the service.
  */
 export function crashedAtStart(output: string): boolean {
   const properties = parseUnitProperties(output);

@@ -1,13 +1,13 @@
 /**
- * Holds back a takeover from a peer that was never seen, while a virtual IP answers pings.
+ * Delays a takeover from a peer that was never seen, for as long as a virtual IP answers pings.
  *
- * One of two nodes without fencing assumes after initdead that such a peer runs nothing. That is
- * wrong if heartbeats are blocked, or if hb left resources running there in maintenance mode. A
- * reply from a virtual IP that this host does not have refutes the assumption (`node_states.ts`).
- * The lack of a reply proves nothing, so this is a heuristic.
+ * In a two-node cluster without fencing, a node assumes after initdead that an unseen peer runs
+ * nothing. That is wrong if heartbeats are blocked, or if hb left resources running there in
+ * maintenance mode. A reply from a virtual IP that this host does not have refutes the assumption
+ * (`node_states.ts`). The lack of a reply proves nothing, so this is a heuristic.
  *
- * The hold counts unanswered requests rather than time, so that a stall of this daemon cannot end
- * it.
+ * The delay ends after a number of unanswered pings, not after a timeout, so that a pause of this
+ * daemon cannot end it.
  */
 import type { Membership } from "../../membership/mod.ts";
 import {
@@ -47,8 +47,9 @@ export class VirtualIpTakeoverGuard {
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
   /**
-   * The peer from which a takeover is held back, and the virtual IP that answers pings. Null until
-   * initdead has passed, because a healthy peer also answers pings before its first heartbeat.
+   * The takeover that is currently delayed, if any: the unseen peer, and the virtual IP that
+   * answers pings. Always null before initdead has passed, because a healthy peer may answer pings
+   * before it sends its first heartbeat.
    */
   get current(): Hold | null {
     return this.#hold;
@@ -75,8 +76,9 @@ export class VirtualIpTakeoverGuard {
   }
 
   /**
-   * Returns the peer of a two-node cluster without fencing, if it was never seen and would merely
-   * be assumed to run nothing. Undefined if there is no such peer, or no virtual IP to ping.
+   * Returns the peer if this is a two-node cluster without fencing, the peer was never seen, and
+   * nothing proves that it is off. Returns undefined otherwise, or if there is no virtual IP to
+   * ping.
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
     if (
@@ -93,7 +95,8 @@ export class VirtualIpTakeoverGuard {
     if (this.#nextPing !== NEVER && now < this.#nextPing) return [];
     this.#nextPing = later(now, ADDRESS_PING_INTERVAL);
     if (this.#reply !== null && ++this.#reply.requests > MAX_UNANSWERED) this.#reply = null;
-    // A cloned address may be an anycast address that other hosts also serve.
+    // Do not ping cloned virtual IPs, because they may be anycast addresses that other hosts also
+    // serve.
     const single = singleInstanceResources(config, node);
     const resources = config.resources.filter(({ id, agent }) =>
       isVirtualIp(agent) && single.has(id)

@@ -91,8 +91,8 @@ export function applyEdgeFlagsToActions(
 const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
 /**
- * Clears an action's flag. Returns `whose`, a `CHANGED_ACTION_BITS` bit, if the flag was set, and
- * otherwise `CHANGED_ACTION_BITS.nothing`.
+ * Clears an action's flag. Returns the caller's `CHANGED_ACTION_BITS` bit (the last parameter) if
+ * that changed the action, and otherwise `CHANGED_ACTION_BITS.nothing`.
  */
 const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
   clearFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;

@@ -1,6 +1,6 @@
 /**
- * Rejects mistyped values. The CIB readers are as lenient as Pacemaker's scheduler, which reads
- * `is-managed=ture` as false; a command must fail instead.
+ * Rejects invalid CIB values in configuration commands. The CIB readers do not catch them, because
+ * they are as lenient as Pacemaker's scheduler, which reads the typo `is-managed=ture` as false.
  */
 import { type Element, readIsoTime, readOnFail, readOrderAction, readRole } from "../../cib/mod.ts";
 import { readBoolean, REDACTED } from "../../../model/mod.ts";

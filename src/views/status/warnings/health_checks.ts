@@ -55,8 +55,9 @@ export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly Warning[
 }
 
 /**
- * Returns the warning for one node's check, or null. `all` has the resource's reports from all
- * online nodes.
+ * Returns a warning if the resource's health check fails or cannot run on one node, and otherwise
+ * null.
+ * @param all the resource's state on every online node.
  */
 function warnOfCheck(
   id: ResourceId,

@@ -137,8 +137,8 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
 }
 
 /**
- * Returns the end of the no-quorum warning, which explains why the partition lacks the arbiter's
- * vote. Empty if there is no known reason.
+ * Explains why this partition lacks the arbiter's vote, as a suffix for the no-quorum warning.
+ * Returns an empty string if no reason is known.
  */
 function missedVote({ arbiter }: Snapshot): string {
   if (arbiter === null || arbiter.held) return "";
@@ -243,8 +243,9 @@ export function failedStopWarningText(id: string, { node, lastFailure }: Resourc
 }
 
 /**
- * Returns the remedy to append to a "Resource blocked" warning if the cause is the unknown state of
- * node `unsureOf`. Empty otherwise.
+ * Returns the remedy to append to a "Resource blocked" warning, or an empty string.
+ * @param unsureOf the node whose unknown state blocks the resource, or null if the cause is
+ * different.
  */
 function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   const node = nodes.find(({ name }) => name === unsureOf);

@@ -40,8 +40,8 @@ const SAVE_ATTEMPTS = 3;
 const RESUME_WITHIN = 90_000;
 
 /**
- * Boots each guest and saves its disk and memory. If the saved guest does not respond after a trial
- * resume, it is saved again, because it would fail every test.
+ * Boots each guest, saves its disk and memory, and checks that the saved guest resumes. A guest
+ * that does not respond after the resume is saved again, because it would fail every test.
  */
 async function saveGuests(): Promise<void> {
   for (const [index, name] of NAMES.entries()) {

@@ -187,7 +187,7 @@ Deno.test("a fence order from a new DC drops the queued calls that the previous 
   assertEquals(harness.states, ["1 done", "1 underWay"]);
 });
 
-Deno.test("the fencing history keeps 24 attempts, and a resent order that has left the history is not executed again", () => {
+Deno.test("the fencing history keeps 24 attempts, and a resent fence order is not executed again even after its entry was dropped", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
     harness.order(serial);

@@ -45,12 +45,15 @@ interface SimulatedNode {
   /** The latest generation received from each peer. */
   readonly lives: Map<NodeName, number>;
   /**
-   * The leases that the daemon inherits when it restarts at `sleepsUntil`. Null while the daemon
-   * runs.
+   * The leases that the next daemon process will inherit when the node's downtime ends. Null while
+   * the daemon runs.
    */
   nextLife: { readonly left: InheritedLease } | null;
   absences: AbsentNodeTracker;
-  /** The local time until which the node lends the arbiter's vote. */
+  /**
+   * The local time until which the node has the arbiter's vote and lets its peers count that vote
+   * too.
+   */
   lendsUntil: Instant;
   readonly rate: number;
   readonly offset: number;

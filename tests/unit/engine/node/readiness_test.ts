@@ -138,7 +138,7 @@ Deno.test("readiness: a failover prefers a ready node, and uses an unready one l
   }
 });
 
-Deno.test("readiness: a failover uses an unready node rather than move another resource", () => {
+Deno.test("readiness: a resource fails over to an unready node if using the ready node would displace another resource", () => {
   const rig = cluster({
     nodes: 3,
     groups: [],
@@ -217,6 +217,6 @@ for (const [name, shape] of Object.entries(NO_ALARM)) {
   });
 }
 
-Deno.test("a failed readiness check is a warning on the node that has the shared storage mounted", () => {
+Deno.test("a failed readiness check causes a warning if it fails on the node that has the shared storage mounted", () => {
   assertEquals(nagiosResultOf(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
 });

@@ -250,7 +250,7 @@ Deno.test("the page shows the safeguards, pending fencing and the guarantees", (
   assertStringIncludes(page, '<b class="moving">split brain possible</b>');
 });
 
-Deno.test("/health fails on an unclean node, and /standby fails on a witness", async () => {
+Deno.test("/health returns 503 on an unclean node, and /standby returns 503 on a witness", async () => {
   const ask = async (document: StatusDocument, path: string) => {
     const response = await createStatusApp(() => document).request(path);
     return [response.status, (await response.text()).split("\n")[1]];

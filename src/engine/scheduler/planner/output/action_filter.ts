@@ -44,8 +44,8 @@ export interface FilteredActions {
   readonly actions: readonly PlannedAction[];
   readonly blocked: readonly BlockedUnit[];
   /**
-   * The units whose start a colocation blocks. They are listed in the order found, because one may
-   * wait for a blocked unit that is listed earlier.
+   * The units whose start is blocked by a colocation, in the order in which they were found. The
+   * order matters, because a unit may be blocked by an earlier unit in the list.
    */
   readonly separated: readonly ColocationBlock[];
 }
@@ -91,8 +91,9 @@ export function filterActions(
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
-    // Delay the actions that wait for a health check only if the check's own start stays in the
-    // plan. Otherwise each would wait for the other forever.
+    // Delay the actions that wait for a health check, unless that would also remove the start of
+    // the check itself from the plan. The check and the actions would then wait for each other
+    // forever.
     if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
       left = delayed.left;
       separated = [...separated, ...delayed.separated];

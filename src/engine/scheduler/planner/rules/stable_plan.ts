@@ -21,8 +21,8 @@ const MAX_PLANS = 6;
 type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
 
 /**
- * Returns targets that pin the plan's moving units to their current nodes, if the plans would not
- * converge. Empty if the plan may proceed.
+ * Checks whether this plan's moves would lead to endless further moves. If so, returns targets that
+ * pin the moving units to their current nodes. Returns an empty list if the plan may proceed.
  */
 export function* targetsPinningUnstableMoves(
   plan: Transition,
@@ -39,8 +39,9 @@ export function* targetsPinningUnstableMoves(
   const then = stateAfterActions(plan.actions, untargeted);
   if (yield* converges(then, planOf)) return [];
   yield;
-  // Allow a move that increases the number of running resources, if the cluster is stable once they
-  // are pinned to their new nodes. Such moves cannot repeat forever.
+  // Allow the moves anyway if more resources run afterwards, and pinning the moved resources to
+  // their new nodes leaves nothing to do. The number of running resources is limited, so such moves
+  // cannot repeat forever.
   const isMore = servicesIn(then) > servicesIn(now);
   if (
     isMore && isIdlePlan(yield* planOf({ ...then, targets: currentTargetsOf(plan.actions, then) }))

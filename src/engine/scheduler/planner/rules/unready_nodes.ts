@@ -36,8 +36,8 @@ export function* runSchedulerAvoidingUnreadyNodes(
 ): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => readinessKey(node) === "")) return [live, plain];
-  // Units that an administrator has moved to a specific node are exempt, because that node's
-  // readiness was checked or overridden when the move was accepted.
+  // Do not ban nodes for units that an administrator has moved to a specific node. When the move
+  // was accepted, that node was either ready or the administrator forced the move.
   const directed = colocationClosureOf(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
@@ -106,8 +106,8 @@ const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
   assignedTo !== null && runningOn.includes(assignedTo);
 
 /**
- * Returns the resources that banning the unready nodes (`trial`) would stop, move or leave
- * unpromoted, compared with the plan without those bans (`plain`).
+ * Compares the plan that bans the unready nodes (`trial`) with the plan that does not (`plain`).
+ * Returns the resources that the bans would stop, move or leave unpromoted.
  */
 const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   [...plain.byId].flatMap(([id, before]) => {
@@ -120,8 +120,8 @@ const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   });
 
 /**
- * Returns the units that banning the unready nodes would keep in place despite a requested move, or
- * would put on a node with worse connectivity.
+ * Returns the units that banning the unready nodes would harm in one of two ways: the unit stays on
+ * its node despite a requested move, or it goes to a node with worse connectivity.
  */
 function stranded(
   plain: WorkingSet,
