@@ -1,7 +1,7 @@
 /**
  * Renders the status as an HTML page that also works without JavaScript. JSX escapes every value.
  *
- *     StatusDocument ─► Main ─┬─► renderHtml: the whole page, with style and script inside
+ *     StatusDocument ─► Main ─┬─► renderStatusPageHtml: the whole page, with style and script
  *                             └─► renderLiveUpdate: new content for an open page (live.js)
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
