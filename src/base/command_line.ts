@@ -2,7 +2,7 @@
  * Parses command-line options as GLib and getopt do: short options can be bundled, and a value is
  * either attached or the next argument.
  */
-import { getOwn } from "./own.ts";
+import { getOwnProperty } from "./own.ts";
 import { ok, refuse, type Result } from "./result.ts";
 
 /**
@@ -50,7 +50,7 @@ export function readCommandLine(
       const [spelling, attached, more] = dashes === "--"
         ? splitLong(rest)
         : splitLetter(rest, known);
-      const option = getOwn(known, spelling);
+      const option = getOwnProperty(known, spelling);
       if (option === undefined) return refuse({ kind: "unknown", word: `${dashes}${spelling}` });
       const [meaning, kind] = option;
       rest = more;
@@ -78,7 +78,7 @@ function splitLong(word: string): Split {
 function splitLetter(word: string, known: KnownOptions): Split {
   const [letter = ""] = word;
   const rest = word.slice(letter.length);
-  const takesRest = rest !== "" && (getOwn(known, letter)?.[1] ?? "flag") !== "flag";
+  const takesRest = rest !== "" && (getOwnProperty(known, letter)?.[1] ?? "flag") !== "flag";
   return takesRest ? [letter, rest, ""] : [letter, null, rest];
 }
 
@@ -91,7 +91,7 @@ export function splitNameValue(word: string): readonly [name: string, value: str
 /**
  * An error in a list of NAME=VALUE arguments. It never contains the VALUE, which may be a password.
  */
-export type NameValueError =
+export type NameValuePairError =
   | { readonly kind: "malformed"; readonly index: number; readonly lastName: string | undefined }
   | { readonly kind: "repeated"; readonly name: string };
 
@@ -102,7 +102,7 @@ export type NameValueError =
 export function parseNameValuePairs(
   words: readonly string[],
   { allowIdentical = false } = {},
-): Result<ReadonlyMap<string, string>, NameValueError> {
+): Result<ReadonlyMap<string, string>, NameValuePairError> {
   const pairs = new Map<string, string>();
   for (const [index, word] of words.entries()) {
     const pair = splitNameValue(word);

@@ -48,7 +48,7 @@ export const addressBitLength = (address: IpAddress): number =>
   typeof address === "number" ? 32 : 128;
 
 /** Whether both addresses have the same family and the same first `prefix` bits. */
-export function sharePrefix(one: IpAddress, other: IpAddress, prefix: number): boolean {
+export function haveSameNetworkPrefix(one: IpAddress, other: IpAddress, prefix: number): boolean {
   if (typeof one === "number") {
     return typeof other === "number" && ((one ^ other) & netmask(prefix)) === 0;
   }

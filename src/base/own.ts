@@ -4,7 +4,7 @@
  * Returns the record's own property of this name, or undefined. A plain `record[name]` would also
  * find inherited properties such as `toString`, `constructor` and `__proto__`.
  */
-export const getOwn = <Value>(
+export const getOwnProperty = <Value>(
   record: Readonly<Partial<Record<string, Value>>>,
   name: string,
 ): Value | undefined => Object.hasOwn(record, name) ? record[name] : undefined;

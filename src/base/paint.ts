@@ -8,7 +8,7 @@ export type Colourizer = (text: string, colour: Colour) => string;
 /** SGR (select graphic rendition) parameters from ECMA-48. */
 const CODES: Readonly<Record<Colour, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
 
-export const plain: Colourizer = (text) => text;
+export const withoutColour: Colourizer = (text) => text;
 export const coloured: Colourizer = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
 
 /** Matches the escape sequences that `coloured` emits, and no others. */

@@ -22,7 +22,7 @@ export async function readConfigText(file: string, world: World): Promise<Result
   if (!("base" in stamp)) {
     return refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
   }
-  const applied = (await import("../interop/convert/mod.ts")).applyBatchEdits({
+  const applied = (await import("../interop/convert/mod.ts")).applyPcsBatchFileEdits({
     ...batch.value,
     stamp,
   });

@@ -2,14 +2,18 @@
 import type { ControlRequestError } from "../daemon/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterState } from "../model/mod.ts";
-import { CLUSTER_STATE_PATH, CONFIG_URL_PATH, type StatusDocument } from "../views/status/mod.ts";
+import {
+  CLUSTER_STATE_URL_PATH,
+  CONFIG_URL_PATH,
+  type StatusDocument,
+} from "../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
 const DEFAULT_SOCKET = "/run/hb/hb.sock";
 
-export const SOCKET_OPTION: CommandOption = {
+export const CONTROL_SOCKET_OPTION: CommandOption = {
   name: "socket",
   value: "PATH",
   help: `Control socket (default: $HB_SOCKET or ${DEFAULT_SOCKET})`,
@@ -76,7 +80,7 @@ export async function fetchClusterState(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<ClusterState | null, CommandFailure>> {
-  const body = await fetchDaemonText(CLUSTER_STATE_PATH, given, world);
+  const body = await fetchDaemonText(CLUSTER_STATE_URL_PATH, given, world);
   if (!body.ok) return body;
   const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterState | null };
   return picture === undefined
@@ -148,7 +152,10 @@ export async function postToDaemon(
   const answer = await world.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status !== 200) {
-    return refuse({ code: ExitCode.couldNot, text: sentence(what, errorReasonOf(answer.value)) });
+    return refuse({
+      code: ExitCode.couldNot,
+      text: sentence(what, daemonErrorMessageOf(answer.value)),
+    });
   }
   const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
   if (warning !== undefined) world.printError(`Warning: ${warning}`);
@@ -156,7 +163,7 @@ export async function postToDaemon(
 }
 
 /** Extracts the error message from the daemon's error response. */
-export const errorReasonOf = ({ status, body }: { status: number; body: string }): string =>
+export const daemonErrorMessageOf = ({ status, body }: { status: number; body: string }): string =>
   (read(body) as { problem?: string } | undefined)?.problem ??
     `the daemon returned HTTP status ${status}`;
 
@@ -165,7 +172,7 @@ const sentence = (what: string, problem: string): string =>
   problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
 
 /** Prints a failure and returns its exit status. */
-export function reportFailure(failure: CommandFailure<TextLines>, world: World): ExitCode {
+export function printCommandFailure(failure: CommandFailure<TextLines>, world: World): ExitCode {
   world.printError(failure.text);
   return failure.code;
 }

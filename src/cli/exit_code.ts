@@ -28,7 +28,7 @@ export const CHECK_MODE_OPTION: CommandOption = {
 };
 
 /** Prints a usage error with a pointer to the help, and returns the exit status. */
-export function reportUsageError(command: string, why: string, world: World): ExitCode {
+export function printUsageError(command: string, why: string, world: World): ExitCode {
   world.printError([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
   return ExitCode.usage;
 }

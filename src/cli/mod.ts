@@ -31,8 +31,8 @@ import { closestMatch, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { reportBug } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
-import { ExitCode, reportUsageError } from "./exit_code.ts";
-import { commandHelp, overviewHelp } from "./help/help.ts";
+import { ExitCode, printUsageError } from "./exit_code.ts";
+import { formatCommandHelp, formatHelpOverview } from "./help/help.ts";
 import { realSystemIo } from "./real_world.ts";
 import { type SystemIo, withEscapedOutput, type World } from "./world.ts";
 
@@ -53,7 +53,7 @@ const help: Command = {
     if (name !== "config") {
       return key === undefined
         ? await explain(name, world)
-        : reportUsageError("help", `too many arguments: ${JSON.stringify(key)}`, world);
+        : printUsageError("help", `too many arguments: ${JSON.stringify(key)}`, world);
     }
     const { configKeyHelp, allConfigKeysHelp } = await import("./help/config_help.ts");
     if (key === undefined) {
@@ -202,10 +202,10 @@ async function runCommand(args: readonly string[], world: World): Promise<number
     const verbs = subcommandsOf(name).map((each) => each.slice(name.length + 1));
     if (verbs.length === 0) return refuseName(name, world);
     if (rest[0] === "--help" || rest[0] === "-h") return await explain(name, world);
-    return reportUsageError(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
+    return printUsageError(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
   }
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
-  if (!given.ok) return reportUsageError(name, given.problem, world);
+  if (!given.ok) return printUsageError(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
   // Report uncaught errors as bugs, except for `hb run`, whose daemon installs its own handler.
   if (name !== "run") world.onStray((error) => reportBug(error, args, world));
@@ -242,7 +242,7 @@ function spellOutName(args: readonly string[]): readonly string[] {
 }
 
 const overview = async (): Promise<readonly string[]> =>
-  overviewHelp(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
+  formatHelpOverview(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
 
 async function explain(name: string | undefined, world: World): Promise<number> {
   if (name === undefined) {
@@ -252,7 +252,7 @@ async function explain(name: string | undefined, world: World): Promise<number> 
   const names = Object.hasOwn(COMMANDS, name) ? [name] : subcommandsOf(name);
   if (names.length === 0) return refuseName(name, world);
   const commands = await Promise.all(names.flatMap((each) => commandOf(each) ?? []));
-  world.print(commands.flatMap((command) => ["", ...commandHelp(command)]).slice(1));
+  world.print(commands.flatMap((command) => ["", ...formatCommandHelp(command)]).slice(1));
   return ExitCode.done;
 }
 

@@ -1,6 +1,6 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
 import { METADATA_TIMEOUT, metadataFromOutcome } from "../engine/executor/mod.ts";
-import type { PcsAgent, PcsAgents } from "../interop/convert/mod.ts";
+import type { PcsAgent, PcsAgentsByName } from "../interop/convert/mod.ts";
 import { COMMAND_PATH } from "../host/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
 import { installedAgents, standaloneResourceConfig } from "./check/agent.ts";
@@ -24,7 +24,10 @@ export async function listAgents(world: World): Promise<readonly string[]> {
   ];
 }
 
-export async function findAgents(names: readonly string[], world: World): Promise<PcsAgents> {
+export async function resolvePcsAgents(
+  names: readonly string[],
+  world: World,
+): Promise<PcsAgentsByName> {
   const agents = new Map<string, readonly PcsAgent[]>();
   for (const typed of new Set(names)) {
     const matches = typed.includes(":")

@@ -3,9 +3,9 @@ import { writeSync } from "node:fs";
 import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
-  agentHost,
+  buildAgentHost,
+  buildFenceAgentHostConfig,
   checkSbd,
-  fenceHost,
   queryAgent,
   queryFenceMetadata,
   runDaemon,
@@ -90,14 +90,15 @@ export const realSystemIo: SystemIo = {
   hostFacts,
   request: sendControlRequest,
   runDaemon,
-  agentHost: (node) => agentHost("test", node, null),
+  agentHost: (node) => buildAgentHost("test", node, null),
   runOperation,
   queryAgent,
   whyNotRun: async (file) => (await execProblem(file, COMMAND_PATH.join(":")))?.why ?? null,
   queryFenceMetadata: (name, timeout) =>
-    queryFenceMetadata(name, fenceHost("test", nodeName(hostname())), timeout),
+    queryFenceMetadata(name, buildFenceAgentHostConfig("test", nodeName(hostname())), timeout),
   checkSbd,
-  runFence: (operation, cluster) => runFence(operation, fenceHost(cluster, nodeName(hostname()))),
+  runFence: (operation, cluster) =>
+    runFence(operation, buildFenceAgentHostConfig(cluster, nodeName(hostname()))),
 };
 
 /** Shortens common write errors, whose messages would name internal temporary files. */

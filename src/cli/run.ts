@@ -1,7 +1,7 @@
 /** `hb run`: runs the daemon in the foreground. */
 import { BUILD } from "./build_info.ts";
 import { type Command, CONFIG_FILE } from "./command.ts";
-import { reportUsageError } from "./exit_code.ts";
+import { printUsageError } from "./exit_code.ts";
 
 export const runDaemonCommand: Command = {
   name: "run",
@@ -38,7 +38,7 @@ export const runDaemonCommand: Command = {
     const [node, state, socket] = ["node", "state", "socket"].map((name) => values.get(name));
     const cleanup = values.get("cleanup");
     if (cleanup !== undefined && cleanup !== "handover" && cleanup !== "local") {
-      return Promise.resolve(reportUsageError("run", "--cleanup must be handover or local", world));
+      return Promise.resolve(printUsageError("run", "--cleanup must be handover or local", world));
     }
     return world.runDaemon({
       config: values.get("config") ?? CONFIG_FILE,

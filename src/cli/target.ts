@@ -2,7 +2,12 @@
  * Resolves a command's RESOURCE operand (a resource, group, clone or cloned resource) in the
  * status, and queries its state.
  */
-import { isFullyActive, type NodeName, stripInstanceSuffix, type UnitName } from "../model/mod.ts";
+import {
+  isUnitFullyActive,
+  type NodeName,
+  stripInstanceSuffix,
+  type UnitName,
+} from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   failedStopWarningText,
@@ -46,7 +51,7 @@ export function nodesRunningTarget(
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
   return possiblyActiveNodesOf(target, snapshot).filter((node) =>
-    groups.some((group) => isFullyActive(resourceReportsOnNode(group, node), false))
+    groups.some((group) => isUnitFullyActive(resourceReportsOnNode(group, node), false))
   );
 }
 

@@ -1,7 +1,7 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
 import {
   AGENT_CALL_QUERY_STRING,
-  type EditRequest,
+  type ConfigEditRequest,
   type HbCommands,
   isRefusedToolCall,
   runTool,
@@ -18,7 +18,7 @@ import {
   fetchDaemonStatus,
   postToDaemon,
 } from "./daemon_client.ts";
-import { ExitCode, reportUsageError } from "./exit_code.ts";
+import { ExitCode, printUsageError } from "./exit_code.ts";
 import { wrapWords } from "./help/help.ts";
 import type { World } from "./world.ts";
 
@@ -83,7 +83,7 @@ async function emulate(
   const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
   if (typeof outcome === "number") return outcome;
   if (outcome !== null) return await runInstead(outcome, given, world, commands);
-  return reportUsageError(
+  return printUsageError(
     "tool",
     name === undefined ? "missing command name" : `unknown command ${name}`,
     world,
@@ -91,7 +91,7 @@ async function emulate(
 }
 
 async function runInstead(
-  outcome: HbCommands | EditRequest,
+  outcome: HbCommands | ConfigEditRequest,
   given: ParsedArgs,
   world: World,
   { run }: CommandRegistry,
@@ -155,7 +155,7 @@ const toolWorld = (
   host: {
     readFile: (path) => world.readFile(path, MAX_BATCH),
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
-    findAgents: async (names) => (await import("./pcs_agents.ts")).findAgents(names, world),
+    findAgents: async (names) => (await import("./pcs_agents.ts")).resolvePcsAgents(names, world),
     listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
     administer: async (request) =>
       request.action === "setup"

@@ -1,10 +1,10 @@
 /** The interface through which commands do all their I/O, so that tests can replace it. */
 import type {
-  AgentHost,
-  AgentInquiry,
+  AgentHostSettings,
   AgentMetadata,
+  AgentOutcome,
+  AgentQueryAction,
   Operation,
-  Outcome,
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
@@ -138,18 +138,18 @@ export interface SystemIo {
   ) => Promise<Result<ControlResponse, ControlRequestError>>;
   /** Runs the daemon until it exits, and returns its exit status. */
   readonly runDaemon: (options: DaemonOptions) => Promise<number>;
-  readonly agentHost: (node: NodeName) => AgentHost;
-  readonly runOperation: (operation: Operation, host: AgentHost) => Promise<Outcome>;
+  readonly agentHost: (node: NodeName) => AgentHostSettings;
+  readonly runOperation: (operation: Operation, host: AgentHostSettings) => Promise<AgentOutcome>;
   /**
    * Runs an agent's meta-data or validate-all action. Returns null if the agent's class does not
    * support it.
    */
   readonly queryAgent: (
     resource: ResourceConfig,
-    inquiry: AgentInquiry,
-    host: AgentHost,
+    inquiry: AgentQueryAction,
+    host: AgentHostSettings,
     timeout: Millis,
-  ) => Promise<Outcome | null>;
+  ) => Promise<AgentOutcome | null>;
   /** Returns the reason why a file cannot be executed, or null if no problem is found. */
   readonly whyNotRun: (file: string) => Promise<string | null>;
   /** Queries a fence agent's metadata. Returns the metadata, or the reason for the failure. */

@@ -27,7 +27,7 @@
  * The module uses no schema library, because an error must give the line and the correction.
  */
 export { agentPath, explainMissingAgent } from "./host/agent_files.ts";
-export { pingTimes } from "./build/integrations.ts";
+export { pingTimesWithDefaults } from "./build/integrations.ts";
 export type { AgentDescriptions } from "./host/agents.ts";
 export {
   checkHost,
@@ -46,7 +46,7 @@ export {
   changedQuorumKeys,
   type ConfigDifference,
   diffConfigs,
-  liveChangeProblem,
+  reasonToRefuseLiveConfigChange,
 } from "./change/difference.ts";
 export {
   ConfigDigests,
@@ -76,9 +76,9 @@ export {
 export { encodeMetaAttributes, hasCloneOnlyMeta } from "./schema/resource_schema.ts";
 export {
   canonicalIpv6,
+  type IpNetwork,
   isInNetwork,
   isLinkLocalIpv6,
-  type Network,
   parseNetwork,
 } from "./schema/address.ts";
 export { allowsOnFail } from "./build/monitors.ts";
@@ -107,7 +107,7 @@ export {
   vipInterface,
 } from "./schema/vip_params.ts";
 export { parseRoutes, type VipRoute } from "./schema/vip_routes.ts";
-export type { PathFacts } from "./host/path_trust.ts";
+export type { PathPermissions } from "./host/path_trust.ts";
 export { type FilePosition, formatProblem, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
 export { corosyncAgentProblem } from "./check/corosync_agents.ts";
@@ -117,7 +117,7 @@ export { encodeScore, parseTime } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
 export { tomlSpansOf } from "./toml/spans.ts";
 export { readTomlValue } from "./toml/document.ts";
-export { composeEdits, insertItem, setValue, unsetValue } from "./toml/edits.ts";
+export { composeTomlEdits, insertTomlItem, setTomlValue, unsetTomlValue } from "./toml/edits.ts";
 export {
   addConfigObject,
   CONSTRAINT_KINDS,
@@ -133,23 +133,23 @@ export {
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
 export {
   addClone,
-  moveConstraintsAndPreferToClone,
+  moveConstraintsToClone,
   redirectConstraints,
   removeClone,
 } from "./change/clones.ts";
 export { resourceAddressesOf } from "./check/addresses.ts";
 export {
   clientFirewallZones,
-  type Firewall,
-  FIREWALL_SCOPES,
+  FIREWALL_RULE_SETS,
   firewallCmdLine,
+  type FirewalldRules,
   firewallPortOptions,
   type FirewallProtocol,
-  type FirewallScope,
+  type FirewallRuleSet,
   type FirewallZone,
   type FirewallZonePort,
   heartbeatFirewallPorts,
-  scopesWithPortClosed,
+  ruleSetsWithPortClosed,
 } from "./host/firewall_zones.ts";
 export {
   addManualFencing,

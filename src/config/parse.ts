@@ -4,11 +4,15 @@
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
-import { checkDuplicateAddresses, checkVips } from "./check/addresses.ts";
+import { checkDuplicateAddresses, checkVipParams } from "./check/addresses.ts";
 import { checkNotifyScripts } from "./check/notify.ts";
 import { checkHeartbeat3Compatibility } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
-import { checkColocations, checkLocations, checkOrderConstraints } from "./check/constraints.ts";
+import {
+  checkColocationConstraints,
+  checkLocationConstraints,
+  checkOrderConstraints,
+} from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
 import { checkHealthChecks } from "./check/health_checks.ts";
 import { checkLinks, checkNodes } from "./check/links.ts";
@@ -21,7 +25,7 @@ import { warnOfRiskySettings } from "./check/risks.ts";
 import { warnOfUnsafeSettings } from "./check/safety.ts";
 import { checkCapacities, checkTargetRoles } from "./check/settings.ts";
 import { checkTableCounts } from "./check/sizes.ts";
-import { checkTags, checkTemplates } from "./check/templates.ts";
+import { checkResourceTags, checkTemplates } from "./check/templates.ts";
 import { checkGroupMembers, checkPreferredNodes, checkUniqueNames } from "./check/units.ts";
 import { checkHeartbeatTimes } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
@@ -40,17 +44,17 @@ const CHECKS: readonly ConfigCheck[] = [
   checkGroupMembers,
   checkClones,
   checkTemplates,
-  checkTags,
+  checkResourceTags,
   checkPreferredNodes,
   checkOperations,
   checkTargetRoles,
   checkCapacities,
-  checkLocations,
-  checkColocations,
+  checkLocationConstraints,
+  checkColocationConstraints,
   checkOrderConstraints,
   checkPlacement,
   checkOrderLoops,
-  checkVips,
+  checkVipParams,
   checkDuplicateAddresses,
   checkFencing,
   checkWatchdog,

@@ -1,10 +1,10 @@
 /** Generates the reference of all keys of cluster.toml from the schema that parses the file. */
 import { CONFIG_FILE_FORMAT } from "./schema/cluster_schema.ts";
 import {
-  encodeValue,
-  type SchemaField,
+  type ConfigKeySchema,
+  type ConfigValueHelp,
+  encodeTomlValue,
   type TableSchema,
-  type ValueFormat,
 } from "./schema/decode.ts";
 import { type TomlValue, tomlValue } from "./toml/toml_text.ts";
 
@@ -40,7 +40,7 @@ export interface KeyReference {
 /** Returns the documentation of every table in cluster.toml, in the order of the schema. */
 export function configReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
-  const refer = (form: ValueFormat, path: string, about: string): readonly TableReference[] => {
+  const refer = (form: ConfigValueHelp, path: string, about: string): readonly TableReference[] => {
     const header = form.isMany ? `[[${path}]]` : `[${path}]`;
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
@@ -61,7 +61,7 @@ export function configReference(): readonly TableReference[] {
 const tablesIn = (
   schema: TableSchema = {},
   before: string,
-  refer: (form: ValueFormat, path: string, about: string) => readonly TableReference[],
+  refer: (form: ConfigValueHelp, path: string, about: string) => readonly TableReference[],
 ): readonly TableReference[] =>
   Object.entries(schema).flatMap(([key, { read: { form }, about }]) =>
     form?.keys === undefined ? [] : refer(form, `${before}${key}`, about)
@@ -69,10 +69,10 @@ const tablesIn = (
 
 function keyReference(
   key: string,
-  field: SchemaField<unknown>,
+  field: ConfigKeySchema<unknown>,
 ): Omit<KeyReference, "form" | "like"> {
   const { read, absent, about, otherwise } = field;
-  const value = "value" in absent ? encodeValue(read, absent.value) : undefined;
+  const value = "value" in absent ? encodeTomlValue(read, absent.value) : undefined;
   const isNothing = value === undefined || (typeof value === "object" && isEmpty(value));
   const usual = otherwise !== undefined
     ? { text: otherwise, isValue: false }

@@ -41,8 +41,8 @@ export {
   type ControlResponse,
   sendControlRequest,
 } from "./http/control_client.ts";
-export { agentHost, type DaemonOptions, fenceHost } from "./core/paths.ts";
-export { TOOL_CLIENT_DIRECTORY } from "./agent/client_directory.ts";
+export { buildAgentHost, buildFenceAgentHostConfig, type DaemonOptions } from "./core/paths.ts";
+export { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
 export {
   checkSbd,
   queryAgent,

@@ -11,7 +11,13 @@
  * heartbeat. The daemon imports the files of this module directly, so that it loads each one only
  * when it needs it.
  */
-export { COMMAND_PATH, detectTerminal, hostFacts, hostname, type Terminal } from "./facts/host.ts";
+export {
+  COMMAND_PATH,
+  detectTerminal,
+  hostFacts,
+  hostname,
+  type TerminalCapabilities,
+} from "./facts/host.ts";
 export { type NewFile, writeDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
   type InstalledFile,
@@ -29,6 +35,6 @@ export { acceptsTcpConnection, fetchText } from "./net/client.ts";
 export { createEditableTempFile, type EditableTempFile } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
 export type { ToolResult } from "./process/run_tool.ts";
-export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";
+export type { RootShell, ShellScriptInput, ShellScriptResult } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export { closedLinkPorts, firewallCmd, openRootShell, readFirewall, runTool } from "./on_demand.ts";

@@ -2,15 +2,15 @@
 import type { Event } from "./event.ts";
 
 /** The effect that publishes an event to the log and the status. */
-export interface ReportEffect {
+export interface PublishEventEffect {
   readonly kind: "report";
   readonly event: Event;
 }
 
 export class EffectQueue<Effect> {
-  readonly #waiting: (Effect | ReportEffect)[] = [];
+  readonly #waiting: (Effect | PublishEventEffect)[] = [];
 
-  push(...effects: readonly (Effect | ReportEffect)[]): void {
+  push(...effects: readonly (Effect | PublishEventEffect)[]): void {
     this.#waiting.push(...effects);
   }
 
@@ -22,12 +22,12 @@ export class EffectQueue<Effect> {
     return this.#waiting.length === 0;
   }
 
-  every(isMatch: (effect: Effect | ReportEffect) => boolean): boolean {
+  every(isMatch: (effect: Effect | PublishEventEffect) => boolean): boolean {
     return this.#waiting.every(isMatch);
   }
 
   /** Removes and returns all queued effects. */
-  drain(): readonly (Effect | ReportEffect)[] {
+  drain(): readonly (Effect | PublishEventEffect)[] {
     return this.#waiting.splice(0);
   }
 }

@@ -9,13 +9,13 @@ import type {
   ResourceId,
   UnitName,
 } from "./names.ts";
-import type { OneOf } from "../base/mod.ts";
+import type { UnionByKind } from "../base/mod.ts";
 import type { Release } from "./version.ts";
 import type { AgentAction } from "./state/report.ts";
 import type { Millis } from "./time.ts";
-import type { Stray } from "./state/stray.ts";
+import type { StrayResource } from "./state/stray.ts";
 
-export type Event = OneOf<Events>;
+export type Event = UnionByKind<Events>;
 
 /** Why a resource's failures were cleared. */
 export type FailureClearReason =
@@ -176,8 +176,8 @@ interface Events {
   externalCheckFailed: UnreachableService & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
   /** A resource runs, or would start, outside of hb on this node or on a peer. */
-  strayFound: { node: NodeName; stray: Stray };
-  strayCleared: { node: NodeName; stray: Stray };
+  strayFound: { node: NodeName; stray: StrayResource };
+  strayCleared: { node: NodeName; stray: StrayResource };
   /**
    * This node has become unable to run a resource, or able again. `problem` is the reason why it is
    * not ready, or null if it is ready.

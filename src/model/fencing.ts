@@ -171,14 +171,14 @@ const FENCE_DEVICE_REPORT = v.object({
 export interface FenceDeviceReport extends Infer<typeof FENCE_DEVICE_REPORT> {}
 
 /** A fencing that the DC has not completed yet. */
-export const FENCE_PENDING_SCHEMA = v.object({
+export const PENDING_FENCING_SCHEMA = v.object({
   node: nameSchema<NodeName>(),
   action: FENCE_ACTION_SCHEMA,
   because: BOUNDED_TEXT_SCHEMA,
   /** Why fencing has failed so far, or null if it has not. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface FencePending extends Infer<typeof FENCE_PENDING_SCHEMA> {}
+export interface PendingFencing extends Infer<typeof PENDING_FENCING_SCHEMA> {}
 
 /**
  * The schema of a node's unfencing state. `pending` ends soon by itself, whereas `blocked` may need

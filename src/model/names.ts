@@ -40,12 +40,12 @@ export const instanceNumber = (id: string): string | undefined => INSTANCE_SUFFI
  * Returns the name of the transient attribute that is set to "out" while this virtual IP's
  * interface can reach no client, as after a lost carrier.
  */
-export const carrierAttribute = (address: ResourceId): string => `cable-${address}`;
+export const carrierAttributeName = (address: ResourceId): string => `cable-${address}`;
 
 /**
  * Returns the name of the transient attribute that is set to "out" while only the default route is
- * lost. Such a node can still serve its subnet. It therefore does not use `carrierAttribute`, which
- * may make a location rule ban the node.
+ * lost. Such a node can still serve its subnet. It therefore does not use `carrierAttributeName`,
+ * which may make a location rule ban the node.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
@@ -62,7 +62,7 @@ export function connectivityOf(
   address: ResourceId,
   attributes: Readonly<Record<string, string>>,
 ): Connectivity {
-  if (attributes[carrierAttribute(address)] === "out") return "none";
+  if (attributes[carrierAttributeName(address)] === "out") return "none";
   return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
 }
 
@@ -75,7 +75,7 @@ export const connectivityAttributes = (
   connectivity: Connectivity,
 ): readonly { readonly name: string; readonly value: string | null }[] => [
   { name: routeAttribute(address), value: connectivity === "subnet" ? "out" : null },
-  { name: carrierAttribute(address), value: connectivity === "none" ? "out" : null },
+  { name: carrierAttributeName(address), value: connectivity === "none" ? "out" : null },
 ];
 
 /** The message text for each kind of connectivity loss. It follows "the network interface …". */

@@ -6,7 +6,7 @@ import type { ResourceBan } from "./state/ban.ts";
 import type { NoQuorumPolicy } from "./config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { Millis, WallTime } from "./time.ts";
-import type { OneOf } from "../base/mod.ts";
+import type { UnionByKind } from "../base/mod.ts";
 import type { NodeState } from "./state/node_state.ts";
 
 export type Reason =
@@ -17,7 +17,7 @@ export type Reason =
   | NoDcReason;
 
 /** Why a node must be fenced. */
-export type UncleanReason = OneOf<UncleanReasons>;
+export type UncleanReason = UnionByKind<UncleanReasons>;
 
 interface UncleanReasons {
   /** The node has sent no heartbeat for deadtime. */
@@ -38,7 +38,7 @@ interface UncleanReasons {
 }
 
 /** Why a start or promotion has to wait. */
-export type WaitingReason = OneOf<WaitingReasons>;
+export type WaitingReason = UnionByKind<WaitingReasons>;
 
 interface WaitingReasons {
   /** An operation of the resource is in progress. */
@@ -88,7 +88,7 @@ interface WaitingReasons {
 }
 
 /** Why a resource cannot run on a node. */
-export type ExclusionReason = OneOf<ExclusionReasons>;
+export type ExclusionReason = UnionByKind<ExclusionReasons>;
 
 interface Retried {
   /** When hb will try the node again. Absent if no attempt is planned. */
@@ -115,7 +115,7 @@ interface ExclusionReasons {
 }
 
 /** Why an action is in a plan. */
-export type ActionReason = OneOf<ActionReasons>;
+export type ActionReason = UnionByKind<ActionReasons>;
 
 interface ActionReasons {
   noQuorum: { policy: NoQuorumPolicy };
@@ -147,7 +147,7 @@ interface ActionReasons {
 }
 
 /** Why a node has no DC. */
-export type NoDcReason = OneOf<NoDcReasons>;
+export type NoDcReason = UnionByKind<NoDcReasons>;
 
 interface NoDcReasons {
   started: null;

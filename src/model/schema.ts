@@ -22,17 +22,17 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
  * Narrows a schema's type beyond what it validates, for example to a branded string or a union of
  * literals.
  */
-export const narrowSchema = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
+export const narrowSchemaType = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
 export const NAME_SCHEMA = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
 /** The schema of a branded name: `nameSchema<NodeName>()`. */
-export const nameSchema = <Name extends string>() => narrowSchema<Name>(NAME_SCHEMA);
+export const nameSchema = <Name extends string>() => narrowSchemaType<Name>(NAME_SCHEMA);
 export const BOUNDED_TEXT_SCHEMA = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
 
 export const WHOLE_NUMBER_SCHEMA = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-export const wholeNumberUpTo = (max: number) => v.pipe(WHOLE_NUMBER_SCHEMA, v.maxValue(max));
-export const GENERATION_SCHEMA = wholeNumberUpTo(MAX_GENERATION);
+export const wholeNumberSchemaUpTo = (max: number) => v.pipe(WHOLE_NUMBER_SCHEMA, v.maxValue(max));
+export const GENERATION_SCHEMA = wholeNumberSchemaUpTo(MAX_GENERATION);
 /** A timestamp within the range of `Date` (ECMA-262, 21.4.1.1), so that it can be formatted. */
 export const WALL_TIME_SCHEMA = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
 
@@ -40,7 +40,7 @@ export const WALL_TIME_SCHEMA = v.pipe(v.number(), v.minValue(-8.64e15), v.maxVa
  * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
  * every name that cluster.toml allows, and rejects the names that JavaScript objects inherit.
  */
-export const recordByName = <Value, Name extends string = string>(
+export const recordByNameSchema = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,
   name: v.GenericSchema<string, Name> = nameSchema<Name>(),
 ) =>
@@ -84,7 +84,7 @@ export const SAVED_FIELD_SCHEMAS: FieldSchemas = {
   // Reject names such as `__proto__`, because saved names are sent to peers, which use them as
   // object keys.
   name: <Name extends string>() =>
-    narrowSchema<Name>(
+    narrowSchemaType<Name>(
       v.pipe(NAME_SCHEMA, v.check((name) => !isPrototypeKey(name), "a reserved name")),
     ),
   sentence: v.pipe(v.string(), v.transform((whole) => truncate(whole, MAX_REASON_LENGTH))),

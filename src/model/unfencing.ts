@@ -22,7 +22,7 @@ export const isStorageFencing = ({ devices }: FencingConfig, attempt: FenceAttem
  * Returns the node's fence devices that end its processes or confirm that they have ended, as
  * opposed to those that only revoke storage access.
  */
-export const powerDevicesOf = (
+export const powerFenceDevicesOf = (
   { devices }: FencingConfig,
   node: NodeName,
 ): readonly FenceDeviceConfig[] =>
@@ -34,5 +34,5 @@ export const powerDevicesOf = (
  */
 export const survivesFencing = (fencing: FencingConfig, node: NodeName): boolean =>
   unfencingDevicesOf(fencing, node).some(({ level }) =>
-    powerDevicesOf(fencing, node).every((device) => device.level !== level)
+    powerFenceDevicesOf(fencing, node).every((device) => device.level !== level)
   );

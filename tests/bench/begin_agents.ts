@@ -4,12 +4,12 @@
  * milliseconds.
  */
 import { runProgram } from "../../src/host/process/program.ts";
-import { becomeRealtime } from "../../src/host/system/realtime.ts";
+import { enableRealtimePriority } from "../../src/host/system/realtime.ts";
 
 const AGENTS = 200;
 const BEAT = 5;
 
-becomeRealtime();
+enableRealtimePriority();
 let worst = 0;
 let due = performance.now() + BEAT;
 let stolenBefore = stolen();

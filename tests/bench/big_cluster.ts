@@ -7,9 +7,9 @@
  */
 import { INFINITY } from "../../src/model/mod.ts";
 import type {
-  Constraints,
   ResourceStateOnNode,
   ScheduleInput,
+  SchedulerConstraints,
   SchedulerInput,
 } from "../../src/engine/scheduler/mod.ts";
 import {
@@ -108,7 +108,7 @@ const factsOf = ({ nodes, groups, homes }: BigClusterLayout): readonly ResourceS
     )
   );
 
-function constraintsOf({ groups, homes }: BigClusterLayout): Constraints {
+function constraintsOf({ groups, homes }: BigClusterLayout): SchedulerConstraints {
   const pairs = groups.flatMap(({ name }, index) => {
     const partner = groups[index + 1];
     return index % 2 === 0 && partner !== undefined ? [[name, partner.name] as const] : [];

@@ -2,7 +2,7 @@
  * Times the scheduler for each cluster size and state, both in this process and as `hb simulate`.
  */
 import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
-import { runScheduler, scheduleInStages } from "../../src/engine/scheduler/mod.ts";
+import { computePlanInStages, runScheduler } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
 import { type BigClusterState, bigPlannerInput, bigSchedulerInput } from "./big_cluster.ts";
 import { type BenchmarkRow, formatMedianAndRange } from "./table.ts";
@@ -52,7 +52,7 @@ export const measureLongestPlanningStages = (rounds: number): readonly Benchmark
   forEachSize((nodes, resources, state) => {
     if (resources < LARGE) return null;
     const input = bigPlannerInput(nodes, resources, state);
-    const found = Array.from({ length: rounds }, () => longestOf(scheduleInStages(input)));
+    const found = Array.from({ length: rounds }, () => longestOf(computePlanInStages(input)));
     const what = `longest stage in a running cluster, ${nodes} × ${resources}, ${state}`;
     return { what, hb: formatMedianAndRange(found, rounds), aim: "", peer: "" };
   });

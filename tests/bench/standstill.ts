@@ -2,11 +2,11 @@
  * Measures the longest time for which the whole machine stalls, as a virtual machine does on a busy
  * hypervisor. Run it as a separate process. On SIGTERM, it prints the result in milliseconds.
  */
-import { becomeRealtime } from "../../src/host/system/realtime.ts";
+import { enableRealtimePriority } from "../../src/host/system/realtime.ts";
 
 const BEAT = 5;
 
-becomeRealtime();
+enableRealtimePriority();
 let worst = 0;
 let due = performance.now() + BEAT;
 function beat(): void {

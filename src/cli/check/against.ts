@@ -19,15 +19,15 @@ import {
 import type { NodeView } from "../../engine/node/mod.ts";
 import { initialScheduleInput } from "../../engine/scheduler/mod.ts";
 import {
+  buildSimulationDocument,
   inputAfterConfigChange,
   simulateHbCluster,
-  simulationDocument,
 } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { clusterStateFromStatus } from "../inspect/cluster_source.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchActiveConfig, readConfig } from "../config_file.ts";
-import { type CommandFailure, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
@@ -56,7 +56,7 @@ export async function checkAgainstBaseline(
   withoutQuorum = false,
 ): Promise<ExitCode> {
   const other = await readBaseline(against, given, world);
-  if (!other.ok) return reportFailure(other.problem, world);
+  if (!other.ok) return printCommandFailure(other.problem, world);
   const { name, config: before, document } = other.value;
   const difference = diffConfigs(before, config);
   const notStopped = difference.removed.filter((node) => !isStopped(node, document));
@@ -158,7 +158,7 @@ function resourceLines(
     initialScheduleInput(clusterStateFromStatus(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
-  const { resources, actions } = simulationDocument(simulateHbCluster(changed));
+  const { resources, actions } = buildSimulationDocument(simulateHbCluster(changed));
   // Take each resource's new node from its start action, because the simulated final state may
   // number clone instances differently.
   const starts = new Map(

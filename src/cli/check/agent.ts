@@ -1,6 +1,6 @@
 /** `hb agent`: lists, describes and tests the resource agents on this host. */
 import {
-  type AgentHost,
+  type AgentHostSettings,
   interpretOutcome,
   standaloneOperation as asked,
 } from "../../engine/executor/mod.ts";
@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatColumns, wrapWords } from "../help/help.ts";
 import type { World } from "../world.ts";
 
@@ -56,7 +56,7 @@ export const agentCommand: Command = {
   run: async (given, world) => {
     if (given.operands[0] === "list") return await list(world);
     const trial = readTrial(given, world);
-    if (!trial.ok) return reportUsageError("agent", trial.problem, world);
+    if (!trial.ok) return printUsageError("agent", trial.problem, world);
     if (given.operands[0] === "meta") return await showMetadata(trial.value, world);
     const rows = given.operands[0] === "validate"
       ? await validate(trial.value, world)
@@ -81,7 +81,7 @@ export const agentCommand: Command = {
 
 interface Trial {
   readonly resource: ResourceConfig;
-  readonly host: AgentHost;
+  readonly host: AgentHostSettings;
   readonly timeout: Millis;
 }
 

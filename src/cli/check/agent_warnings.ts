@@ -9,7 +9,7 @@ import type { World } from "../world.ts";
  * `before` lacks. It queries only this host's agents, and only for changed resources and fence
  * devices. Errors are omitted because the daemons report them.
  */
-export async function newAgentWarnings(
+export async function findNewAgentWarnings(
   before: ParsedConfig,
   after: ParsedConfig,
   file: string,

@@ -16,15 +16,15 @@ import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../.
 import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
 import { agentTraitsOf } from "../../engine/executor/mod.ts";
 import { nodeThatRecordedEvents, readStoredEvents } from "../inspect/event_file.ts";
-import { failoverTimeLines } from "./failover_time.ts";
-import { configLines } from "../config/config.ts";
+import { formatFailoverTimeline } from "./failover_time.ts";
+import { formatConfigLines } from "../config/config.ts";
 import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "./against.ts";
 import { firewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkStaleTwoNodeConfig } from "./two_node_peer.ts";
 import { checkUnitsEnabledAtBoot } from "./units.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
@@ -64,7 +64,7 @@ export const checkCommand: Command = {
         `Compare with another file, or with the active configuration (${RUNNING_CONFIG_ARGUMENT})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
   ],
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
@@ -91,7 +91,7 @@ export const checkCommand: Command = {
       ({ severity }) => severity,
     );
     [...errors, ...warnings].forEach((problem) => world.print(formatProblem(problem)));
-    if (parsed.config !== null && isPrinted) outside.print(configLines(parsed.config));
+    if (parsed.config !== null && isPrinted) outside.print(formatConfigLines(parsed.config));
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
       if (errors.length === 0) world.print(splitBrainProtectionLines(promises));
@@ -205,7 +205,7 @@ async function timeLines(
   );
   const events = await readStoredEvents(given, world);
   const kept = events.ok ? events.value : [];
-  return failoverTimeLines(config, traits, kept, nodeThatRecordedEvents(kept, world));
+  return formatFailoverTimeline(config, traits, kept, nodeThatRecordedEvents(kept, world));
 }
 
 /**

@@ -34,7 +34,7 @@ interface Step {
  * Formats the worst-case and last measured duration of each failover step. Returns no lines if the
  * cluster has no automatic failover. `agents` supplies the agents' recommended timeouts.
  */
-export function failoverTimeLines(
+export function formatFailoverTimeline(
   config: ClusterConfig,
   agents: AgentTraitsMap,
   events: readonly RecordedEvent[],

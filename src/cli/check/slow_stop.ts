@@ -3,7 +3,7 @@
  * does. Such a service accepts no new clients meanwhile, so during a move one slow download can
  * cause an outage that lasts until the unit's stop timeout.
  */
-import { parseTimespan, parseUnitProperties } from "../../engine/executor/mod.ts";
+import { parseSystemdUnitProperties, parseTimespan } from "../../engine/executor/mod.ts";
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -52,7 +52,7 @@ export async function findSlowStoppingServices(
     const { id, agent, overlap } = resource;
     if (agent.class !== "systemd" || overlap || !moving.has(id)) continue;
     const unit = fullSystemdUnitName(agent.type);
-    const properties = parseUnitProperties(
+    const properties = parseSystemdUnitProperties(
       await run(["systemctl", "show", PROPERTIES, "--", unit]),
     );
     const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");

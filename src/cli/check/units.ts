@@ -10,7 +10,7 @@ import {
   singleInstanceResources,
   startsAtBoot,
 } from "../../model/mod.ts";
-import { describeStray } from "../../views/status/mod.ts";
+import { describeStrayResource } from "../../views/status/mod.ts";
 import type { World } from "../world.ts";
 
 export async function checkUnitsEnabledAtBoot(
@@ -35,6 +35,12 @@ export async function checkUnitsEnabledAtBoot(
     .map((stray) => {
       const index = config.resources.findIndex(({ id }) => id === stray.resource);
       const { line, column } = locate(["resource", index, "agent"]);
-      return { severity: "warning", file, line, column, message: describeStray({ node, stray }) };
+      return {
+        severity: "warning",
+        file,
+        line,
+        column,
+        message: describeStrayResource({ node, stray }),
+      };
     });
 }

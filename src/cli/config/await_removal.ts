@@ -1,7 +1,7 @@
 /** Waits until the resources that a configuration change has removed are stopped. */
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchClusterState, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { fetchClusterState, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { ClusterIdleDetector } from "../control/pending_work.ts";
 import type { World } from "../world.ts";
@@ -24,8 +24,8 @@ export async function awaitRemovedResourcesStopped(
       await fetchDaemonStatus(given, world),
       await fetchClusterState(given, world),
     ];
-    if (!status.ok) return reportFailure(status.problem, world);
-    if (!state.ok) return reportFailure(state.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, world);
+    if (!state.ok) return printCommandFailure(state.problem, world);
     const active = activeIn(state.value, removed);
     if (active.length === 0) return ExitCode.done;
     const places = active.map(({ id, node }) => `${id} on ${node}`).join(", ");
@@ -42,7 +42,7 @@ export async function awaitRemovedResourcesStopped(
       const text = isIdle
         ? `Cannot stop removed resources: ${places}. Stop them manually, then run: hb cleanup`
         : `Removed resources have not stopped yet: ${places}. Check their progress with hb status`;
-      return reportFailure({ code: ExitCode.couldNot, text }, world);
+      return printCommandFailure({ code: ExitCode.couldNot, text }, world);
     }
   }
 }

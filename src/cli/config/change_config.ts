@@ -12,22 +12,22 @@ import {
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
   type ConfigChangeRequest,
-  isCheckTrialRejected,
+  isProposedHealthCheckRejected,
   outdatedTwoNodePeerWarning,
   type Snapshot,
 } from "../../engine/node/mod.ts";
 import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
-import { newAgentWarnings } from "../check/agent_warnings.ts";
+import { findNewAgentWarnings } from "../check/agent_warnings.ts";
 import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
 import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
 import {
-  printHealthCheckTrials,
+  printHealthCheckTestResults,
   printUntriedChecksWarning,
   warnOfUntriedHealthChecks,
 } from "./check_trials.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { commitConfigChange, type ConfigCommitResult } from "./commit_change.ts";
-import { fetchConfigText, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { fetchConfigText, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { CHECK_MODE_OPTION, ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "./fence_guard.ts";
 import { formatElapsed } from "../format.ts";
@@ -107,7 +107,7 @@ export async function changeConfig(
   let start: number | undefined;
   for (;;) {
     const before = await fetchConfigText(given, world, "loaded");
-    if (!before.ok) return reportFailure(before.problem, world);
+    if (!before.ok) return printCommandFailure(before.problem, world);
     const base = hashOfText(before.value);
     if (edited?.base !== base) {
       if (edited !== undefined) {
@@ -137,7 +137,7 @@ export async function changeConfig(
     const elapsed = world.now() - start;
     if (result.kind !== "conflict" || elapsed >= timeout) {
       const { trials = [] } = result;
-      printHealthCheckTrials(trials, world);
+      printHealthCheckTestResults(trials, world);
       if (["active", "committed", "validated"].includes(result.kind)) {
         warnOfUntriedHealthChecks(checks, trials, document, world);
       }
@@ -186,13 +186,13 @@ async function prepare(
     return ExitCode.badConfig;
   }
   const status = await fetchDaemonStatus(given, world);
-  if (!status.ok) return reportFailure(status.problem, world);
+  if (!status.ok) return printCommandFailure(status.problem, world);
   const overwrites = force && !given.flags.has("check");
   if (before === text && !overwrites && isConverged(status.value.snapshot)) {
     world.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
-  const warnings = await newAgentWarnings(
+  const warnings = await findNewAgentWarnings(
     previous,
     parsed,
     file,
@@ -234,7 +234,7 @@ function reportDryRun(
 ): ExitCode | null {
   if (result.kind === "validated" || result.kind === "active") return null;
   const { trials = [], why } = result;
-  if (trials.some(({ results }) => results.some(isCheckTrialRejected))) {
+  if (trials.some(({ results }) => results.some(isProposedHealthCheckRejected))) {
     return report(what, result, 0, world);
   }
   if (trials.length === 0) printUntriedChecksWarning(checks, why, world);

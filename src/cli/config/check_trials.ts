@@ -5,15 +5,15 @@
 import type { ChangedHealthCheck } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
-  type CheckTrialResult,
-  describeCheckTrial,
+  describeProposedHealthCheckResult,
   type NodeCheckTrials,
+  type ProposedHealthCheckResult,
 } from "../../engine/node/mod.ts";
 import { joinAbbreviated, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { nodesRunningTarget, resolveTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
-const EXCUSES: Readonly<Record<NonNullable<CheckTrialResult["excuse"]>, string>> = {
+const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>, string>> = {
   inconclusive: "the trial was inconclusive",
   altersService: "the same change restarts the service or changes its address",
   unmanaged: "the resource is unmanaged or in maintenance",
@@ -25,10 +25,13 @@ const EXCUSES: Readonly<Record<NonNullable<CheckTrialResult["excuse"]>, string>>
  * Prints the result of each health check that the nodes tried. Failures that block the change are
  * omitted, because the error message reports them.
  */
-export function printHealthCheckTrials(trials: readonly NodeCheckTrials[], world: World): void {
+export function printHealthCheckTestResults(
+  trials: readonly NodeCheckTrials[],
+  world: World,
+): void {
   for (const { node, results, omitted } of trials) {
     for (const result of results) {
-      const text = `On ${node}, ${describeCheckTrial(result)}`;
+      const text = `On ${node}, ${describeProposedHealthCheckResult(result)}`;
       if (result.verdict === "passed") world.print(text);
       if (result.excuse === null) continue;
       world.printError(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);

@@ -7,7 +7,7 @@ import {
   joinWithAnd,
 } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { controlSocketPath, errorReasonOf, fetchDaemonStatus } from "../daemon_client.ts";
+import { controlSocketPath, daemonErrorMessageOf, fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 25;
@@ -64,7 +64,7 @@ export async function commitConfigChange(
     return { kind: "refused", why };
   }
   if (status !== 200) {
-    return { kind: status < 500 ? "refused" : "unknown", why: errorReasonOf(answer.value) };
+    return { kind: status < 500 ? "refused" : "unknown", why: daemonErrorMessageOf(answer.value) };
   }
   let committed: number | null = null;
   for (;;) {

@@ -4,10 +4,10 @@ import { type ClusterConfig, nodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { Command, CommandOption } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
-import { reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 
-export const SECRETS_OPTION: CommandOption = {
+export const SHOW_SECRETS_OPTION: CommandOption = {
   name: "secrets",
   help: "Print secrets instead of redacting them",
 };
@@ -25,14 +25,14 @@ export const configCommand: Command = {
     "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
     "keys.",
   examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
-  options: [SECRETS_OPTION, SOCKET_OPTION],
+  options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const active = await fetchActiveConfig(given, world);
-    if (!active.ok) return reportFailure(active.problem, world);
+    if (!active.ok) return printCommandFailure(active.problem, world);
     const config = active.value;
     if (config === null) {
       const why = "this version of hb cannot parse it; use the same version as the daemon";
-      return reportFailure(
+      return printCommandFailure(
         { code: ExitCode.couldNot, text: `Cannot print the active configuration: ${why}` },
         world,
       );
@@ -42,10 +42,10 @@ export const configCommand: Command = {
       config,
       await queryAgentMetadata(config, nodeName(world.hostname()), facts, world),
     );
-    world.print(configLines(printed));
+    world.print(formatConfigLines(printed));
     return ExitCode.done;
   },
 };
 
-export const configLines = (config: ClusterConfig): readonly string[] =>
+export const formatConfigLines = (config: ClusterConfig): readonly string[] =>
   printConfig(config).trimEnd().split("\n");

@@ -8,10 +8,10 @@ import {
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { SECRETS_OPTION } from "./config.ts";
-import { fetchConfigText, reportFailure } from "../daemon_client.ts";
+import { SHOW_SECRETS_OPTION } from "./config.ts";
+import { fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { printDiff } from "./unified_diff.ts";
+import { printConfigDiff } from "./unified_diff.ts";
 import type { World } from "../world.ts";
 
 const CONFLICT = "the active configuration changed while you were editing. Run hb config history " +
@@ -30,13 +30,13 @@ export const configEditCommand: Command = {
   examples: [{ args: "", purpose: "Edit the configuration" }],
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },
-    SECRETS_OPTION,
+    SHOW_SECRETS_OPTION,
     FORCE_HEALTH_CHECKS_OPTION,
     ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
     const active = await fetchConfigText(given, world, "loaded");
-    if (!active.ok) return reportFailure(active.problem, world);
+    if (!active.ok) return printCommandFailure(active.problem, world);
     const created = await world.createDraft("cluster.toml", active.value);
     if (!created.ok) {
       world.printError(`Cannot create a temporary file: ${created.problem}`);
@@ -95,7 +95,7 @@ async function applyEdit(
   given: ParsedArgs,
   world: World,
 ): Promise<number> {
-  const shown = await printDiff(
+  const shown = await printConfigDiff(
     { name: "active configuration", text: original },
     { name: file, text },
     given,

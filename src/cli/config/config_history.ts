@@ -6,15 +6,15 @@ import {
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { SECRETS_OPTION } from "./config.ts";
+import { SHOW_SECRETS_OPTION } from "./config.ts";
 import {
   type CommandFailure,
+  CONTROL_SOCKET_OPTION,
   fetchConfigText,
-  reportFailure,
-  SOCKET_OPTION,
+  printCommandFailure,
 } from "../daemon_client.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
 import {
@@ -25,7 +25,7 @@ import {
   MISSING_REVISION_HINT,
   missingRevisionRanges,
 } from "./revisions.ts";
-import { type NamedText, printDiff } from "./unified_diff.ts";
+import { type NamedConfigText, printConfigDiff } from "./unified_diff.ts";
 import type { World } from "../world.ts";
 
 export const configHistoryCommand: Command = {
@@ -36,10 +36,10 @@ export const configHistoryCommand: Command = {
     "Each node stores the last 100 revisions that it loaded, up to 16 MiB. The list starts with\n" +
     "the oldest and names the revisions that this node lacks, for example because it was offline.",
   examples: [{ args: "", purpose: "Show who changed the configuration, and when" }],
-  options: [{ name: "json", help: "Print the history as JSON" }, SOCKET_OPTION],
+  options: [{ name: "json", help: "Print the history as JSON" }, CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return reportFailure(history.problem, world);
+    if (!history.ok) return printCommandFailure(history.problem, world);
     const revisions = history.value.entries.map(({ label, superseded, revision }) => ({
       label,
       ...revision,
@@ -91,14 +91,14 @@ export const configDiffCommand: Command = {
     { args: "4", purpose: "Show all changes since revision 4" },
     { args: "4 5", purpose: "Show the change that revision 5 made" },
   ],
-  options: [SECRETS_OPTION, SOCKET_OPTION],
+  options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const { operands } = given;
     const invalid = operands.find((word) =>
       !isRevisionLabel(word) && word !== "active" && word !== "file"
     );
     if (invalid !== undefined) {
-      return reportUsageError(
+      return printUsageError(
         "config diff",
         `expected a revision number, active or file, not "${invalid}"`,
         world,
@@ -106,12 +106,12 @@ export const configDiffCommand: Command = {
     }
     const [from = "active", to = operands.length === 0 ? "file" : "active"] = operands;
     const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return reportFailure(history.problem, world);
+    if (!history.ok) return printCommandFailure(history.problem, world);
     const before = await readOperand(from, history.value, given, world);
-    if (!before.ok) return reportFailure(before.problem, world);
+    if (!before.ok) return printCommandFailure(before.problem, world);
     const after = await readOperand(to, history.value, given, world);
-    if (!after.ok) return reportFailure(after.problem, world);
-    return await printDiff(before.value, after.value, given, world);
+    if (!after.ok) return printCommandFailure(after.problem, world);
+    return await printConfigDiff(before.value, after.value, given, world);
   },
 };
 
@@ -120,7 +120,7 @@ async function readOperand(
   history: ConfigHistory,
   given: ParsedArgs,
   world: World,
-): Promise<Result<NamedText, CommandFailure>> {
+): Promise<Result<NamedConfigText, CommandFailure>> {
   if (operand === "active") {
     const text = await fetchConfigText(given, world);
     return text.ok ? ok({ name: "active configuration", text: text.value }) : text;
@@ -148,25 +148,25 @@ export const configRollbackCommand: Command = {
   run: async (given, world) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isRevisionLabel(typed)) {
-      return reportUsageError(
+      return printUsageError(
         "config rollback",
         `expected a revision number, not "${typed}"`,
         world,
       );
     }
     const original = await fetchConfigText(given, world, "loaded");
-    if (!original.ok) return reportFailure(original.problem, world);
+    if (!original.ok) return printCommandFailure(original.problem, world);
     const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return reportFailure(history.problem, world);
+    if (!history.ok) return printCommandFailure(history.problem, world);
     const label = typed === undefined ? parentLabel(history.value) : ok(typed);
     if (!label.ok) {
-      return reportFailure(
+      return printCommandFailure(
         { code: ExitCode.couldNot, text: `Cannot roll back: ${label.problem}` },
         world,
       );
     }
     const target = await fetchRevision(label.value, history.value, given, world);
-    if (!target.ok) return reportFailure(target.problem, world);
+    if (!target.ok) return printCommandFailure(target.problem, world);
     const { name, text } = target.value;
     world.print(`Rollback target: ${name}`);
     return await changeConfig(

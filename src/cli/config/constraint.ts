@@ -1,7 +1,7 @@
 /** `hb constraint`: adds, removes and lists location, colocation and order constraints. */
 import {
   addConfigObject,
-  composeEdits,
+  composeTomlEdits,
   CONSTRAINT_KINDS,
   isConstraint,
   listConfigObjects,
@@ -11,7 +11,7 @@ import {
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import {
   appendSetOptionEdits,
   defineEditCommand,
@@ -62,7 +62,7 @@ function prepareConstraint(given: ParsedArgs): PreparedConfigEdit {
     addConfigObject(kind, table),
     score === null ? ok : setValueFromInput([kind, name, "score"], score),
   ];
-  return appendSetOptionEdits(composeEdits(edits), kind, name, given);
+  return appendSetOptionEdits(composeTomlEdits(edits), kind, name, given);
 }
 
 export const constraintAddCommand: Command = defineEditCommand({
@@ -107,10 +107,10 @@ export const constraintListCommand: Command = {
     "A constraint without a name in cluster.toml has a generated name. hb constraint remove\n" +
     "and hb set accept both. Bans are not part of the file; hb status shows them.",
   examples: [{ args: "", purpose: "List the constraints of the active configuration" }],
-  options: [{ name: "json", help: "Print JSON" }, SOCKET_OPTION],
+  options: [{ name: "json", help: "Print JSON" }, CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const text = await fetchConfigText(given, world);
-    if (!text.ok) return reportFailure(text.problem, world);
+    if (!text.ok) return printCommandFailure(text.problem, world);
     const constraints = listConfigObjects(text.value).filter(isConstraint)
       .map(({ kind, name, table: { name: _, ...settings } }) => ({ name, kind, settings }));
     const rows = constraints.map(({ name, kind, settings }) => [

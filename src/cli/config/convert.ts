@@ -10,7 +10,7 @@ import {
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
-import { findAgents } from "../pcs_agents.ts";
+import { resolvePcsAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
 import type { World } from "../world.ts";
 
@@ -41,7 +41,7 @@ export const convertCommand: Command = {
       world.printError(files.problem);
       return ExitCode.couldNot;
     }
-    const agents = await findAgents(agentsInScripts(files.value), world);
+    const agents = await resolvePcsAgents(agentsInScripts(files.value), world);
     const made = convertConfigFiles(files.value, world.randomBytes, world.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {

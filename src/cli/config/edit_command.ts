@@ -1,7 +1,7 @@
 /** The common part of the commands that add objects to cluster.toml or remove them. */
 import {
   addConfigObject,
-  composeEdits,
+  composeTomlEdits,
   type ConfigEdit,
   type ObjectKind,
   setValueFromInput,
@@ -10,7 +10,7 @@ import {
 import { ok, parseNameValuePairs, refuse, type Result } from "../../base/mod.ts";
 import { changeConfig, CONFIG_CHANGE_OPTIONS } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
-import { reportUsageError } from "../exit_code.ts";
+import { printUsageError } from "../exit_code.ts";
 
 /** An edit of cluster.toml that is ready to apply, or a usage error. */
 export type PreparedConfigEdit = Result<ConfigEdit, string>;
@@ -33,7 +33,7 @@ export const defineEditCommand = (
   options: [...command.options, ...CONFIG_CHANGE_OPTIONS],
   run: (given, world) => {
     const edit = prepare(given);
-    if (!edit.ok) return reportUsageError(command.name, edit.problem, world);
+    if (!edit.ok) return printUsageError(command.name, edit.problem, world);
     const [noun, verb] = command.name.split(" ");
     const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");
     return changeConfig({ what, edit: edit.value }, given, world);
@@ -81,7 +81,7 @@ export function appendSetOptionEdits(
   const settings = [...pairs.value].map(([key, value]) =>
     setValueFromInput([kind, name, ...key.split(".")], value)
   );
-  return ok(composeEdits([edit, ...settings]));
+  return ok(composeTomlEdits([edit, ...settings]));
 }
 
 /**

@@ -2,7 +2,7 @@
 import {
   addClone,
   addToGroup,
-  composeEdits,
+  composeTomlEdits,
   type ConfigEdit,
   dissolveGroupOrClone,
   removeClone,
@@ -81,7 +81,7 @@ export const resourceAddCommand: Command = defineEditCommand({
     const resource = prepareAddResourceOrFenceDevice("resource", given);
     if (!resource.ok) return resource;
     const parent = addToParent(given.operands[0] ?? "", given);
-    return parent.ok ? ok(composeEdits([resource.value, parent.value])) : parent;
+    return parent.ok ? ok(composeTomlEdits([resource.value, parent.value])) : parent;
   },
 });
 

@@ -8,7 +8,7 @@ import {
 import type { ParsedArgs } from "../command.ts";
 import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { NamedText } from "./unified_diff.ts";
+import type { NamedConfigText } from "./unified_diff.ts";
 import type { World } from "../world.ts";
 
 export const MISSING_REVISION_HINT =
@@ -79,7 +79,7 @@ export async function fetchRevision(
   { entries }: ConfigHistory,
   given: ParsedArgs,
   world: World,
-): Promise<Result<NamedText, CommandFailure>> {
+): Promise<Result<NamedConfigText, CommandFailure>> {
   const name = `revision ${label}`;
   const entry = entries.find((candidate) => candidate.label === label);
   if (entry === undefined) {

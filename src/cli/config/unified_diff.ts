@@ -5,11 +5,11 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { nodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { ParsedArgs } from "../command.ts";
-import { SECRETS_OPTION } from "./config.ts";
+import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
-export interface NamedText {
+export interface NamedConfigText {
   readonly name: string;
   readonly text: string;
 }
@@ -18,9 +18,9 @@ export interface NamedText {
  * Prints a unified diff of two configurations. It compares the original lines but prints the
  * redacted ones, so a changed password appears as a changed line without being revealed.
  */
-export async function printDiff(
-  before: NamedText,
-  after: NamedText,
+export async function printConfigDiff(
+  before: NamedConfigText,
+  after: NamedConfigText,
   { flags }: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
@@ -30,7 +30,7 @@ export async function printDiff(
   }
   const visible: string[][] = [];
   for (const { name, text } of [before, after]) {
-    const shown: Result<string, string> = flags.has(SECRETS_OPTION.name)
+    const shown: Result<string, string> = flags.has(SHOW_SECRETS_OPTION.name)
       ? ok(text)
       : await redacted({ name, text }, world);
     if (!shown.ok) {
@@ -67,7 +67,10 @@ export async function printDiff(
  * Redacts the secrets in a cluster.toml. Fails if the configuration is invalid, because its secrets
  * cannot be identified then.
  */
-async function redacted({ name, text }: NamedText, world: World): Promise<Result<string, string>> {
+async function redacted(
+  { name, text }: NamedConfigText,
+  world: World,
+): Promise<Result<string, string>> {
   const { config, problems } = parseConfig(text, name);
   if (config === null) {
     // Report only the position of the parse error, because its message may quote a secret.

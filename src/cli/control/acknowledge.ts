@@ -1,6 +1,10 @@
 /** `hb acknowledge`: clears the warning about a past split brain. */
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { defineStatusBasedRun, PROGRESS_NOT_PROPAGATED, WAIT_OPTIONS } from "./await_effect.ts";
+import {
+  defineRunFromClusterStatus,
+  PROGRESS_NOT_PROPAGATED,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
 import type { Command } from "../command.ts";
 
 export const acknowledgeCommand: Command = {
@@ -13,7 +17,7 @@ export const acknowledgeCommand: Command = {
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
   options: WAIT_OPTIONS,
-  run: defineStatusBasedRun(({ operands: [resource = null] }, before) => {
+  run: defineRunFromClusterStatus(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))
         .map(({ unit }) => unit ?? "further resources");

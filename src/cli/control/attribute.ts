@@ -1,17 +1,17 @@
 /** `hb attribute`: shows and sets the node attributes that rules and resource agents read. */
-import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import { confirmQuorum } from "./await_effect.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import {
   type CommandFailure,
+  CONTROL_SOCKET_OPTION,
   fetchDaemonStatus,
   postToDaemon,
-  reportFailure,
-  SOCKET_OPTION,
+  printCommandFailure,
 } from "../daemon_client.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
@@ -43,23 +43,23 @@ export const attributeCommand: Command = {
       help: "Use a utilization attribute (node capacity, such as cpu)",
     },
     { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world) => {
     const [node = "", name, value] = given.operands;
     if (value === undefined && !given.flags.has("delete")) return await show(given, world);
     if (name === undefined || (value !== undefined && given.flags.has("delete"))) {
-      return reportUsageError("attribute", "--delete needs a NAME and no VALUE", world);
+      return printUsageError("attribute", "--delete needs a NAME and no VALUE", world);
     }
     const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
     const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
     const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
     if (kindOf(given) === "transient") {
       const reachable = await checkReachable(what, node, given, world);
-      if (!reachable.ok) return reportFailure(reachable.problem, world);
+      if (!reachable.ok) return printCommandFailure(reachable.problem, world);
     }
     const taken = await postToDaemon(what, "/control/attribute", body, given, world);
-    return taken.ok ? ExitCode.done : reportFailure(taken.problem, world);
+    return taken.ok ? ExitCode.done : printCommandFailure(taken.problem, world);
   },
 };
 
@@ -91,7 +91,7 @@ function kindOf({ flags }: ParsedArgs): Kind {
 async function show(given: ParsedArgs, world: World): Promise<number> {
   const [node = "", name] = given.operands;
   const document = await fetchDaemonStatus(given, world);
-  if (!document.ok) return reportFailure(document.problem, world);
+  if (!document.ok) return printCommandFailure(document.problem, world);
   const view = nodeOf(node, document.value);
   if (view === undefined) {
     world.printError(`Cannot show the attributes of ${node}: there is no such node`);
@@ -113,7 +113,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
 }
 
 function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: World) {
-  const value = getOwn(attributes[kind], name);
+  const value = getOwnProperty(attributes[kind], name);
   if (value === undefined) {
     world.printError(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
     return ExitCode.couldNot;

@@ -14,11 +14,11 @@ import {
 } from "../../views/status/mod.ts";
 import {
   type CommandFailure,
+  CONTROL_SOCKET_OPTION,
   fetchClusterState,
   fetchDaemonStatus,
   postToDaemon,
-  reportFailure,
-  SOCKET_OPTION,
+  printCommandFailure,
 } from "../daemon_client.ts";
 import { describeHealthCheck } from "./check_outcome.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
@@ -38,7 +38,7 @@ export const WAIT_OPTIONS: readonly CommandOption[] = [
     help: `Maximum time to wait for the result (default: ${DEFAULT_TIMEOUT})`,
   },
   { name: "no-wait", help: "Submit the request without waiting for the result" },
-  SOCKET_OPTION,
+  CONTROL_SOCKET_OPTION,
 ];
 
 /** The interval between two status queries. */
@@ -73,7 +73,7 @@ export const PROGRESS_TARGET_REMOVED: RequestProgress = {
  * Returns a "waiting" result if the state of the resources is unknown on `node` (default: on any
  * node), so that they may be running there. Otherwise returns null.
  */
-export function progressIfResourceStateUnknown(
+export function waitingIfResourceStateUnknown(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
   node?: NodeName,
@@ -123,8 +123,8 @@ export async function printResultIfQuorate(
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
   const confirmed = await confirmQuorum(conclusion, document, given, world);
-  if (!confirmed.ok) return reportFailure(confirmed.problem, world);
-  if (code !== ExitCode.done) return reportFailure({ code, text }, world);
+  if (!confirmed.ok) return printCommandFailure(confirmed.problem, world);
+  if (code !== ExitCode.done) return printCommandFailure({ code, text }, world);
   world.print(text);
   return code;
 }
@@ -162,7 +162,7 @@ export interface AwaitedRequest {
 }
 
 /** Builds the request that applies `verb` to a resource, group or clone, e.g. `stop web`. */
-export const resourceRequest = (name: string, verb: string) => ({
+export const buildResourceControlRequest = (name: string, verb: string) => ({
   what: `${verb} ${name}`,
   path: `/control/${verb}`,
   body: { resource: name },
@@ -175,7 +175,7 @@ export const resourceRequest = (name: string, verb: string) => ({
  * - a result to print (`Conclusion`), if there is nothing to wait for;
  * - an exit status, if it has already printed its own message.
  */
-export const defineStatusBasedRun = (
+export const defineRunFromClusterStatus = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
@@ -184,7 +184,7 @@ export const defineStatusBasedRun = (
 ): (given: ParsedArgs, world: World) => Promise<number> =>
 async (given, world) => {
   const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return reportFailure(before.problem, world);
+  if (!before.ok) return printCommandFailure(before.problem, world);
   const order = requestOf(given, before.value, world);
   if (typeof order === "number") return order;
   return "code" in order
@@ -212,7 +212,7 @@ export async function requestAndWait(
   if (bound === null) return ExitCode.usage;
   const start = world.now();
   const taken = await postToDaemon(order.what, order.path, order.body, given, world);
-  if (!taken.ok) return reportFailure(taken.problem, world);
+  if (!taken.ok) return printCommandFailure(taken.problem, world);
   if (given.flags.has("no-wait")) {
     world.print(order.asked);
     return ExitCode.done;
@@ -230,7 +230,7 @@ async function awaitEffect(
   let watch: ClusterIdleDetector | undefined;
   for (;;) {
     const document = await fetchDaemonStatus(given, world);
-    if (!document.ok) return reportFailure(document.problem, world);
+    if (!document.ok) return printCommandFailure(document.problem, world);
     const { affects = [], needsChecks = false } = order;
     const effect = progressOf(order, document.value);
     const pendingCheck = effect.kind === "done" && needsChecks

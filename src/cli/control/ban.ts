@@ -2,15 +2,15 @@
 import { ok, refuse } from "../../base/mod.ts";
 import {
   describeBan,
+  explainBansUnsupported,
   type NodeName,
   nodeName,
   stripInstanceSuffix,
-  whyBansUnsupported,
 } from "../../model/mod.ts";
 import {
   bansOf,
-  banText,
   describeAllNodesBanned,
+  describeBanWithClearCommand,
   firstActiveNodeOf,
   nodeToBan,
   possiblyActiveNodesOf,
@@ -18,16 +18,16 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import {
-  defineStatusBasedRun,
+  defineRunFromClusterStatus,
   PROGRESS_TARGET_REMOVED,
-  progressIfResourceStateUnknown,
   requestAndWait,
   type RequestProgress,
   WAIT_OPTIONS,
+  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
-import { reportFailure } from "../daemon_client.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { printCommandFailure } from "../daemon_client.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewLocation } from "../format.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
@@ -56,18 +56,18 @@ export const banCommand: Command = {
     FORCE_MOVE_OPTION,
     ...WAIT_OPTIONS,
   ],
-  run: defineStatusBasedRun((given, before, world) => {
+  run: defineRunFromClusterStatus((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseForOption(given);
-    if (!lasts.ok) return reportUsageError("ban", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
-      reportFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
+      printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
     // Check that the local daemon supports bans, because an older daemon would reject the request
     // without an explanation. Only the local node is checked, because an older daemon does not
     // report which features its peers support.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
-    const unsupported = whyBansUnsupported(local);
+    const unsupported = explainBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
     const unit = resolveTarget(name, before)?.unit;
     const current = unit === undefined
@@ -114,7 +114,7 @@ export const clearBansCommand: Command = {
     const id = given.values.get("id") ?? null;
     const promoted = given.flags.has("promoted");
     if (id !== null && (node !== null || promoted)) {
-      return reportUsageError("clear", "--id cannot be combined with NODE or --promoted", world);
+      return printUsageError("clear", "--id cannot be combined with NODE or --promoted", world);
     }
     const what = `${name}${node === null ? "" : ` on ${node}`}`;
     const order = {
@@ -125,7 +125,7 @@ export const clearBansCommand: Command = {
       judge: (document: StatusDocument): RequestProgress => {
         const unit = resolveTarget(stripInstanceSuffix(name), document)?.unit;
         const left = unit === undefined ? [] : bansOf(unit, document.snapshot);
-        const more = left.map((one) => `a ban remains: ${banText(one)}`);
+        const more = left.map((one) => `a ban remains: ${describeBanWithClearCommand(one)}`);
         return { kind: "done", text: `cleared ${what}`, more };
       },
     };
@@ -168,7 +168,7 @@ function judgeBan(
       ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };
   }
-  const unknown = progressIfResourceStateUnknown(resources, document, node);
+  const unknown = waitingIfResourceStateUnknown(resources, document, node);
   if (unknown !== null) return unknown;
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
   const holder = firstActiveNodeOf(unit, snapshot);

@@ -3,8 +3,8 @@ import type { Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
-  CURRENT_STATUS_PATH,
   firstActiveNodeOf,
+  FRESH_STATUS_URL_PATH,
   nagiosResultOf,
   type StatusDocument,
   supportsReadinessVerification,
@@ -22,9 +22,9 @@ import {
   type CommandFailure,
   fetchDaemonStatus,
   postToDaemon,
-  reportFailure,
+  printCommandFailure,
 } from "../daemon_client.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
 
@@ -54,10 +54,10 @@ export const drillCommand: Command = {
   run: async (given, world, commands) => {
     const port = given.values.get("port");
     if (port !== undefined && !/^[1-9]\d{0,4}$/.test(port)) {
-      return reportUsageError("drill", `${port} is not a valid port`, world);
+      return printUsageError("drill", `${port} is not a valid port`, world);
     }
     const status = await verifiedStatus(given, world);
-    if (!status.ok) return reportFailure(status.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, world);
     const chosen = choose(given.operands[0], status.value);
     if (typeof chosen === "string") return refused(chosen, world);
     const home = firstActiveNodeOf(chosen, status.value.snapshot);
@@ -97,7 +97,7 @@ async function verifiedStatus(
     given,
     world,
   );
-  return verified.ok ? await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH) : verified;
+  return verified.ok ? await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH) : verified;
 }
 
 function refused(why: string, world: World): ExitCode {

@@ -6,14 +6,14 @@ import * as v from "valibot";
 import { FENCE_ACTION_SCHEMA, type NodeName } from "../../model/mod.ts";
 import { filterFencingByNode, renderFencing } from "../../views/status/mod.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { fetchDaemonStatus, postToDaemon, reportFailure } from "../daemon_client.ts";
+import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
 import {
-  defineStatusBasedRun,
+  defineRunFromClusterStatus,
   parseTimeoutOption,
   requestAndWait,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import {
   fenceConfirmWarning,
   hasCallableFenceAgent,
@@ -68,24 +68,24 @@ export const fenceCommand: Command = {
     const [second, ...extra] = names;
     if (first !== "confirm" && extra.length > 0) {
       const words = extra.map((word) => JSON.stringify(word)).join(" ");
-      return reportUsageError("fence", `too many arguments: ${words}`, world);
+      return printUsageError("fence", `too many arguments: ${words}`, world);
     }
     if (first !== "confirm" && given.flags.has("override-quorum")) {
-      return reportUsageError("fence", "--override-quorum applies only to hb fence confirm", world);
+      return printUsageError("fence", "--override-quorum applies only to hb fence confirm", world);
     }
     switch (first) {
       case "list":
         return await list(second ?? null, given, world);
       case "confirm":
         return second === undefined
-          ? reportUsageError("fence", "confirm needs the node's name", world)
+          ? printUsageError("fence", "confirm needs the node's name", world)
           : await confirm([...new Set(names)] as NodeName[], given, world);
       case "test":
         return second === undefined
-          ? reportUsageError("fence", "test needs the device's name", world)
+          ? printUsageError("fence", "test needs the device's name", world)
           : await testFenceDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
     }
-    return second === undefined ? await order(first as NodeName, given, world) : reportUsageError(
+    return second === undefined ? await order(first as NodeName, given, world) : printUsageError(
       "fence",
       `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
       world,
@@ -95,7 +95,7 @@ export const fenceCommand: Command = {
 
 async function list(node: string | null, given: ParsedArgs, world: World): Promise<ExitCode> {
   const document = await fetchDaemonStatus(given, world);
-  if (!document.ok) return reportFailure(document.problem, world);
+  if (!document.ok) return printCommandFailure(document.problem, world);
   const { nodes } = document.value.snapshot;
   if (node !== null && !nodes.some(({ name }) => name as string === node)) {
     world.printError(
@@ -118,9 +118,9 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
 async function order(node: NodeName, given: ParsedArgs, world: World): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
-    return reportUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
+    return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
-  return await defineStatusBasedRun((_, before) => {
+  return await defineRunFromClusterStatus((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
@@ -148,7 +148,7 @@ async function confirm(
 ): Promise<number> {
   if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
   const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return reportFailure(before.problem, world);
+  if (!before.ok) return printCommandFailure(before.problem, world);
   if (!given.flags.has("yes")) {
     world.printError(nodes.flatMap((node) => fenceConfirmWarning(node, before.value)));
     return ExitCode.usage;
@@ -163,7 +163,7 @@ async function confirm(
   // every one of these nodes is confirmed off.
   for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
     const taken = await postToDaemon(what, path, body, given, world);
-    if (!taken.ok) return reportFailure(taken.problem, world);
+    if (!taken.ok) return printCommandFailure(taken.problem, world);
   }
   const order = {
     ...requestFor(nodes.at(-1) as NodeName),

@@ -11,7 +11,7 @@ import {
   reasonToRefuseFencing,
 } from "../../model/mod.ts";
 import { readConfig } from "../config_file.ts";
-import { reportFailure } from "../daemon_client.ts";
+import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
 import { formatColumns } from "../help/help.ts";
@@ -26,7 +26,7 @@ interface Row {
 
 export async function testFenceDevice(name: string, file: string, world: World): Promise<ExitCode> {
   const config = await readConfig(file, world);
-  if (!config.ok) return reportFailure(config.problem, world);
+  if (!config.ok) return printCommandFailure(config.problem, world);
   const { devices } = config.value.fencing;
   const device = devices.find((each) => each.name as string === name);
   if (device === undefined) {

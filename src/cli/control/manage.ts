@@ -9,14 +9,14 @@ import {
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
+  buildResourceControlRequest,
   PROGRESS_NOT_PROPAGATED,
   PROGRESS_TARGET_REMOVED,
   requestAndWait,
   type RequestProgress,
-  resourceRequest,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
-import { reportUsageError } from "../exit_code.ts";
+import { printUsageError } from "../exit_code.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { operationsInProgress, resolveTarget } from "../target.ts";
 
@@ -34,7 +34,11 @@ export const unmanageCommand: Command = {
     const name = given.operands[0] ?? "";
     const asked = `unmanaged mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, false, document);
-    return requestAndWait({ ...resourceRequest(name, "unmanage"), asked, judge }, given, world);
+    return requestAndWait(
+      { ...buildResourceControlRequest(name, "unmanage"), asked, judge },
+      given,
+      world,
+    );
   },
 };
 
@@ -50,7 +54,11 @@ export const manageCommand: Command = {
     const name = given.operands[0] ?? "";
     const asked = `managed mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, true, document);
-    return requestAndWait({ ...resourceRequest(name, "manage"), asked, judge }, given, world);
+    return requestAndWait(
+      { ...buildResourceControlRequest(name, "manage"), asked, judge },
+      given,
+      world,
+    );
   },
 };
 
@@ -72,13 +80,13 @@ export const maintenanceCommand: Command = {
   run: async (given, world) => {
     const [how, node = null] = given.operands;
     if (how !== "on" && how !== "off") {
-      return reportUsageError("maintenance", `expected on or off, not ${how}`, world);
+      return printUsageError("maintenance", `expected on or off, not ${how}`, world);
     }
     const on = how === "on";
     const lasts = parseForOption(given);
-    if (!lasts.ok) return reportUsageError("maintenance", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("maintenance", lasts.problem, world);
     if (!on && lasts.value !== null) {
-      return reportUsageError("maintenance", "--for is valid only with hb maintenance on", world);
+      return printUsageError("maintenance", "--for is valid only with hb maintenance on", world);
     }
     const what = node ?? "the cluster";
     return await requestAndWait(

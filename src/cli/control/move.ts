@@ -9,7 +9,7 @@ import {
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
-  defineStatusBasedRun,
+  defineRunFromClusterStatus,
   PROGRESS_TARGET_REMOVED,
   type RequestProgress,
   WAIT_OPTIONS,
@@ -29,7 +29,7 @@ export const moveCommand: Command = {
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
-  run: defineStatusBasedRun((given, before) => {
+  run: defineRunFromClusterStatus((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);

@@ -8,7 +8,7 @@ import {
 } from "../../views/status/mod.ts";
 import { parseTimeoutOption, requestAndWait, type RequestProgress } from "./await_effect.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { trackFenceConfirmation } from "./fence_effect.ts";
 import { formatElapsed } from "../format.ts";
@@ -22,7 +22,7 @@ export async function overrideQuorum(
 ): Promise<ExitCode> {
   if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
   const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return reportFailure(before.problem, world);
+  if (!before.ok) return printCommandFailure(before.problem, world);
   const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
   if (!given.flags.has("yes")) {
     world.printError([

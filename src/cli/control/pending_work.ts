@@ -3,7 +3,11 @@
  * cluster is idle.
  */
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
-import { constraintClosureOf, initialScheduleInput, schedule } from "../../engine/scheduler/mod.ts";
+import {
+  computePlan,
+  constraintClosureOf,
+  initialScheduleInput,
+} from "../../engine/scheduler/mod.ts";
 import {
   partlyActiveNodesOf,
   promotedNodesOf,
@@ -37,7 +41,7 @@ export function describePendingWork(
   const [operation] = operationsInProgress(resources, document);
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
-  const { actions, fences, blocked } = schedule(initialScheduleInput(picture));
+  const { actions, fences, blocked } = computePlan(initialScheduleInput(picture));
   // Count a temporarily blocked unit as pending work until the status shows it as blocked. The
   // status does so only after the unit has been blocked for deadtime.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));

@@ -10,7 +10,7 @@ import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
-import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
 import { nodesRunningTarget, resolveTarget } from "../target.ts";
@@ -24,7 +24,7 @@ export const reloadCommand: Command = {
     "The resource must be running on this node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
   examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
-  options: [SOCKET_OPTION],
+  options: [CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const [name = ""] = given.operands;
     const cannot = (why: string) => {
@@ -32,9 +32,9 @@ export const reloadCommand: Command = {
       return ExitCode.couldNot;
     };
     const active = await fetchActiveConfig(given, world);
-    if (!active.ok) return reportFailure(active.problem, world);
+    if (!active.ok) return printCommandFailure(active.problem, world);
     const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return reportFailure(status.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, world);
     const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
     const target = resolveTarget(name, status.value);

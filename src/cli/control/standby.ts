@@ -12,14 +12,14 @@ import {
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { reportUsageError } from "../exit_code.ts";
+import { printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
-  defineStatusBasedRun,
+  defineRunFromClusterStatus,
   PROGRESS_NOT_PROPAGATED,
-  progressIfResourceStateUnknown,
   type RequestProgress,
   WAIT_OPTIONS,
+  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { describeNewLocation, groupMembersSuffix } from "../format.ts";
@@ -37,10 +37,10 @@ export const standbyCommand: Command = {
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
   options: [FOR_OPTION, FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
-  run: defineStatusBasedRun((given, before, world) => {
+  run: defineRunFromClusterStatus((given, before, world) => {
     const node = nodeOf(given, before);
     const lasts = parseForOption(given);
-    if (!lasts.ok) return reportUsageError("standby", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("standby", lasts.problem, world);
     const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
     const names = new Set(moving.map(({ name }) => name));
     return {
@@ -64,7 +64,7 @@ export const onlineCommand: Command = {
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: WAIT_OPTIONS,
-  run: defineStatusBasedRun((given, before) => {
+  run: defineRunFromClusterStatus((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,
@@ -115,7 +115,7 @@ function judgeStandby(
   if (late !== undefined) {
     return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
   }
-  const unknown = progressIfResourceStateUnknown(
+  const unknown = waitingIfResourceStateUnknown(
     snapshot.units.flatMap((unit) => unit.resources),
     document,
     node,

@@ -7,13 +7,13 @@ import {
 import { describeHealthCheck } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
-  defineStatusBasedRun,
+  buildResourceControlRequest,
+  defineRunFromClusterStatus,
   PROGRESS_NOT_PROPAGATED,
   PROGRESS_TARGET_REMOVED,
-  progressIfResourceStateUnknown,
   type RequestProgress,
-  resourceRequest,
   WAIT_OPTIONS,
+  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
@@ -35,8 +35,8 @@ export const stopCommand: Command = {
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => ({
-    ...resourceRequest(name, "stop"),
+  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => ({
+    ...buildResourceControlRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
     judge: (document) => judgeStop(name, before, document),
@@ -51,7 +51,7 @@ export const startCommand: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => {
+  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => {
     const target = resolveTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -63,10 +63,10 @@ export const startCommand: Command = {
       const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`
       }`;
-      return { ...resourceRequest(name, "start"), code: ExitCode.done, text };
+      return { ...buildResourceControlRequest(name, "start"), code: ExitCode.done, text };
     }
     return {
-      ...resourceRequest(name, "start"),
+      ...buildResourceControlRequest(name, "start"),
       asked: `start requested for ${name}`,
       affects: [name],
       needsChecks: true,
@@ -82,7 +82,7 @@ export const restartCommand: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAIT_OPTIONS,
-  run: defineStatusBasedRun(({ operands: [name = ""] }, before) => {
+  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => {
     const target = resolveTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -93,7 +93,7 @@ export const restartCommand: Command = {
       return { what: `restart ${name}`, code: ExitCode.couldNot, text };
     }
     return {
-      ...resourceRequest(name, "restart"),
+      ...buildResourceControlRequest(name, "restart"),
       asked: `restart requested for ${name}`,
       affects: [name],
       needsChecks: true,
@@ -117,7 +117,7 @@ function judgeStop(
   const places = possiblyActiveNodesOf(target, document.snapshot);
   if (places.length === 0) {
     const besides = otherNewlyStoppedUnits(target, before, document);
-    return progressIfResourceStateUnknown(target.resources, document) ?? {
+    return waitingIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",
       text: `${name} is stopped${targetMembersSuffix(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],

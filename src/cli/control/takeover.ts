@@ -2,7 +2,7 @@
 import { firstActiveNodeOf } from "../../views/status/mod.ts";
 import { printResultIfQuorate, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
-import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION } from "./force_move.ts";
 
@@ -15,7 +15,7 @@ export const takeoverCommand: Command = {
   options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
   run: async (given, world, { run }) => {
     const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return reportFailure(status.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, world);
     const { madeBy, snapshot } = status.value;
     const elsewhere = snapshot.units.filter((unit) => {
       const holder = firstActiveNodeOf(unit, snapshot);

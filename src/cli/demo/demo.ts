@@ -11,13 +11,13 @@ import {
   labNow,
   LabProblem,
   pause,
-  runLabHelper,
+  runLabChildProgram,
   until,
 } from "./lab/mod.ts";
 import { BUILD } from "../build_info.ts";
 import type { Command } from "../command.ts";
 import { keepDemoRunning } from "./keep.ts";
-import { bold, boldRed, DemoScreen, dim, green } from "./screen.ts";
+import { boldRedText, boldText, DemoScreen, dimText, greenText } from "./screen.ts";
 import { ExitCode } from "../exit_code.ts";
 
 const ADDRESS = "10.77.0.200";
@@ -48,7 +48,7 @@ export const demoCommand: Command = {
  * helper processes, such as its HTTP client, it runs that helper instead.
  */
 async function runDemo(isKept: boolean): Promise<ExitCode> {
-  if (await runLabHelper()) return ExitCode.done;
+  if (await runLabChildProgram()) return ExitCode.done;
   const problem = await checkLabSupport();
   if (problem !== null) {
     console.error(`Cannot run the demo: ${problem}.`);
@@ -79,7 +79,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
       Deno.removeSignalListener(signal, onSignal);
     }
     await lab?.close();
-    console.log(dim("\nCleaned up: nothing is left running."));
+    console.log(dimText("\nCleaned up: nothing is left running."));
   }
 }
 
@@ -99,7 +99,7 @@ function hbCommand(): HbCommandLine {
 }
 
 function introduce(screen: DemoScreen): void {
-  screen.print(`${bold("hb demo")}: two nodes, one virtual IP, one web server. \
+  screen.print(`${boldText("hb demo")}: two nodes, one virtual IP, one web server. \
 Nothing on this machine is changed.
 
      n1 10.77.0.1 ──┐
@@ -214,14 +214,16 @@ async function watch(
   const gap = probe.longestGap(since);
   screen.strip(probe.answers, labNow());
   screen.result(
-    `longest gap between responses: ${gap < 100 ? green(millis(gap)) : bold(millis(gap))}; ` +
-      `active node: ${probe.last?.from ?? boldRed("none")}`,
+    `longest gap between responses: ${
+      gap < 100 ? greenText(millis(gap)) : boldText(millis(gap))
+    }; ` +
+      `active node: ${probe.last?.from ?? boldRedText("none")}`,
   );
   return { what, gap };
 }
 
 function summarise(screen: DemoScreen, measured: readonly Measured[]): void {
-  screen.print(`\n${bold("Downtime measured by the client")}`);
+  screen.print(`\n${boldText("Downtime measured by the client")}`);
   const width = Math.max(...measured.map(({ what }) => what.length));
   for (const { what, gap } of measured) {
     screen.result(`${what.padEnd(width)}  ${millis(gap).padStart(8)}`);

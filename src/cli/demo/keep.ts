@@ -1,6 +1,6 @@
 /** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
 import { type Lab, type LabNode, PortForwarder } from "./lab/mod.ts";
-import { bold, type DemoScreen, dim } from "./screen.ts";
+import { boldText, type DemoScreen, dimText } from "./screen.ts";
 
 /**
  * The first of the consecutive local ports that forward to the demo's web site and status pages. If
@@ -24,7 +24,9 @@ export async function keepDemoRunning(
   );
   const pages = lab.nodes.map((node, index) => ({ node, relay: statusOf(lab, node, index) }));
   try {
-    screen.print(`\n${bold("The cluster keeps running until you press Ctrl-C.")} In your browser:`);
+    screen.print(
+      `\n${boldText("The cluster keeps running until you press Ctrl-C.")} In your browser:`,
+    );
     screen.result(`${site.url}  the web site, through the virtual IP`);
     for (const { node, relay } of pages) screen.result(`${relay.url}  ${node.name}'s status page`);
     screen.print("\nTry these commands in another terminal:");
@@ -34,7 +36,7 @@ export async function keepDemoRunning(
     for (const command of ["status", "standby n1", "online n1", "move web n2", "why web"]) {
       screen.result(`hb ${command}`);
     }
-    screen.result(dim(`logs and cluster.toml: ${lab.directory}/n1, ${lab.directory}/n2`));
+    screen.result(dimText(`logs and cluster.toml: ${lab.directory}/n1, ${lab.directory}/n2`));
     await interrupted;
   } finally {
     await Promise.all([site, ...pages.map(({ relay }) => relay)].map((relay) => relay.end()));

@@ -11,10 +11,10 @@ const colourful = Deno.stdout.isTerminal() && Deno.env.get("NO_COLOR") === undef
 const paint = (code: string, text: string): string =>
   colourful ? `\x1b[${code}m${text}\x1b[0m` : text;
 
-export const bold = (text: string): string => paint("1", text);
-export const dim = (text: string): string => paint("2", text);
-export const green = (text: string): string => paint("32", text);
-export const boldRed = (text: string): string => paint("31;1", text);
+export const boldText = (text: string): string => paint("1", text);
+export const dimText = (text: string): string => paint("2", text);
+export const greenText = (text: string): string => paint("32", text);
+export const boldRedText = (text: string): string => paint("31;1", text);
 /** Each node has its own color, so that a failover is easy to see. */
 const NODE_COLOURS = ["36", "33", "35"];
 
@@ -30,8 +30,8 @@ export class DemoScreen {
   /** Prints the next step's number, title and description. */
   step(title: string, what: string): void {
     this.#step += 1;
-    this.print(`\n${bold(`${this.#step}/${this.steps}  ${title}`)}`);
-    if (what !== "") this.print(indent(dim(what)));
+    this.print(`\n${boldText(`${this.#step}/${this.steps}  ${title}`)}`);
+    if (what !== "") this.print(indent(dimText(what)));
   }
 
   /** Prints the result of a step. */
@@ -41,8 +41,8 @@ export class DemoScreen {
 
   /** Prints a command and its output. */
   command(command: string, output: string): void {
-    this.print(indent(`${dim("$")} ${command}`));
-    this.print(indent(dim(output.trim())));
+    this.print(indent(`${dimText("$")} ${command}`));
+    this.print(indent(dimText(output.trim())));
   }
 
   /**
@@ -85,7 +85,7 @@ function strip(answers: readonly ProbeResponse[], to: number): string {
     const cell = Math.floor((at - from) / MARK);
     if (cell >= 0 && cell < MARKS) cells[cell] = node;
   }
-  const marks = cells.map((node) => node === "" ? boldRed("·") : paint(colourOf(node), "█"));
+  const marks = cells.map((node) => node === "" ? boldRedText("·") : paint(colourOf(node), "█"));
   const [first = "––", last = "––"] = [
     cells.find((node) => node !== ""),
     cells.findLast((node) => node !== ""),

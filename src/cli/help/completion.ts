@@ -2,12 +2,12 @@
 import { CONSTRAINT_KINDS, isConstraint, listConfigObjects } from "../../config/mod.ts";
 import type { Command, CommandOption } from "../command.ts";
 import {
+  CONTROL_SOCKET_OPTION,
   fetchConfigText,
   fetchDaemonStatus,
-  reportFailure,
-  SOCKET_OPTION,
+  printCommandFailure,
 } from "../daemon_client.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 
 export const completionCommand: Command = {
   name: "completion",
@@ -22,7 +22,7 @@ export const completionCommand: Command = {
     "To enable completion in the current shell only, run:\n" +
     "  . <(hb completion bash)",
   examples: [{ args: "resources", purpose: "List the resource names" }],
-  options: [SOCKET_OPTION],
+  options: [CONTROL_SOCKET_OPTION],
   run: async (given, world, commands) => {
     const [what = ""] = given.operands;
     if (what === "bash") {
@@ -31,7 +31,7 @@ export const completionCommand: Command = {
     }
     if (what === "constraints" || what === "devices") {
       const text = await fetchConfigText(given, world);
-      if (!text.ok) return reportFailure(text.problem, world);
+      if (!text.ok) return printCommandFailure(text.problem, world);
       const objects = listConfigObjects(text.value).filter((each) =>
         what === "devices" ? each.kind === "fence" : isConstraint(each)
       );
@@ -39,7 +39,7 @@ export const completionCommand: Command = {
       return ExitCode.done;
     }
     if (what !== "nodes" && what !== "resources") {
-      return reportUsageError(
+      return printUsageError(
         "completion",
         `expected bash, nodes, resources, constraints or devices, not ${what}`,
         world,

@@ -8,26 +8,28 @@ export const EXIT_STATUS_HELP: readonly string[] = [
   "75 configuration change is unsafe to apply in one step, 78 invalid configuration.",
 ];
 
-export const groupByHeading = (
+export const groupCommandsByHeading = (
   commands: readonly CommandWithHeading[],
 ): readonly (readonly [heading: string, group: readonly Command[]])[] => [
   ...Map.groupBy(commands, ({ heading }) => heading),
 ];
 
 /** Returns the output of `hb help`: a one-line summary of every command. */
-export function overviewHelp(
+export function formatHelpOverview(
   commands: readonly CommandWithHeading[],
   oldNames: readonly string[],
 ): readonly string[] {
-  const width = Math.max(...commands.map((command) => usageOf(command).length));
+  const width = Math.max(...commands.map((command) => commandUsageOf(command).length));
   return [
     "hb: high availability for Linux hosts",
     "",
     "Usage: hb COMMAND [OPTIONS]",
     "",
-    ...groupByHeading(commands).flatMap(([heading, group]) => [
+    ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
       heading,
-      ...formatColumns(group.map((command) => [usageOf(command).padEnd(width), command.summary])),
+      ...formatColumns(
+        group.map((command) => [commandUsageOf(command).padEnd(width), command.summary]),
+      ),
       "",
     ]),
     "Run hb help COMMAND for details, options and examples.",
@@ -41,18 +43,18 @@ export function overviewHelp(
 }
 
 /** Returns the full help of one command. */
-export function commandHelp(command: Command): readonly string[] {
+export function formatCommandHelp(command: Command): readonly string[] {
   const options = command.options.map((option) =>
     [formatOptionUsage(option), option.help] as const
   );
   return [
-    `Usage: hb ${usageOf(command)}${options.length > 0 ? " [OPTIONS]" : ""}`,
+    `Usage: hb ${commandUsageOf(command)}${options.length > 0 ? " [OPTIONS]" : ""}`,
     "",
     `${command.summary}.`,
     ...(command.details === "" ? [] : ["", ...command.details.split("\n")]),
     ...(options.length === 0 ? [] : ["", "Options:", ...formatColumns(options)]),
     "",
-    ...exampleLines(command),
+    ...formatCommandExamples(command),
   ];
 }
 
@@ -62,7 +64,7 @@ const TERMINAL_WIDTH = 100;
  * Formats a command's examples. Each description is a shell comment, so the whole example can be
  * pasted. If a line would be too long, the comments go above their commands.
  */
-export function exampleLines({ name, examples }: Command): readonly string[] {
+export function formatCommandExamples({ name, examples }: Command): readonly string[] {
   const rows = examples.map((
     { args, purpose },
   ) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]);
@@ -74,7 +76,7 @@ export function exampleLines({ name, examples }: Command): readonly string[] {
   ];
 }
 
-export const usageOf = ({ name, operands }: Command): string =>
+export const commandUsageOf = ({ name, operands }: Command): string =>
   operands === "" ? name : `${name} ${operands}`;
 
 export function formatOptionUsage({ name, letter, value }: CommandOption): string {

@@ -6,14 +6,17 @@ import { configReference, type TableReference } from "../../config/mod.ts";
 import type { Command, CommandWithHeading } from "../command.ts";
 import { describeConfigKey, keysDocumentedElsewhere } from "./config_help.ts";
 import {
-  exampleLines,
+  commandUsageOf,
   EXIT_STATUS_HELP,
+  formatCommandExamples,
   formatOptionUsage,
-  groupByHeading,
-  usageOf,
+  groupCommandsByHeading,
 } from "./help.ts";
 
-export function manPage(commands: readonly CommandWithHeading[], version: string): string {
+export function renderCommandManPage(
+  commands: readonly CommandWithHeading[],
+  version: string,
+): string {
   return [
     `.TH HB 8 "" "hb ${version}"`,
     ".SH NAME",
@@ -22,7 +25,7 @@ export function manPage(commands: readonly CommandWithHeading[], version: string
     ".B hb",
     "COMMAND [OPTIONS]",
     ".SH COMMANDS",
-    ...groupByHeading(commands).flatMap(([heading, group]) => [
+    ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
       `.SS ${plain(heading)}`,
       ...group.flatMap(describe),
     ]),
@@ -39,7 +42,7 @@ export function manPage(commands: readonly CommandWithHeading[], version: string
   ].join("\n");
 }
 
-export const configManPage = (version: string): string =>
+export const renderConfigManPage = (version: string): string =>
   [
     `.TH CLUSTER.TOML 5 "" "hb ${version}"`,
     ".SH NAME",
@@ -70,7 +73,7 @@ const describeTable = (table: TableReference): readonly string[] => [
 
 const describe = (command: Command): readonly string[] => [
   ".PP",
-  `.B ${plain(`hb ${usageOf(command)}`)}`,
+  `.B ${plain(`hb ${commandUsageOf(command)}`)}`,
   ".RS",
   plain(`${command.summary}.`),
   ...(command.details === ""
@@ -79,7 +82,7 @@ const describe = (command: Command): readonly string[] => [
   ...command.options.flatMap((option) => entry(formatOptionUsage(option).trim(), option.help)),
   ".PP",
   ".nf",
-  ...exampleLines(command).map(plain),
+  ...formatCommandExamples(command).map(plain),
   ".fi",
   ".RE",
 ];

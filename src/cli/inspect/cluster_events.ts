@@ -12,7 +12,7 @@ import {
   type TimelineSource,
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import { fetchDaemonJson, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchDaemonJson } from "../daemon_client.ts";
 import {
   formatEventTime,
   nodeThatRecordedEvents,
@@ -21,13 +21,13 @@ import {
 } from "./event_file.ts";
 import type { World } from "../world.ts";
 
-export const TIMELINE_OPTIONS: readonly CommandOption[] = [
+export const EVENT_TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },
   {
     ...STATE_DIR_OPTION,
     help: "Read only the files in this state directory, such as one from hb report",
   },
-  SOCKET_OPTION,
+  CONTROL_SOCKET_OPTION,
 ];
 
 /**

@@ -5,11 +5,11 @@
 import { formatScore, type Role } from "../../model/mod.ts";
 import {
   explainPlacement as explainResource,
-  type NodeAssessment,
+  type NodePlacementAssessment,
   type PlacementExplanation,
 } from "../../views/simulation/mod.ts";
 import { type Command, CONFIG_FILE } from "../command.ts";
-import { reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
@@ -37,7 +37,7 @@ export const explainCommand: Command = {
       value: "FILE",
       help: `Configuration file for --state (default: ${CONFIG_FILE})`,
     },
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
     ...SIMULATION_SOURCE_OPTIONS,
     ...WHAT_IF_OPTIONS,
     { name: "json", help: "Print the explanation as JSON" },
@@ -46,7 +46,7 @@ export const explainCommand: Command = {
     const [resource = "", node] = given.operands;
     const file = given.values.get("config") ?? CONFIG_FILE;
     const source = await readSimulationSource(given, world, { file, running: true });
-    if (!source.ok) return reportFailure(source.problem, world);
+    if (!source.ok) return printCommandFailure(source.problem, world);
     const { plan } = source.value.simulate(true);
     const stranger = node === undefined ? null : unknownNodeError(plan.input, node);
     const found = explainResource(plan, resource);
@@ -90,7 +90,7 @@ function nextText({ change, node, nextRole, because }: PlacementExplanation): st
 }
 
 function placeLines(
-  { node, chosen, score, parts, against, takes }: NodeAssessment,
+  { node, chosen, score, parts, against, takes }: NodePlacementAssessment,
 ): readonly string[] {
   const named = parts.map((part) => `      ${formatScore(part.score).padStart(9)}  ${part.name}`);
   return [

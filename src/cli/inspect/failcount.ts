@@ -3,13 +3,13 @@ import { closestMatch } from "../../base/mod.ts";
 import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   allReportedResources,
-  formatTask,
+  formatOperationWithInterval,
   formatWallTime,
-  resourceNames,
+  resourceGroupAndCloneNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
@@ -29,13 +29,13 @@ export const failcountCommand: Command = {
   options: [
     { name: "node", value: "NODE", help: "Show only the failures on NODE" },
     { name: "json", help: "Print JSON, with times in milliseconds since the Unix epoch" },
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world) => {
     const document = await fetchDaemonStatus(given, world);
     return document.ok
       ? show(document.value, given, world)
-      : reportFailure(document.problem, world);
+      : printCommandFailure(document.problem, world);
   },
 };
 
@@ -43,7 +43,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
   const { snapshot } = document;
   const [name = null] = given.operands;
   const node = given.values.get("node") ?? null;
-  const problem = unknown(name, resourceNames(snapshot), "resource, group or clone") ??
+  const problem = unknown(name, resourceGroupAndCloneNames(snapshot), "resource, group or clone") ??
     unknown(node, snapshot.nodes.map((one) => one.name), "node");
   if (problem !== null) {
     world.printError(`Cannot show fail counts: ${problem}`);
@@ -71,7 +71,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
   const rows = found.map(({ resource, node, action, interval, role, count, limit, ...times }) => [
     resource,
     node,
-    `${formatTask(action, interval)}${role === null ? "" : ` (${role})`}`,
+    `${formatOperationWithInterval(action, interval)}${role === null ? "" : ` (${role})`}`,
     formatScore(count),
     formatScore(limit),
     formatWallTime(times.wall),

@@ -1,10 +1,10 @@
 /** `hb history`: prints the recorded events of all nodes. */
 import type { WallTime } from "../../model/mod.ts";
 import type { Timeline } from "../../views/status/mod.ts";
-import { readTimeline, TIMELINE_OPTIONS, warnOfTimelineGaps } from "./cluster_events.ts";
+import { EVENT_TIMELINE_OPTIONS, readTimeline, warnOfTimelineGaps } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
 import { formatEventTime, parseTimeArgument } from "./event_file.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 
 export const historyCommand: Command = {
   name: "history",
@@ -23,12 +23,12 @@ export const historyCommand: Command = {
       help: "Start time: 30m or 2h (ago), 03:10 (last 24 hours) or 2026-12-23T03:10",
     },
     { name: "json", help: "Print each event as a line of JSON, with all its fields" },
-    ...TIMELINE_OPTIONS,
+    ...EVENT_TIMELINE_OPTIONS,
   ],
   run: async (given, world) => {
     const typed = given.values.get("since");
     const since = typed === undefined ? 0 : parseTimeArgument(typed, world.wallClock() * 1000);
-    if (since === null) return reportUsageError("history", `${typed} is not a valid time`, world);
+    if (since === null) return printUsageError("history", `${typed} is not a valid time`, world);
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {
       world.printError(timeline.problem);

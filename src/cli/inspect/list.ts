@@ -7,7 +7,7 @@ import { formatAgentRef } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { partlyActiveNodesOf } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
@@ -29,10 +29,10 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
   name: `${noun} list`,
   operands: "",
   examples: [{ args: "", purpose: `List the ${noun}s of the running cluster` }],
-  options: [{ name: "json", help: "Print JSON" }, SOCKET_OPTION],
+  options: [{ name: "json", help: "Print JSON" }, CONTROL_SOCKET_OPTION],
   run: async (given, world) => {
     const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return reportFailure(status.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, world);
     const rows = rowsOf(status.value.snapshot);
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
     if (given.flags.has("json")) world.print(jsonOf(rows));

@@ -3,15 +3,15 @@
  * anything.
  */
 import { ok, refuse } from "../../base/mod.ts";
-import { allocationScores } from "../../engine/scheduler/mod.ts";
+import { allocationScoreLinesOf } from "../../engine/scheduler/mod.ts";
 import {
+  buildSimulationDocument,
   describeOrderingCycle,
-  simulationDocument,
-  simulationLines,
+  renderSimulationLines,
 } from "../../views/simulation/mod.ts";
 import { RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
@@ -36,7 +36,7 @@ export const simulateCommand: Command = {
   options: [
     ...SIMULATION_SOURCE_OPTIONS,
     ...WHAT_IF_OPTIONS,
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
     { name: "verify", help: "Only report configuration problems, as crm_verify does" },
     { name: "scores", help: "Show each resource's score on each node" },
     { name: "json", help: "Print JSON, including action reasons and score components" },
@@ -45,15 +45,17 @@ export const simulateCommand: Command = {
     const [file] = given.operands;
     const cluster = file === undefined ? null : { file, running: file === RUNNING_CONFIG_ARGUMENT };
     const source = await readSimulationSource(given, withRunning(given, world), cluster);
-    if (!source.ok) return reportFailure(source.problem, world);
+    if (!source.ok) return printCommandFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");
     const simulation = source.value.simulate(detailed);
     if (given.flags.has("json")) {
-      world.print(jsonLines(simulationDocument(simulation)));
+      world.print(jsonLines(buildSimulationDocument(simulation)));
     } else {
-      const scores = given.flags.has("scores") ? { scores: allocationScores(simulation.plan) } : {};
-      world.tabulate(simulationLines(simulation, { date: source.value.date, ...scores }));
+      const scores = given.flags.has("scores")
+        ? { scores: allocationScoreLinesOf(simulation.plan) }
+        : {};
+      world.tabulate(renderSimulationLines(simulation, { date: source.value.date, ...scores }));
     }
     const stuck = describeOrderingCycle(simulation);
     if (stuck === null) return ExitCode.done;

@@ -1,20 +1,20 @@
 /** `hb status`: shows the cluster status, with crm_mon's layout and short options. */
 import {
-  CURRENT_STATUS_PATH,
   formatAge,
+  FRESH_STATUS_URL_PATH,
   nagiosResultOf,
   nagiosUnavailableResult,
   renderStatusText,
-  type ScreenFlags,
+  type StatusDisplayFlags,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import {
+  CONTROL_SOCKET_OPTION,
   controlSocketPath,
   fetchDaemonStatus,
   fetchDaemonText,
   parseStatusDocument,
-  reportFailure,
-  SOCKET_OPTION,
+  printCommandFailure,
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
@@ -48,7 +48,7 @@ export const statusCommand: Command = {
     { name: "json", help: "Print the full status as JSON" },
     { name: "nagios", help: "Print one line and exit with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
     { name: "watch", help: "Refresh every second until interrupted" },
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world) => {
     if (given.flags.has("nagios")) return await showNagios(given, world);
@@ -63,10 +63,10 @@ export const statusCommand: Command = {
 };
 
 async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
+  const document = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
-    return reportFailure(document.problem, world);
+    return printCommandFailure(document.problem, world);
   }
   world.draw(renderStatusText(document.value, flagsOf(given), { colour: world.colour }));
   return ExitCode.done;
@@ -91,8 +91,8 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
 }
 
 async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const body = await fetchDaemonText(CURRENT_STATUS_PATH, given, world);
-  if (!body.ok) return reportFailure(body.problem, world);
+  const body = await fetchDaemonText(FRESH_STATUS_URL_PATH, given, world);
+  if (!body.ok) return printCommandFailure(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
   return ExitCode.done;
 }
@@ -102,7 +102,7 @@ async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
  * output.
  */
 async function showNagios(given: ParsedArgs, world: World): Promise<number> {
-  const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
+  const document = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
   const { code, line } = document.ok
     ? nagiosResultOf(document.value)
     : nagiosUnavailableResult(document.problem.text);
@@ -110,7 +110,7 @@ async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   return code;
 }
 
-const flagsOf = ({ flags }: ParsedArgs): ScreenFlags => ({
+const flagsOf = ({ flags }: ParsedArgs): StatusDisplayFlags => ({
   attributes: flags.has("attributes"),
   failcounts: flags.has("failcounts"),
   inactive: flags.has("inactive"),

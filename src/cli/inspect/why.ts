@@ -6,7 +6,7 @@ import {
   narrateIncidents,
   type Timeline,
 } from "../../views/status/mod.ts";
-import { readTimeline, TIMELINE_OPTIONS, warnOfTimelineGaps } from "./cluster_events.ts";
+import { EVENT_TIMELINE_OPTIONS, readTimeline, warnOfTimelineGaps } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
 import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -32,7 +32,7 @@ export const whyCommand: Command = {
     { args: "web", purpose: "Show why web last failed or moved" },
     { args: "03:12", purpose: "Show the incident closest to 03:12" },
   ],
-  options: [{ name: "json", help: "Print the timeline as JSON" }, ...TIMELINE_OPTIONS],
+  options: [{ name: "json", help: "Print the timeline as JSON" }, ...EVENT_TIMELINE_OPTIONS],
   run: async (given, world) => {
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {

@@ -4,14 +4,14 @@
  * administrator's runtime rules.
  */
 import {
-  type Firewall,
-  FIREWALL_SCOPES,
+  FIREWALL_RULE_SETS,
+  type FirewalldRules,
   firewallPortOptions,
-  type FirewallScope,
+  type FirewallRuleSet,
   type FirewallZonePort,
   heartbeatFirewallPorts,
   parseConfig,
-  scopesWithPortClosed,
+  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
 import { firewallCmd, readFirewall } from "../../host/mod.ts";
 import { nodeName } from "../../model/mod.ts";
@@ -35,7 +35,7 @@ export async function openFirewall(job: InstallJob): Promise<InstallStepError> {
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
   for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
-    const closed = scopesWithPortClosed(firewall.value, needed);
+    const closed = ruleSetsWithPortClosed(firewall.value, needed);
     const problem = await change(job, closed, firewallPortOptions("add", needed)) ??
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
@@ -50,7 +50,7 @@ export async function openFirewall(job: InstallJob): Promise<InstallStepError> {
  * port in the default zone.
  */
 async function neededPorts(
-  firewall: Firewall,
+  firewall: FirewalldRules,
   { world, changed }: InstallJob,
 ): Promise<readonly FirewallZonePort[]> {
   const text = changed.includes(CONFIG_FILE) ? null : await world.readFile(CONFIG_FILE);
@@ -69,7 +69,7 @@ export async function closeFirewall(job: InstallJob): Promise<InstallStepError> 
     return null;
   }
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
-  for (const scope of FIREWALL_SCOPES) {
+  for (const scope of FIREWALL_RULE_SETS) {
     for (const { name, services } of firewall.value[scope]) {
       const rules = opened.filter(({ zone }) => zone === name)
         .map((port) => ({ what: describe(port), options: firewallPortOptions("remove", port) }));
@@ -90,7 +90,7 @@ export async function closeFirewall(job: InstallJob): Promise<InstallStepError> 
 
 async function change(
   { world, isTrial }: InstallJob,
-  scopes: readonly FirewallScope[],
+  scopes: readonly FirewallRuleSet[],
   options: readonly string[],
 ): Promise<InstallStepError> {
   for (const scope of isTrial ? [] : scopes) {

@@ -1,5 +1,5 @@
 /** `hb install`: installs or removes this executable, its systemd units and its support files. */
-import { TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
+import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
 import type { InstalledFile } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { type Command, type CommandRegistry, CONFIG_FILE } from "../command.ts";
@@ -13,7 +13,7 @@ import {
   removeInstalledFile,
   reportInstallChange,
 } from "./job.ts";
-import { createLinks, removeLinks } from "./links.ts";
+import { createCommandSymlinks, removeCommandSymlinks } from "./links.ts";
 import {
   describePackageConflict,
   isHbPackageInstalled,
@@ -104,7 +104,7 @@ async function runForPackage(
   if (isRemoval) {
     // Close the firewall ports last. That step can fail, and the package manager would remove hb
     // anyway, leaving any later step undone.
-    const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
+    const problem = await refuseIfRunning(job) ?? await removeCommandSymlinks(job) ??
       await removeToolClients(job) ?? await removeExecutableSymlink(job) ??
       await closeFirewall(job);
     if (problem === null) await printDisabledSystemdUnits(job.world);
@@ -127,7 +127,7 @@ async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<
     : await putFiles(job, [INSTALLED_EXECUTABLE, ...files]);
   const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
     await detachSbd(job);
-  if (problem === null) await createLinks(job);
+  if (problem === null) await createCommandSymlinks(job);
   return problem;
 }
 
@@ -160,7 +160,8 @@ async function uninstallAll(job: InstallJob, commands: CommandRegistry): Promise
   const { world } = job;
   // Remove the firewall rules before the files, because firewalld rejects a zone that refers to a
   // service whose definition file is missing.
-  const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
+  const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ??
+    await removeCommandSymlinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), INSTALLED_EXECUTABLE]) {
@@ -259,9 +260,9 @@ async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<I
  * writes them to this directory if /run is mounted `noexec`.
  */
 async function removeToolClients(job: InstallJob): Promise<InstallStepError> {
-  const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
+  const names = await job.world.namesIn(AGENT_TOOLS_FALLBACK_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
-    const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
+    const path = `${AGENT_TOOLS_FALLBACK_DIRECTORY}/${name}`;
     const problem = await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }

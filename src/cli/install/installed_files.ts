@@ -6,7 +6,7 @@ import unit from "../../../config/hb.service" with { type: "text" };
 import type { InstalledFile } from "../../host/mod.ts";
 import type { CommandWithHeading } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
-import { configManPage, manPage } from "../help/man_page.ts";
+import { renderCommandManPage, renderConfigManPage } from "../help/man_page.ts";
 
 export interface InstallLayout {
   readonly executable: string;
@@ -81,8 +81,8 @@ export async function supportFiles(
     [`${units}/hb-sbd.service`]: sbdUnit,
     [resourcesTargetUnitPath(layout)]: TARGET,
     [`${share}/bash-completion/completions/hb`]: bashCompletion(commands),
-    [`${share}/man/man8/hb.8`]: manPage(commands, version),
-    [`${share}/man/man5/cluster.toml.5`]: configManPage(version),
+    [`${share}/man/man8/hb.8`]: renderCommandManPage(commands, version),
+    [`${share}/man/man5/cluster.toml.5`]: renderConfigManPage(version),
     ...await isThere(LOGROTATE) ? { [`${LOGROTATE}/hb`]: ROTATION } : {},
     ...await isThere(firewalld) ? { [`${firewalld}/services/hb.xml`]: FIREWALL_SERVICE } : {},
   };

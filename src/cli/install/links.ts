@@ -27,7 +27,7 @@ const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINK
  * Creates symlinks to hb in /usr/sbin for hb itself and the emulated commands. A failure is only a
  * warning, because /usr may be read-only and the daemon does not need the symlinks.
  */
-export async function createLinks(job: InstallJob): Promise<void> {
+export async function createCommandSymlinks(job: InstallJob): Promise<void> {
   const { world, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
   const taken: string[] = [];
@@ -47,7 +47,7 @@ export async function createLinks(job: InstallJob): Promise<void> {
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
-export async function removeLinks(job: InstallJob): Promise<InstallStepError> {
+export async function removeCommandSymlinks(job: InstallJob): Promise<InstallStepError> {
   for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
     if (!await isHb(path, job)) continue;
     const problem = await removeInstalledFile(job, path);

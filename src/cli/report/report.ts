@@ -11,9 +11,9 @@ import {
   forwardOptions,
   type ParsedArgs,
 } from "../command.ts";
-import { configLines } from "../config/config.ts";
+import { formatConfigLines } from "../config/config.ts";
 import { fetchActiveConfig } from "../config_file.ts";
-import { fetchDaemonText, parseStatusDocument, SOCKET_OPTION } from "../daemon_client.ts";
+import { CONTROL_SOCKET_OPTION, fetchDaemonText, parseStatusDocument } from "../daemon_client.ts";
 import { formatEventTime, readStoredEvents, STATE_DIR_OPTION } from "../inspect/event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { fetchHostReport, serializeHostReport } from "./host_part.ts";
@@ -59,7 +59,7 @@ export const reportCommand: Command = {
     { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
     { name: "here", help: "Print only this host's data, as JSON on standard output" },
     STATE_DIR_OPTION,
-    SOCKET_OPTION,
+    CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world, commands) => {
     const self = nodeName(world.hostname());
@@ -86,7 +86,7 @@ export const reportCommand: Command = {
       secrets.push(...await knownSecrets(each, agents, world));
       files.set(
         `config/${name}.toml`,
-        configLines(redactForDiagnosticReport(each, agents)).join("\n"),
+        formatConfigLines(redactForDiagnosticReport(each, agents)).join("\n"),
       );
     }
     for (const [name, facts] of await collectHostFiles(world)) files.set(`host/${name}`, facts);

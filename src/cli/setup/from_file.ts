@@ -10,7 +10,7 @@ import { type SetupHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
   abortIfHbHasRun,
-  collectInventory,
+  collectHostInventory,
   type HostInventory,
   inspectSetupHost,
 } from "./inventory.ts";
@@ -46,7 +46,7 @@ export async function planSetupFromFile(
   const supplied = await readKeysBeside(file, config, world);
   const hosts = await connect();
   requireAllNodes(hosts, config, file);
-  const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectInventory);
+  const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectHostInventory);
   const copies = (await runConcurrently(all, (one) => planReplacement(one, all, text, config)))
     .flat();
   const keys = await chooseClusterKeys(hosts, config.keysFile, world, supplied);

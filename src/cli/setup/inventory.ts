@@ -5,7 +5,7 @@ import { type SetupHost, sh } from "./host.ts";
 
 const STATE_DIRECTORY = "/var/lib/hb";
 
-export const DELETE_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
+export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 
 export interface HostAddress {
   readonly interface: string;
@@ -44,13 +44,13 @@ const NO_OTHER_CLUSTER = `for unit in pacemaker corosync heartbeat 'hb@*'; do
 done`;
 
 export async function inspectSetupHost(host: SetupHost): Promise<HostInventory> {
-  const inventory = await collectInventory(host);
+  const inventory = await collectHostInventory(host);
   await host.run(NO_OTHER_CLUSTER);
   return inventory;
 }
 
 /** Like `inspectSetupHost`, but accepts a host that still runs other cluster software. */
-export async function collectInventory(host: SetupHost): Promise<HostInventory> {
+export async function collectHostInventory(host: SetupHost): Promise<HostInventory> {
   await host.run(REQUIREMENTS);
   const text = await host.read(CONFIG_FILE);
   return {

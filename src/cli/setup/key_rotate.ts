@@ -4,7 +4,7 @@ import { type ClusterKey, type ClusterKeys, formatMillis, type Millis } from "..
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseTimeoutOption } from "../control/await_effect.ts";
 import { type Command, CONFIG_FILE } from "../command.ts";
-import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
+import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently } from "./failure.ts";
@@ -43,7 +43,7 @@ export const keyRotateCommand: Command = {
     const timeout = parseTimeoutOption(given, world);
     if (timeout === null) return ExitCode.usage;
     const local = given.operands.length === 0 ? await fetchDaemonStatus(given, world) : null;
-    if (local?.ok === false) return reportFailure(local.problem, world);
+    if (local?.ok === false) return printCommandFailure(local.problem, world);
     return await runSetupProcedure(
       "key rotate",
       local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,

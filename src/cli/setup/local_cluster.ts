@@ -5,7 +5,7 @@
 import { diffConfigs, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { CURRENT_STATUS_PATH, type StatusDocument } from "../../views/status/mod.ts";
+import { FRESH_STATUS_URL_PATH, type StatusDocument } from "../../views/status/mod.ts";
 import { changeConfig } from "../config/change_config.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
@@ -21,7 +21,7 @@ export interface LocalCluster extends ClusterFiles {
 }
 
 export async function fetchLocalStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
-  const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
+  const status = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
   return status.ok
     ? status.value
     : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
@@ -61,7 +61,7 @@ export async function readLocalCluster(given: ParsedArgs, world: World): Promise
  * Prints the changes that `text` makes to cluster.toml, and returns the step that applies them on
  * all nodes.
  */
-export function planConfigCommit(
+export function prepareConfigCommitStep(
   what: string,
   cluster: LocalCluster,
   text: string,

@@ -11,7 +11,7 @@ import {
   isFencingEnabled,
   isTwoNodeCluster,
   type LinkConfig,
-  linkInterface,
+  linkInterfaceOnNode,
 } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
@@ -21,7 +21,7 @@ import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from ".
 import { type SetupHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
-  DELETE_STATE_SCRIPT,
+  DELETE_HB_STATE_SCRIPT,
   type HostAddress,
   type HostInventory,
   inspectSetupHost,
@@ -29,7 +29,7 @@ import {
 import {
   fetchLocalSnapshot,
   type LocalCluster,
-  planConfigCommit,
+  prepareConfigCommitStep,
   readLocalCluster,
 } from "./local_cluster.ts";
 import {
@@ -123,7 +123,7 @@ async function planAddition(
   });
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
-  const commit = listed ? [] : [planConfigCommit(what, cluster, text, given, world)];
+  const commit = listed ? [] : [prepareConfigCommitStep(what, cluster, text, given, world)];
   const warnOfManualFencing = (): void => {
     if (fenceDevice === null) return;
     world.printError(
@@ -195,7 +195,7 @@ async function findEnd(
     return await sourceAddressForPeer(inventory, peer);
   }
   const local = world.hostFacts(config.keysFile).interfaces.find(({ name }) =>
-    name === linkInterface(link, node)
+    name === linkInterfaceOnNode(link, node)
   );
   const address = local?.addresses[0] ??
     abortSetup(`${node} has no address on the link ${link.name}`);
@@ -246,7 +246,7 @@ async function planReset(
       "delete the saved state of its former membership; copy cluster.toml to cluster.toml.removed",
     run: () =>
       host.run(
-        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_STATE_SCRIPT,
+        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_HB_STATE_SCRIPT,
       ),
   }];
 }

@@ -14,12 +14,12 @@ import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import { DELETE_STATE_SCRIPT } from "./inventory.ts";
+import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import {
   fetchLocalSnapshot,
   fetchLocalStatus,
   type LocalCluster,
-  planConfigCommit,
+  prepareConfigCommitStep,
   readLocalCluster,
 } from "./local_cluster.ts";
 import {
@@ -88,7 +88,7 @@ async function planRemoval(
         "there: systemctl disable --now hb",
     );
   }
-  const commit = planConfigCommit(`remove node ${name}`, cluster, text, given, world);
+  const commit = prepareConfigCommitStep(`remove node ${name}`, cluster, text, given, world);
   const moving = cluster.snapshot.units.filter(({ clone, holders }) =>
     clone === null && holders.includes(node.name)
   );
@@ -225,7 +225,7 @@ function retire(
     run: () =>
       host.run(
         sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
-rm -f ${config.keysFile}; ` + DELETE_STATE_SCRIPT,
+rm -f ${config.keysFile}; ` + DELETE_HB_STATE_SCRIPT,
       ),
   }];
 }

@@ -4,7 +4,7 @@ import type { RootShell } from "../../host/mod.ts";
 import type { NodeAdminRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
+import { FRESH_STATUS_URL_PATH } from "../../views/status/mod.ts";
 import { CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -12,7 +12,7 @@ import { exampleConfigFile } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently, SetupFailure } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import { DELETE_STATE_SCRIPT } from "./inventory.ts";
+import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import { requireMatchingHostName } from "./pcs_setup.ts";
 import { connectToHosts, pollUntilNoProblem } from "./procedure.ts";
 import { awaitNodesJoined, fetchHostSnapshot, isClusterMember } from "./verify.ts";
@@ -41,7 +41,7 @@ export async function runPcsNodesRequest(
     return [];
   };
   try {
-    const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
+    const status = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
     const snapshot = status.ok ? status.value.snapshot : null;
     const members = snapshot?.nodes.map(({ name }) => name) ??
       (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];
@@ -149,7 +149,9 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
     if (text !== null && text !== exampleConfigFile(CONFIG_FILE).text) {
       await host.run(sh`mv ${CONFIG_FILE} ${CONFIG_FILE}.removed`);
     }
-    await host.run(sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_STATE_SCRIPT);
+    await host.run(
+      sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_HB_STATE_SCRIPT,
+    );
     world.print(`${host.name}: Successfully destroyed cluster`);
   });
 }

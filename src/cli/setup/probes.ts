@@ -1,12 +1,12 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
-import type { CheckEndpoint, HealthCheck } from "../../model/mod.ts";
+import type { HealthCheck, HealthCheckEndpoint } from "../../model/mod.ts";
 import { type SetupHost, sh } from "./host.ts";
 
 const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
 
 export const acceptsConnection = (
   client: SetupHost,
-  { host, port }: CheckEndpoint,
+  { host, port }: HealthCheckEndpoint,
 ): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
 
 /**
@@ -15,7 +15,7 @@ export const acceptsConnection = (
  */
 export async function probeHttp(
   client: SetupHost,
-  target: CheckEndpoint,
+  target: HealthCheckEndpoint,
   check: HealthCheck,
 ): Promise<{ readonly passed: boolean; readonly result: string } | null> {
   if (!check.http?.startsWith("http:")) return null;

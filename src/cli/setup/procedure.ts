@@ -3,7 +3,7 @@ import type { RootShell } from "../../host/mod.ts";
 import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
 import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently, SetupFailure, SetupUsageError } from "./failure.ts";
 import { SetupHost } from "./host.ts";
@@ -52,7 +52,7 @@ export async function runSetupProcedure(
 ): Promise<ExitCode> {
   const invalid = destinations.find((one) => !DESTINATION.test(one));
   if (invalid !== undefined) {
-    return reportUsageError(
+    return printUsageError(
       command,
       `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`,
       world,
@@ -89,7 +89,7 @@ export async function runSetupProcedure(
     if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof SetupUsageError) return reportUsageError(command, error.message, world);
+    if (error instanceof SetupUsageError) return printUsageError(command, error.message, world);
     if (!(error instanceof SetupFailure)) throw error;
     // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
     // be misleading.

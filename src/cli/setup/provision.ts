@@ -4,7 +4,7 @@
  */
 import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
-import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
+import { type ClusterConfig, linkInterfaceOnNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
@@ -130,7 +130,7 @@ const checkLinks = (
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
       host.fail(`cluster.toml gives this node the address ${own}, which the host does not have`);
     }
-    return `${link.port}/udp for ${linkInterface(link, host.name)}`;
+    return `${link.port}/udp for ${linkInterfaceOnNode(link, host.name)}`;
   });
 
 async function needsExecutable(host: SetupHost): Promise<boolean> {

@@ -4,13 +4,13 @@ import {
   firewallCmdLine,
   firewallPortOptions,
   resourceAddressesOf,
-  scopesWithPortClosed,
+  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
-import { readFirewall, type ScriptResult } from "../../host/mod.ts";
+import { readFirewall, type ShellScriptResult } from "../../host/mod.ts";
 import { didYouMean, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
 import {
-  type CheckEndpoint,
   type ClusterConfig,
+  type HealthCheckEndpoint,
   healthCheckEndpoint,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -33,7 +33,7 @@ export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly str
 export function virtualIpCheckEndpoint(
   { check }: ResourceConfig,
   vips: readonly string[],
-): CheckEndpoint | null {
+): HealthCheckEndpoint | null {
   const endpoint = check && healthCheckEndpoint(check);
   return endpoint && vips.includes(endpoint.host) ? endpoint : null;
 }
@@ -115,7 +115,7 @@ export async function planKillSignalOverrides(
 async function checkRestart(
   host: SetupHost,
   { id, preflight, check }: ResourceConfig,
-  endpoint: CheckEndpoint | null,
+  endpoint: HealthCheckEndpoint | null,
 ): Promise<void> {
   if (preflight !== undefined) {
     const { status, stderr } = await host.shell.run(
@@ -142,7 +142,7 @@ async function checkRestart(
 async function checkPort(
   host: SetupHost,
   unit: SystemdUnitState,
-  { host: vip, port }: CheckEndpoint,
+  { host: vip, port }: HealthCheckEndpoint,
 ): Promise<void> {
   const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
   const listens = (await listeningAddressesOnPort(host, "tcp", port)).some((one) =>
@@ -180,7 +180,7 @@ export async function planOpeningServicePorts(
     return zones.map((zone) => ({ zone, port }));
   });
   const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
-    const commands = scopesWithPortClosed(firewall.value, { zone, port }).map((scope) =>
+    const commands = ruleSetsWithPortClosed(firewall.value, { zone, port }).map((scope) =>
       firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).map(
         quoteShellArgument,
       ).join(" ")
@@ -198,7 +198,7 @@ export async function planOpeningServicePorts(
  * zones list the same services.
  */
 function firewallOf({ shell }: SetupHost): ReturnType<typeof readFirewall> {
-  const files = new Map<string, Promise<ScriptResult>>();
+  const files = new Map<string, Promise<ShellScriptResult>>();
   return readFirewall({
     runTool: async (argv) => {
       const { status, stdout, stderr } = await shell.run(argv.map(quoteShellArgument).join(" "));

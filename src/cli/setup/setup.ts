@@ -3,7 +3,7 @@ import { guaranteesOf, parseConfig, resourceAddressesOf } from "../../config/mod
 import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { type ExitCode, reportUsageError } from "../exit_code.ts";
+import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently, SetupUsageError } from "./failure.ts";
 import { generateInitialConfig, type SetupNode } from "./first_config.ts";
@@ -91,10 +91,10 @@ export const setupCommand: Command = {
     const file = given.values.get("config");
     if (file !== undefined) return deployFile(file, given, world);
     if (given.flags.has("no-start")) {
-      return reportUsageError("setup", "--no-start requires --config", world);
+      return printUsageError("setup", "--no-start requires --config", world);
     }
     if (given.operands.length < 2) {
-      return reportUsageError("setup", "specify at least two hosts", world);
+      return printUsageError("setup", "specify at least two hosts", world);
     }
     const request = parseSetupRequest(given);
     if (!request.ok) return rejectRequest(request.problem, given, world);
@@ -117,7 +117,7 @@ function rejectRequest(
   given: ParsedArgs,
   world: World,
 ): ExitCode | Promise<ExitCode> {
-  if (typeof problem === "string") return reportUsageError("setup", problem, world);
+  if (typeof problem === "string") return printUsageError("setup", problem, world);
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly SetupHost[]>): Promise<never> => {
     await runConcurrently(await connect(), (host) => requireSystemdUnit(host, service));
@@ -133,7 +133,7 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
     given.values.has(name)
   );
   if (conflict !== undefined) {
-    return reportUsageError(
+    return printUsageError(
       "setup",
       `--${conflict} cannot be used with --config; edit the file`,
       world,

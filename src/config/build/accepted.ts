@@ -3,22 +3,22 @@
  * their types, and renames the file's keys to field names.
  */
 import { assert } from "../../base/mod.ts";
-import type { SchemaField, TableSchema } from "../schema/decode.ts";
+import type { ConfigKeySchema, TableSchema } from "../schema/decode.ts";
 import { type ConfigFieldName, configFieldNameOf } from "../schema/model_names.ts";
 
 /**
  * The type of a parsed table (a draft) that is known to have no errors. The parser stores
  * `undefined` for an invalid value, so this type excludes `undefined` at every depth.
  */
-export type ErrorFree<Draft> = Draft extends readonly (infer Item)[]
-  ? readonly ErrorFree<Exclude<Item, undefined>>[]
+export type WithoutInvalidValues<Draft> = Draft extends readonly (infer Item)[]
+  ? readonly WithoutInvalidValues<Exclude<Item, undefined>>[]
   : Draft extends object
-    ? { readonly [Key in keyof Draft]: ErrorFree<Exclude<Draft[Key], undefined>> }
+    ? { readonly [Key in keyof Draft]: WithoutInvalidValues<Exclude<Draft[Key], undefined>> }
   : Draft;
 
-export function assertErrorFree<Draft>(draft: Draft): ErrorFree<Draft> {
+export function assertErrorFree<Draft>(draft: Draft): WithoutInvalidValues<Draft> {
   assert(!hasInvalidValue(draft), "a file without errors has nothing that was refused");
-  return draft as ErrorFree<Draft>;
+  return draft as WithoutInvalidValues<Draft>;
 }
 
 /**
@@ -29,7 +29,7 @@ export const hasInvalidValue = (draft: unknown): boolean =>
   draft === undefined ||
   (typeof draft === "object" && draft !== null && Object.values(draft).some(hasInvalidValue));
 
-type ValueOf<F> = F extends SchemaField<infer Value> ? ErrorFree<Value> : never;
+type ValueOf<F> = F extends ConfigKeySchema<infer Value> ? WithoutInvalidValues<Value> : never;
 type Table<S extends TableSchema> = { readonly [Key in keyof S]: ValueOf<S[Key]> };
 type Built<S extends TableSchema> = {
   readonly [Key in keyof S as ConfigFieldName<Key>]: ValueOf<S[Key]>;

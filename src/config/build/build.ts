@@ -9,15 +9,15 @@ import {
 } from "../../model/mod.ts";
 import {
   assertErrorFree,
-  type ErrorFree,
   toConfigFields,
   toConfigFieldsOmittingUnset,
+  type WithoutInvalidValues,
 } from "./accepted.ts";
 import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
 import {
-  buildArbiter,
+  buildArbiterConfig,
   buildHeartbeatCompat,
-  buildPing,
+  buildPingConfig,
   supervisedProgramName,
 } from "./integrations.ts";
 import { buildResource } from "./resource.ts";
@@ -53,7 +53,7 @@ export function buildConfig(
     ...toConfigFields(NODE_SCHEMA, node),
     name: nodeName(node.name),
   }));
-  const arbiter = buildArbiter(file.arbiter, cluster.name, times.deadtime);
+  const arbiter = buildArbiterConfig(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
   const fencing = buildFencing(file.fencing, file.fence, nodes, {
     priorityDelay: defaultPriorityDelay(voters, times),
@@ -92,7 +92,7 @@ export function buildConfig(
     fencing,
     watchdog: buildWatchdog(file.watchdog, times.deadtime),
     arbiter,
-    pings: file.ping.map((each) => buildPing(each, times)),
+    pings: file.ping.map((each) => buildPingConfig(each, times)),
     alerts: file.alert,
     notifyScripts: file.notify.map(({ append_state: appendState, ...rest }) => ({
       ...rest,
@@ -119,8 +119,8 @@ export function buildConfig(
 const DEFAULT_BAUD = 19200;
 
 function buildLink(
-  link: ErrorFree<LinkDraft>,
-  { link: links, node: nodes }: Pick<ErrorFree<ConfigDraft>, "link" | "node">,
+  link: WithoutInvalidValues<LinkDraft>,
+  { link: links, node: nodes }: Pick<WithoutInvalidValues<ConfigDraft>, "link" | "node">,
   udpport: number,
 ): LinkConfig {
   const { kind, addresses, device } = link;
@@ -132,7 +132,7 @@ function buildLink(
     return { kind, name, devices, baud: link.baud ?? DEFAULT_BAUD };
   }
   const port = link.port ?? udpport;
-  const defaultInterface = (each: ErrorFree<LinkDraft>): string =>
+  const defaultInterface = (each: WithoutInvalidValues<LinkDraft>): string =>
     each.interface ?? nodes.map(({ name }) => each.interfaces?.[name])[0] ?? "";
   const name = defaultInterface(link);
   const alike = links.filter((other) => other.kind === kind && defaultInterface(other) === name);

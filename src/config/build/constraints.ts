@@ -4,11 +4,11 @@
  */
 import type {
   ColocationConstraint,
-  ColocationSets,
+  ColocationSetConstraint,
   LocationConstraint,
   OrderConstraint,
   OrderedAction,
-  OrderSets,
+  OrderSetConstraint,
   ResourceSet,
 } from "../../model/mod.ts";
 import type { ColocationDraft, LocationDraft, OrderDraft } from "../schema/constraint_schema.ts";
@@ -27,9 +27,9 @@ export interface ConstraintWithPath<Constraint> {
 export interface Constraints {
   readonly locations: readonly ConstraintWithPath<LocationConstraint>[];
   readonly colocations: readonly ConstraintWithPath<ColocationConstraint>[];
-  readonly colocationSets: readonly ConstraintWithPath<ColocationSets>[];
+  readonly colocationSets: readonly ConstraintWithPath<ColocationSetConstraint>[];
   readonly orders: readonly ConstraintWithPath<OrderConstraint>[];
-  readonly orderSets: readonly ConstraintWithPath<OrderSets>[];
+  readonly orderSets: readonly ConstraintWithPath<OrderSetConstraint>[];
 }
 
 /**
@@ -112,7 +112,7 @@ function readColocation(
   draft: ColocationDraft,
   directory: ConfigNameIndex,
   names: ConstraintNames,
-): readonly (ColocationConstraint | ColocationSets)[] {
+): readonly (ColocationConstraint | ColocationSetConstraint)[] {
   const { name, resource, with: other, sets, influence = null } = draft;
   const score = draft.score ?? 0;
   if (sets) {
@@ -150,7 +150,7 @@ function readOrder(
   draft: OrderDraft,
   directory: ConfigNameIndex,
   names: ConstraintNames,
-): readonly (OrderConstraint | OrderSets)[] {
+): readonly (OrderConstraint | OrderSetConstraint)[] {
   const { name, first, then, sets, kind = "mandatory" } = draft;
   // Pacemaker Explained: a `serialize` order cannot be symmetrical.
   const symmetrical = draft.symmetrical ?? kind !== "serialize";

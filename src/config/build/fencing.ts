@@ -14,7 +14,7 @@ import {
   usesScsiReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
-import { type ErrorFree, toConfigFields } from "./accepted.ts";
+import { toConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   FENCE_DEVICE_SCHEMA,
   type FenceDeviceDraft,
@@ -32,8 +32,8 @@ type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
  * keys.
  */
 export function buildFencing(
-  draft: ErrorFree<FencingDraft>,
-  devices: readonly ErrorFree<FenceDeviceDraft>[],
+  draft: WithoutInvalidValues<FencingDraft>,
+  devices: readonly WithoutInvalidValues<FenceDeviceDraft>[],
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
@@ -46,7 +46,7 @@ export function buildFencing(
 }
 
 function buildDevice(
-  draft: ErrorFree<FenceDeviceDraft>,
+  draft: WithoutInvalidValues<FenceDeviceDraft>,
   all: Nodes,
   timeout: Millis,
 ): FenceDeviceConfig {
@@ -109,7 +109,7 @@ const defaultMonitorInterval = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
 
 export const buildWatchdog = (
-  draft: ErrorFree<WatchdogDraft> | null,
+  draft: WithoutInvalidValues<WatchdogDraft> | null,
   deadtime: Millis,
 ): WatchdogConfig | null =>
   draft && {
@@ -159,7 +159,7 @@ const DELAY_FRACTION_OF_DEADTIME = 0.2;
  */
 export const defaultPriorityDelay = (
   voters: Voters,
-  { keepalive, deadtime }: ErrorFree<HeartbeatTimes>,
+  { keepalive, deadtime }: WithoutInvalidValues<HeartbeatTimes>,
 ): Millis =>
   isFenceRacePossible(voters)
     ? Math.ceil(

@@ -2,10 +2,10 @@
 import type { HealthCheck, MonitorConfig } from "../../model/mod.ts";
 import { HEALTH_CHECK_SCHEMA, type HealthCheckDraft } from "../schema/check_schema.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
-import { type ErrorFree, toConfigFieldsOmittingUnset } from "./accepted.ts";
+import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accepted.ts";
 
 export function buildHealthCheck(
-  draft: ErrorFree<HealthCheckDraft>,
+  draft: WithoutInvalidValues<HealthCheckDraft>,
   monitors: readonly MonitorConfig[],
 ): HealthCheck {
   const interval = draft.interval ?? monitors[0]?.interval ?? DEFAULT_MONITOR_INTERVAL;

@@ -9,7 +9,7 @@ import {
   type PingConfig,
   pingName,
 } from "../../model/mod.ts";
-import { type ErrorFree, toConfigFields } from "./accepted.ts";
+import { toConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   ARBITER_SCHEMA,
   type ArbiterDraft,
@@ -20,8 +20,8 @@ import {
 } from "../schema/integration_schema.ts";
 import type { HeartbeatTimes } from "./times.ts";
 
-export const buildArbiter = (
-  draft: ErrorFree<ArbiterDraft> | null,
+export const buildArbiterConfig = (
+  draft: WithoutInvalidValues<ArbiterDraft> | null,
   cluster: string,
   deadtime: Millis,
 ): ArbiterConfig | null =>
@@ -45,12 +45,12 @@ export function arbiterLeaseTimes(
   return { ttl: length, timeout: timeout ?? Math.round(length / 4) };
 }
 
-export function buildPing(draft: PingDraft, times: HeartbeatTimes): PingConfig {
+export function buildPingConfig(draft: PingDraft, times: HeartbeatTimes): PingConfig {
   const addresses = pingAddressesOf(draft);
   return {
     name: pingName(draft.name ?? addresses[0] ?? ""),
     addresses,
-    ...pingTimes(draft, times),
+    ...pingTimesWithDefaults(draft, times),
   };
 }
 
@@ -62,7 +62,7 @@ export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly str
  * to spare hosts outside the cluster. `deadping` defaults to deadtime, but at least three
  * intervals, because a reply may be lost.
  */
-export function pingTimes(
+export function pingTimesWithDefaults(
   draft: Pick<PingDraft, "interval" | "deadping">,
   { keepalive = 0, deadtime = 0 }: HeartbeatTimes,
 ): { readonly interval: Millis; readonly deadping: Millis } {
@@ -75,7 +75,7 @@ export const supervisedProgramName = ({ name, command }: SupervisedProgramDraft)
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 
 export function buildHeartbeatCompat(
-  draft: ErrorFree<HeartbeatCompatDraft> | null,
+  draft: WithoutInvalidValues<HeartbeatCompatDraft> | null,
 ): HeartbeatConfig | null {
   if (draft === null) return null;
   const { heartbeat3, ...heartbeat } = toConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);

@@ -12,15 +12,15 @@ import {
   resourceId,
 } from "../../model/mod.ts";
 import type { ConfigNameIndex } from "./directory.ts";
-import { type ErrorFree, toConfigFieldsOmittingUnset } from "./accepted.ts";
+import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accepted.ts";
 import { buildHealthCheck } from "./health_check.ts";
 import { allowsOnFail, buildMonitors } from "./monitors.ts";
 import { type DefaultsDraft, META_ATTRIBUTES_SCHEMA } from "../schema/resource_schema.ts";
 import type { ResourceWithTemplate } from "./templates.ts";
 
 export function buildResource(
-  resource: ErrorFree<ResourceWithTemplate>,
-  defaults: ErrorFree<DefaultsDraft>,
+  resource: WithoutInvalidValues<ResourceWithTemplate>,
+  defaults: WithoutInvalidValues<DefaultsDraft>,
   directory: ConfigNameIndex,
 ): ResourceConfig {
   const { name, agent, params, utilization, prefer } = resource;

@@ -4,7 +4,7 @@
  */
 import { ok } from "../../base/mod.ts";
 import { arrayItemsOf, isTable } from "../toml/document.ts";
-import { composeEdits, setValue, unsetValue } from "../toml/edits.ts";
+import { composeTomlEdits, setTomlValue, unsetTomlValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
@@ -20,16 +20,16 @@ import { dissolveGroupOrClone } from "./remove_object.ts";
 export const addClone = (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
   const child = findConfigObject(listConfigObjects(text), of, ["resource", "group"]);
   if (!child.ok) return child;
-  return composeEdits([
+  return composeTomlEdits([
     addConfigObject("clone", { name, of, ...settings }),
-    moveConstraintsAndPreferToClone(name),
+    moveConstraintsToClone(name),
   ])(text);
 };
 
 /** Moves the constraints and the preferred nodes of a clone's resource or group to the clone. */
-export const moveConstraintsAndPreferToClone = (name: string): ConfigEdit =>
+export const moveConstraintsToClone = (name: string): ConfigEdit =>
   withClone(name, (clone, child, objects) =>
-    composeEdits([
+    composeTomlEdits([
       movePrefer(child, clone),
       redirect(objects, [child.name, ...childNamesOf(child)], clone.name),
     ]));
@@ -50,7 +50,7 @@ export const removeClone = (name: string, constraints: "move" | "remove" = "move
     const resources = objects.filter((each) =>
       each.kind === "resource" && names.includes(each.name)
     );
-    return composeEdits([
+    return composeTomlEdits([
       ...resources.map(removeRoleOperations),
       movePrefer(clone, child),
       redirect(moved, [clone.name], child.name),
@@ -77,9 +77,10 @@ const withClone = (
 };
 
 const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject): ConfigEdit =>
-  prefer === undefined
-    ? ok
-    : composeEdits([setValue([...to.path, "prefer"], prefer), unsetValue([...path, "prefer"])]);
+  prefer === undefined ? ok : composeTomlEdits([
+    setTomlValue([...to.path, "prefer"], prefer),
+    unsetTomlValue([...path, "prefer"]),
+  ]);
 
 /**
  * Removes a resource's promote, demote and role-specific operations. The monitor of the unpromoted
@@ -97,7 +98,7 @@ function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
   });
   if (JSON.stringify(kept) === JSON.stringify(operations)) return ok;
   const key = [...path, "operation"];
-  return kept.length === 0 ? unsetValue(key) : setValue(key, kept);
+  return kept.length === 0 ? unsetTomlValue(key) : setTomlValue(key, kept);
 }
 
 /**
@@ -149,9 +150,9 @@ const redirect = (
   names: readonly string[],
   target: string,
 ): ConfigEdit =>
-  composeEdits(
+  composeTomlEdits(
     objects.filter(isConstraint).map(({ path, table }) => {
       const changed = withTarget(table, names, target);
-      return JSON.stringify(changed) === JSON.stringify(table) ? ok : setValue(path, changed);
+      return JSON.stringify(changed) === JSON.stringify(table) ? ok : setTomlValue(path, changed);
     }),
   );

@@ -37,7 +37,7 @@ export interface ConfigDifference {
 
 export function diffConfigs(before: ClusterConfig, after: ClusterConfig): ConfigDifference {
   return {
-    problem: liveChangeProblem(before, after),
+    problem: reasonToRefuseLiveConfigChange(before, after),
     added: namesOf(after).filter((name) => !namesOf(before).includes(name)),
     removed: namesOf(before).filter((name) => !namesOf(after).includes(name)),
     together: together(before, after),
@@ -52,7 +52,10 @@ export function diffConfigs(before: ClusterConfig, after: ClusterConfig): Config
 }
 
 /** Returns the reason why a running cluster cannot change to `after`, or null if it can. */
-export function liveChangeProblem(before: ClusterConfig, after: ClusterConfig): string | null {
+export function reasonToRefuseLiveConfigChange(
+  before: ClusterConfig,
+  after: ClusterConfig,
+): string | null {
   if (before.name !== after.name) {
     return `the cluster cannot be renamed from ${before.name} to ${after.name} while it is ` +
       "running: stop hb on all nodes first";
@@ -82,7 +85,7 @@ function together(before: ClusterConfig, after: ClusterConfig): readonly string[
         return nodeLines(before, after);
       case "links":
         return namedLines("link", before.links, after.links);
-      // `liveChangeProblem` already reports the old and the new cluster name.
+      // `reasonToRefuseLiveConfigChange` already reports the old and the new cluster name.
       case "name":
         return [];
       default:

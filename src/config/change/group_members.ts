@@ -1,6 +1,6 @@
 /** Changes the members of a group in cluster.toml. */
 import { refuse } from "../../base/mod.ts";
-import { composeEdits, removeItems, setValue } from "../toml/edits.ts";
+import { composeTomlEdits, removeTomlItems, setTomlValue } from "../toml/edits.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import { addConfigObject, childNamesOf, findConfigObject, listConfigObjects } from "./objects.ts";
 import { dissolveGroupOrClone } from "./remove_object.ts";
@@ -36,7 +36,7 @@ export const addToGroup =
     const index = neighbour === undefined
       ? others.length
       : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
-    return composeEdits([
+    return composeTomlEdits([
       ...groups.filter((each) => each !== target).flatMap((each) => {
         const leaving = childNamesOf(each).filter((name) => members.includes(name));
         return leaving.length === 0 ? [] : [removeFromGroup(each.name, leaving)];
@@ -46,13 +46,13 @@ export const addToGroup =
         ...childNamesOf(target).join() === others.toSpliced(index, 0, ...members).join()
           ? []
           : [dropMembers(group, members)],
-        setValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
+        setTomlValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
       ],
     ])(text);
   };
 
 const dropMembers = (group: string, members: readonly string[]): ConfigEdit =>
-  removeItems(["group", group, "members"], (name) => members.includes(String(name)));
+  removeTomlItems(["group", group, "members"], (name) => members.includes(String(name)));
 
 /**
  * Removes resources from a group but keeps them in the configuration. A group that becomes empty is

@@ -1,8 +1,14 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
-import { getOwn, ok, refuse } from "../../base/mod.ts";
+import { getOwnProperty, ok, refuse } from "../../base/mod.ts";
 import { parseNodeInterfaces } from "../schema/vip_params.ts";
-import { arrayItemsOf, isTable, readTables, readTomlValue } from "../toml/document.ts";
-import { composeEdits, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import { arrayItemsOf, isTable, readTomlTables, readTomlValue } from "../toml/document.ts";
+import {
+  composeTomlEdits,
+  insertTomlItem,
+  removeTomlItems,
+  setTomlValue,
+  unsetTomlValue,
+} from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
@@ -20,12 +26,14 @@ export interface NodeLinkAddress {
 const editTables =
   (kind: string, edit: (table: TomlTable, path: readonly [string, number]) => ConfigEdit) =>
   (text: string): ReturnType<ConfigEdit> =>
-    composeEdits(readTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse())(
+    composeTomlEdits(
+      readTomlTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse(),
+    )(
       text,
     );
 
 const nodeNames = (text: string): readonly string[] =>
-  readTables(text, ["node"]).map(({ name }) => String(name));
+  readTomlTables(text, ["node"]).map(({ name }) => String(name));
 
 /**
  * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
@@ -34,15 +42,15 @@ const nodeNames = (text: string): readonly string[] =>
 export const addNode =
   (name: string, witness: boolean, ends: readonly (NodeLinkAddress | null)[]): ConfigEdit =>
   (text) =>
-    composeEdits([
-      insertItem(["node"], witness ? { name, witness } : { name }),
+    composeTomlEdits([
+      insertTomlItem(["node"], witness ? { name, witness } : { name }),
       // If a fence device's `from` list allows every node except the device's own target, add the
       // new node to that list.
       editTables("fence", ({ nodes, from }, path) => {
         const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
         const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
         return from !== undefined && avoidsTarget && !witness
-          ? insertItem([...path, "from"], name)
+          ? insertTomlItem([...path, "from"], name)
           : ok;
       }),
       editTables("link", ({ kind, device, interface: usual }, path) => {
@@ -50,15 +58,15 @@ export const addNode =
           // A serial link's `device` key is valid only in a two-node cluster, so replace it with a
           // `devices` table that names the existing nodes.
           const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
-          return composeEdits([
-            setValue([...path, "devices"], devices),
-            unsetValue([...path, "device"]),
+          return composeTomlEdits([
+            setTomlValue([...path, "devices"], devices),
+            unsetTomlValue([...path, "device"]),
           ]);
         }
         const end = ends[path[1]];
-        return !end ? ok : composeEdits([
-          kind === "ucast" ? setValue([...path, "addresses", name], end.address) : ok,
-          usual === end.interface ? ok : setValue([...path, "interfaces", name], end.interface),
+        return !end ? ok : composeTomlEdits([
+          kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
+          usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
         ]);
       }),
     ])(text);
@@ -68,7 +76,7 @@ export const addNode =
  * because an existing device targets all nodes.
  */
 export function nameOfNeededManualFenceDevice(node: string, text: string): string | null {
-  const devices = readTables(text, ["fence"]);
+  const devices = readTomlTables(text, ["fence"]);
   if (devices.some(({ nodes }) => nodes === undefined)) return null;
   let name = `manual-${node}`;
   for (let number = 2; devices.some((device) => device.name === name); number++) {
@@ -82,7 +90,7 @@ export function nameOfNeededManualFenceDevice(node: string, text: string): strin
  * succeed, so it must not share a level with devices that are added later.
  */
 export const addManualFencing = (name: string, node: string): ConfigEdit =>
-  insertItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
+  insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
 
 const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
   isTable(value) ? Object.keys(value) : arrayItemsOf(value);
@@ -90,27 +98,30 @@ const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
 export function removeNode(name: string): ConfigEdit {
   const isAlone = (value: TomlValue | undefined): boolean => namesIn(value).join() === name;
   const prune = (table: TomlTable, path: TomlPath, ...keys: readonly string[]): ConfigEdit =>
-    composeEdits(
+    composeTomlEdits(
       keys.filter((key) => namesIn(table[key]).includes(name)).map((key) => {
-        if (isAlone(table[key])) return unsetValue([...path, key]);
+        if (isAlone(table[key])) return unsetTomlValue([...path, key]);
         return isTable(table[key])
-          ? unsetValue([...path, key, name])
-          : removeItems([...path, key], (item) => item === name);
+          ? unsetTomlValue([...path, key, name])
+          : removeTomlItems([...path, key], (item) => item === name);
       }),
     );
-  return composeEdits([
+  return composeTomlEdits([
     editTables(
       "link",
       (link, path) =>
         link.device !== undefined || namesIn(link.devices).includes(name)
-          ? unsetValue(path)
-          : composeEdits([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
+          ? unsetTomlValue(path)
+          : composeTomlEdits([
+            keepLinkName(link, path),
+            prune(link, path, "addresses", "interfaces"),
+          ]),
     ),
-    editTables("location", ({ node }, path) => node === name ? unsetValue(path) : ok),
+    editTables("location", ({ node }, path) => node === name ? unsetTomlValue(path) : ok),
     // If the removed node is the only one in `nodes` or `from`, do not just unset that key: a table
     // without it applies to all nodes.
     editTables("fence", (device, path) => {
-      if (isAlone(device.nodes)) return unsetValue(path);
+      if (isAlone(device.nodes)) return unsetTomlValue(path);
       return isAlone(device.from)
         ? () => refuse(`only ${name} may use the fence device ${device.name}; change its from key`)
         : prune(device, path, "nodes", "from", "delay");
@@ -118,19 +129,19 @@ export function removeNode(name: string): ConfigEdit {
     editTables(
       "notify",
       (script, path) =>
-        isAlone(script.nodes) ? unsetValue(path) : prune(script, path, "nodes", "priority"),
+        isAlone(script.nodes) ? unsetTomlValue(path) : prune(script, path, "nodes", "priority"),
     ),
     ...["resource", "template", "group", "clone"].map((kind) =>
       editTables(
         kind,
         (table, path) =>
-          composeEdits([
+          composeTomlEdits([
             prune(table, path, "prefer"),
             table.agent === "hb:vip" ? pruneVip(name, path) : ok,
           ]),
       )
     ),
-    unsetValue(["node", name]),
+    unsetTomlValue(["node", name]),
   ]);
 }
 
@@ -140,11 +151,11 @@ export function removeNode(name: string): ConfigEdit {
  */
 const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => {
   const first = isTable(link.interfaces)
-    ? getOwn(link.interfaces, nodeNames(text)[0] ?? "")
+    ? getOwnProperty(link.interfaces, nodeNames(text)[0] ?? "")
     : undefined;
   return link.interface !== undefined || first === undefined
     ? ok(text)
-    : setValue([...path, "interface"], first)(text);
+    : setTomlValue([...path, "interface"], first)(text);
 };
 
 const pruneVip = (name: string, resource: TomlPath): ConfigEdit => (text) => {
@@ -152,5 +163,5 @@ const pruneVip = (name: string, resource: TomlPath): ConfigEdit => (text) => {
   const all = parseNodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
   if (!all.has(name)) return ok(text);
   const rest = [...all].filter(([node]) => node !== name).map((pair) => pair.join("="));
-  return (rest.length === 0 ? unsetValue(path) : setValue(path, rest))(text);
+  return (rest.length === 0 ? unsetTomlValue(path) : setTomlValue(path, rest))(text);
 };

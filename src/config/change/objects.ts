@@ -4,7 +4,7 @@ import { readConstraints } from "../build/constraints.ts";
 import { ConfigNameIndex, RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import { decodeConfigFile } from "../schema/cluster_schema.ts";
 import { arrayItemsOf, isTable, readTomlValue } from "../toml/document.ts";
-import { insertItem } from "../toml/edits.ts";
+import { insertTomlItem } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
@@ -89,7 +89,7 @@ export function findConfigObject(
 export const addConfigObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
   const taken = listConfigObjects(text).find(({ name }) => name === table.name);
   return taken === undefined
-    ? insertItem([kind], table)(text)
+    ? insertTomlItem([kind], table)(text)
     : refuse(`${taken.kind} ${taken.name} already exists`);
 };
 

@@ -1,7 +1,7 @@
 /** Removes an object from cluster.toml, together with the references to it, as pcs does. */
 import { ok, refuse } from "../../base/mod.ts";
 import { arrayItemsOf, isArray, isTable } from "../toml/document.ts";
-import { composeEdits, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import { composeTomlEdits, removeTomlItems, setTomlValue, unsetTomlValue } from "../toml/edits.ts";
 import type { TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
@@ -26,10 +26,10 @@ export const removeConfigObject =
     const found = findConfigObject(objects, name, kinds);
     if (!found.ok) return found;
     const object = found.value;
-    if (object.kind === "fence") return unsetValue(object.path)(text);
+    if (object.kind === "fence") return unsetTomlValue(object.path)(text);
     if (isConstraint(object)) {
-      return composeEdits([
-        unsetValue(object.path),
+      return composeTomlEdits([
+        unsetTomlValue(object.path),
         keepNames(objects.filter((each) => each !== object)),
       ])(text);
     }
@@ -52,7 +52,7 @@ export const removeConfigObjects =
   (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
     const objects = listConfigObjects(text);
     return names.map((name) => findConfigObject(objects, name, kinds)).find((found) => !found.ok) ??
-      composeEdits(
+      composeTomlEdits(
         names.map((name) => (rest) =>
           findConfigObject(listConfigObjects(rest), name, kinds).ok
             ? removeConfigObject(name, kinds)(rest)
@@ -80,10 +80,10 @@ export const dissolveGroupOrClone =
  * shift. The edit therefore writes the old name into each affected table.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
-  composeEdits(
+  composeTomlEdits(
     listConfigObjects(text).map(({ name, path }, index) => {
       const old = before[index]?.name ?? name;
-      return old === name ? ok : setValue([...path, "name"], old);
+      return old === name ? ok : setTomlValue([...path, "name"], old);
     }),
   )(text);
 
@@ -98,13 +98,13 @@ function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string
     return removeNames(objects, new Set([...names, ...emptied.map(({ name }) => name)]));
   }
   // Editing from the end keeps the indices of the remaining objects valid.
-  return composeEdits(
+  return composeTomlEdits(
     objects.toReversed().map((object) => {
       const { kind, name, path, table } = object;
       if (isConstraint(object)) return pruneConstraint(object, isRemoved);
-      if (kind !== "fence" && names.has(name)) return unsetValue(path);
+      if (kind !== "fence" && names.has(name)) return unsetTomlValue(path);
       return arrayItemsOf(table.members).some(isRemoved)
-        ? removeItems([...path, "members"], isRemoved)
+        ? removeTomlItems([...path, "members"], isRemoved)
         : ok;
     }),
   );
@@ -114,7 +114,7 @@ function pruneConstraint(
   { name, path, table }: ConfigObject,
   isRemoved: (value: TomlValue | undefined) => boolean,
 ): ConfigEdit {
-  if (REFERENCE_KEYS.some((key) => isRemoved(table[key]))) return unsetValue(path);
+  if (REFERENCE_KEYS.some((key) => isRemoved(table[key]))) return unsetTomlValue(path);
   const sets = arrayItemsOf(table.sets).map((set, index) =>
     isTable(set)
       ? { members: arrayItemsOf(set.resources), at: [...path, "sets", index], key: ["resources"] }
@@ -122,13 +122,13 @@ function pruneConstraint(
   );
   const all = sets.flatMap(({ members }) => members);
   if (!all.some(isRemoved)) return ok;
-  if (all.filter((member) => !isRemoved(member)).length < 2) return unsetValue(path);
-  return composeEdits([
+  if (all.filter((member) => !isRemoved(member)).length < 2) return unsetTomlValue(path);
+  return composeTomlEdits([
     // Write the constraint's name into the file, because its generated name would change when
     // members are removed from its sets.
-    setValue([...path, "name"], name),
+    setTomlValue([...path, "name"], name),
     ...sets.toReversed().map(({ members, at, key }) =>
-      members.every(isRemoved) ? unsetValue(at) : removeItems([...at, ...key], isRemoved)
+      members.every(isRemoved) ? unsetTomlValue(at) : removeTomlItems([...at, ...key], isRemoved)
     ),
   ]);
 }

@@ -8,18 +8,18 @@
  *
  * The schema decides where a name with dots ends, and which type the value has.
  */
-import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
 import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
-import type { TableSchema, ValueReader } from "../schema/decode.ts";
-import { parseDocument, readTables, readTomlValue } from "../toml/document.ts";
+import type { TableSchema, TomlValueReader } from "../schema/decode.ts";
+import { parseDocument, readTomlTables, readTomlValue } from "../toml/document.ts";
 import {
-  composeEdits,
+  composeTomlEdits,
   explainUnknownName,
-  insertItem,
-  setValue,
-  unsetValue,
+  insertTomlItem,
+  setTomlValue,
+  unsetTomlValue,
 } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
 import { readToml } from "../toml/syntax.ts";
@@ -45,13 +45,13 @@ export const setValueFromInput =
     if (typed === null) {
       return readTomlValue(text, path) === undefined
         ? refuse("it is not in the file")
-        : composeEdits([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
+        : composeTomlEdits([unsetTomlValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
     }
     const literal = literalOf(typed) ?? typed;
     // A parameter such as 1_000 or +1 must reach the agent as it was typed.
     const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
     const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
-    return composeEdits([prepare, setValue(path, value)])(text);
+    return composeTomlEdits([prepare, setTomlValue(path, value)])(text);
   };
 
 const isOperation = (path: TomlPath): boolean =>
@@ -63,7 +63,7 @@ const removeEmptyOperation = (path: TomlPath): ConfigEdit => (text) => {
     return ok(text);
   }
   const list = path.slice(0, -1);
-  return unsetValue(readTables(text, list).length === 1 ? list : path)(text);
+  return unsetTomlValue(readTomlTables(text, list).length === 1 ? list : path)(text);
 };
 
 export const editToml = (
@@ -84,7 +84,7 @@ function locate(
     return isOperation(parent) ? ok({ path: parent, accepts: () => true }) : refuse(PATH_FORM);
   }
   const path = [...parent, key];
-  const read = getOwn(schema, key)?.read;
+  const read = getOwnProperty(schema, key)?.read;
   // Accept an unknown key here. The later validation of the file reports it and suggests a
   // correction.
   if (read === undefined) return ok({ path: [...path, ...rest], accepts: () => true });
@@ -106,7 +106,7 @@ function locateItem(
   const generated = path.join() === "link"
     ? parseConfig(text, "").config?.links
     : listConfigObjects(text).filter(({ kind }) => kind === path.join());
-  const names = readTables(text, path).map(({ name }, index) =>
+  const names = readTomlTables(text, path).map(({ name }, index) =>
     String(name ?? generated?.[index]?.name ?? index + 1)
   );
   for (let length = Math.max(1, words.length - 1); length > 0; length--) {
@@ -119,7 +119,7 @@ function locateItem(
     return refuse(explainUnknownName(String(path.at(-1)), name, names));
   }
   const target = locate(text, schema, [...path, names.length], rest);
-  return target.ok ? ok({ ...target.value, prepare: insertItem(path, { name }) }) : target;
+  return target.ok ? ok({ ...target.value, prepare: insertTomlItem(path, { name }) }) : target;
 }
 
 /**
@@ -134,7 +134,7 @@ function literalOf(typed: string): TomlValue | undefined {
   return first?.node.range[1] === source.length ? root.value : undefined;
 }
 
-function isValid(read: ValueReader<unknown>, value: TomlValue): boolean {
+function isValid(read: TomlValueReader<unknown>, value: TomlValue): boolean {
   const problems = new ProblemList("");
   const tree = readToml(`value=${tomlValue(value)}`, problems)?.entries.get("value")?.value;
   return tree !== undefined && read(tree, { what: "", problems }) !== undefined &&

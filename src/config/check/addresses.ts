@@ -1,6 +1,6 @@
 /** Checks that the IP addresses of resources are well-formed and not already in use. */
 import { isVirtualIp } from "../../model/mod.ts";
-import { didYouMean, getOwn } from "../../base/mod.ts";
+import { didYouMean, getOwnProperty } from "../../base/mod.ts";
 import { canonicalIpv6, isIpv6, isLinkLocalIpv6 } from "../schema/address.ts";
 import { type ConfigCheck, validEntries } from "./checking.ts";
 import type { ResourceWithTemplate } from "../build/templates.ts";
@@ -12,13 +12,13 @@ import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_p
  * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
  * in.
  */
-export const checkVips: ConfigCheck = (checking) => {
+export const checkVipParams: ConfigCheck = (checking) => {
   for (const { index, value: resource } of validEntries(checking.directory.resources)) {
     const { agent, params } = resource;
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
     for (const [name, text] of Object.entries(params)) {
-      const param = getOwn(VIP_PARAMS, name);
+      const param = getOwnProperty(VIP_PARAMS, name);
       const reason = text === undefined ? null : param?.explain(text, params);
       if (param === undefined) {
         checking.error(

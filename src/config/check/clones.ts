@@ -5,8 +5,8 @@
 import { didYouMean } from "../../base/mod.ts";
 import {
   isVirtualIp,
-  MAX_INSTANCES,
-  MAX_TESTED_INSTANCES,
+  MAX_RESOURCE_INSTANCES,
+  MAX_TESTED_RESOURCE_INSTANCES,
   supportsUniqueClones,
 } from "../../model/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
@@ -40,20 +40,20 @@ function checkInstances(checking: CheckContext): void {
     (sum, { instances, each }) => sum + instances - each,
     directory.resources.length,
   );
-  if (all <= MAX_TESTED_INSTANCES) return;
+  if (all <= MAX_TESTED_RESOURCE_INSTANCES) return;
   const [largest] = clones;
   const path = largest === undefined ? ["resource"] : ["clone", largest.index];
-  if (all <= MAX_INSTANCES) {
+  if (all <= MAX_RESOURCE_INSTANCES) {
     return checking.warning(
       path,
       `Untested cluster size: ${all} resources, including clone instances; hb is tested with ` +
-        `${MAX_TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 3s of ` +
+        `${MAX_TESTED_RESOURCE_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 3s of ` +
         "deadtime for each 1000 resources, or split the cluster",
     );
   }
   checking.error(
     path,
-    `Cannot run ${all} resources, including clone instances: the maximum is ${MAX_INSTANCES}` +
+    `Cannot run ${all} resources, including clone instances: the maximum is ${MAX_RESOURCE_INSTANCES}` +
       (largest === undefined
         ? ""
         : `; ${largest.name ?? "this clone"} has ${largest.instances} of them: lower its max`),

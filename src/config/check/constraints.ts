@@ -5,10 +5,10 @@
 import { didYouMean } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
-import { nodesNamedIn } from "../rule/static_evaluation.ts";
+import { nodeNamesInRule } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkLocations: ConfigCheck = (checking) => {
+export const checkLocationConstraints: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const { index, value: location } of validEntries(checking.draft.location)) {
     const path = ["location", index];
@@ -38,7 +38,7 @@ export const checkLocations: ConfigCheck = (checking) => {
     }
     const why = node ? directory.explainUnknownNode(node) : null;
     if (why !== null) checking.error([...path, "node"], `Cannot use node = "${node}": ${why}`);
-    for (const name of rule ? nodesNamedIn(rule) : []) {
+    for (const name of rule ? nodeNamesInRule(rule) : []) {
       const reason = directory.explainUnknownNode(name);
       if (reason !== null) {
         checking.warning([...path, "rule"], `The rule refers to ${name}: ${reason}`);
@@ -47,7 +47,7 @@ export const checkLocations: ConfigCheck = (checking) => {
   }
 };
 
-export const checkColocations: ConfigCheck = (checking) => {
+export const checkColocationConstraints: ConfigCheck = (checking) => {
   for (const { index, value } of validEntries(checking.draft.colocation)) {
     const path = ["colocation", index];
     const { resource, with: other, sets, role, with_role, node_attribute } = value;

@@ -1,6 +1,10 @@
 /** Checks [watchdog], [arbiter] and [[ping]] for inconsistent keys. */
 import { formatMillis } from "../../model/mod.ts";
-import { arbiterLeaseTimes, pingAddressesOf, pingTimes } from "../build/integrations.ts";
+import {
+  arbiterLeaseTimes,
+  pingAddressesOf,
+  pingTimesWithDefaults,
+} from "../build/integrations.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { PingDraft } from "../schema/integration_schema.ts";
 import { heartbeatTimesOf } from "../build/times.ts";
@@ -149,7 +153,7 @@ function checkPingTimes(checking: CheckContext, index: number, ping: PingDraft):
   if (cluster === undefined || ping.interval === undefined || ping.deadping === undefined) return;
   const times = heartbeatTimesOf(cluster);
   if (times.keepalive === undefined || times.deadtime === undefined) return;
-  const { interval, deadping } = pingTimes(ping, times);
+  const { interval, deadping } = pingTimesWithDefaults(ping, times);
   if (deadping > 2 * interval) return;
   checking.error(
     ["ping", index, ping.deadping === null ? "interval" : "deadping"],

@@ -1,5 +1,5 @@
 /** Checks the nodes and the heartbeat links between them. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { LinkDraft } from "../schema/cluster_schema.ts";
@@ -162,9 +162,9 @@ function checkSocket(
   // The loop below checks each node's interface, and first, under the empty node name, the link's
   // default interface.
   const nodes = nodeNames(checking);
-  const fallback = link.interface ?? getOwn(link.interfaces ?? {}, nodes[0] ?? "");
+  const fallback = link.interface ?? getOwnProperty(link.interfaces ?? {}, nodes[0] ?? "");
   for (const node of ["", ...nodes]) {
-    const name = getOwn(link.interfaces ?? {}, node) ?? fallback;
+    const name = getOwnProperty(link.interfaces ?? {}, node) ?? fallback;
     if (!name) continue;
     const socket = `${node}:${name}:${port}`;
     const first = lines.get(socket);

@@ -3,7 +3,7 @@ import {
   type ClusterConfig,
   INFINITY,
   isIpAddressAgent,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   REDACTED,
   serialTransmitTime,
   unitsOf,
@@ -121,7 +121,7 @@ function warnOfPermanentFailCounts(checking: CheckContext, { resources }: Cluste
 
 function warnOfUnusedOverlap(checking: CheckContext, config: ClusterConfig): void {
   for (const unit of unitsOf(config)) {
-    const overlapping = overlappingMembersOf(unit, config);
+    const overlapping = overlapEnabledMembersOf(unit, config);
     const bound = unit.members.find(({ agent, overlap }) => !overlap && !isIpAddressAgent(agent));
     for (const member of unit.members) {
       if (!member.overlap || overlapping.includes(member)) continue;

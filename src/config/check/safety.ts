@@ -7,20 +7,24 @@ import {
   maxWatchdogResetDelay,
 } from "../../model/mod.ts";
 import type { CheckContext } from "./checking.ts";
-import { type SafetyFacts, safetyFactsOf } from "../guarantees/safety_facts.ts";
+import { type ConfigSafetyProperties, safetyPropertiesOf } from "../guarantees/safety_facts.ts";
 import {
   resourcesAtRiskFromSlowStop,
   timeToStopAfterQuorumLoss,
 } from "../guarantees/slow_stops.ts";
 
-type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: SafetyFacts) => void;
+type SafetyCheck = (
+  checking: CheckContext,
+  config: ClusterConfig,
+  grounds: ConfigSafetyProperties,
+) => void;
 
 /**
  * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
  * guarantees that still hold.
  */
 export function warnOfUnsafeSettings(checking: CheckContext, config: ClusterConfig): void {
-  const grounds = safetyFactsOf(config);
+  const grounds = safetyPropertiesOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
     slowStop,

@@ -1,5 +1,5 @@
 /** Limits the number of tables of each kind. A file that exceeds a limit gets no further checks. */
-import { MAX_INSTANCES, MAX_NODES } from "../../model/mod.ts";
+import { MAX_NODES, MAX_RESOURCE_INSTANCES } from "../../model/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import { sourcePositionOf, type TableTree } from "../toml/tree.ts";
@@ -9,14 +9,14 @@ const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
   link: 64,
   ping: 64,
   fence: 8 * MAX_NODES,
-  resource: MAX_INSTANCES,
-  group: MAX_INSTANCES,
-  clone: MAX_INSTANCES,
-  template: MAX_INSTANCES,
-  tag: MAX_INSTANCES,
-  location: MAX_INSTANCES,
-  colocation: MAX_INSTANCES,
-  order: MAX_INSTANCES,
+  resource: MAX_RESOURCE_INSTANCES,
+  group: MAX_RESOURCE_INSTANCES,
+  clone: MAX_RESOURCE_INSTANCES,
+  template: MAX_RESOURCE_INSTANCES,
+  tag: MAX_RESOURCE_INSTANCES,
+  location: MAX_RESOURCE_INSTANCES,
+  colocation: MAX_RESOURCE_INSTANCES,
+  order: MAX_RESOURCE_INSTANCES,
 };
 
 /**

@@ -71,7 +71,7 @@ function checkAgent(checking: CheckContext, index: number): void {
   );
 }
 
-export const checkTags: ConfigCheck = (checking) => {
+export const checkResourceTags: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const { index, value: tag } of validEntries(checking.draft.tag)) {
     const path = ["tag", index, "members"];

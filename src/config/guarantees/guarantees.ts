@@ -7,11 +7,15 @@ import {
   formatMillis,
   type Millis,
   MIN_ISOLATION_DEADTIME,
-  powerDevicesOf,
+  powerFenceDevicesOf,
   survivesFencing,
 } from "../../model/mod.ts";
-import { type FenceConfirmationMethod, type SafetyFacts, safetyFactsOf } from "./safety_facts.ts";
-import { timelyStopCondition } from "./slow_stops.ts";
+import {
+  type ConfigSafetyProperties,
+  type FenceConfirmationMethod,
+  safetyPropertiesOf,
+} from "./safety_facts.ts";
+import { describeStopDeadlineCondition } from "./slow_stops.ts";
 
 /**
  * Descriptions of the node and network faults, in display order. A node that "resumes" does so
@@ -56,14 +60,14 @@ export type Guarantee = ActiveNodeBounds & { readonly fault: Fault };
 
 /** Returns a guarantee for each fault that applies to this cluster, in the order of `FAULTS`. */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
-  const grounds = safetyFactsOf(config);
+  const grounds = safetyPropertiesOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
   return FAULTS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
     .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
-        ? { ...row, provided: both(row.provided, timelyStopCondition(config, grounds)) }
+        ? { ...row, provided: both(row.provided, describeStopDeadlineCondition(config, grounds)) }
         : row
     );
 }
@@ -73,7 +77,11 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
  * running. A cluster that uses it may therefore get no better guarantee than a cluster without
  * fencing.
  */
-function judge(fault: Fault, grounds: SafetyFacts, { fencing }: ClusterConfig): ActiveNodeBounds {
+function judge(
+  fault: Fault,
+  grounds: ConfigSafetyProperties,
+  { fencing }: ClusterConfig,
+): ActiveNodeBounds {
   const fenced = JUDGES[fault](grounds);
   const survivors = grounds.runners.filter((node) => survivesFencing(fencing, node));
   if (grounds.fencing.kind === "none" || survivors.length === 0) return fenced;
@@ -81,7 +89,9 @@ function judge(fault: Fault, grounds: SafetyFacts, { fencing }: ClusterConfig): 
   const remedy = "a power fence device on each fencing level";
   const unfenced = JUDGES[fault]({ ...grounds, fencing: { kind: "none", why, remedy } });
   if (fault === "stopFails") {
-    return survivors.every((node) => powerDevicesOf(fencing, node).length > 0) ? fenced : unfenced;
+    return survivors.every((node) => powerFenceDevicesOf(fencing, node).length > 0)
+      ? fenced
+      : unfenced;
   }
   if (fault === "powerUp" && grounds.twoNodes && survivors.length === 2) {
     return outagePossible(
@@ -108,7 +118,7 @@ export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds):
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }
 
-const JUDGES: Readonly<Record<Fault, (grounds: SafetyFacts) => ActiveNodeBounds>> = {
+const JUDGES: Readonly<Record<Fault, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>> = {
   crash,
   hang,
   vmPause,
@@ -128,7 +138,7 @@ const WITHOUT_ARBITER = "an odd number of votes (remove the [arbiter])";
 const DELAY = "delay or random_delay in a [[fence]]";
 const DEVICE = "a fence device instead of watchdog-only fencing";
 
-function crash(grounds: SafetyFacts): ActiveNodeBounds {
+function crash(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { runners, indispensable, fencing, votes, deadtime } = grounds;
   if (runners.length === 1) {
     return outagePossible(`only ${runners[0]} can run resources`, SECOND_NODE);
@@ -159,7 +169,7 @@ function crash(grounds: SafetyFacts): ActiveNodeBounds {
  * Returns the guarantee if a node hangs. Its resources may still be active: they keep running if
  * only the daemon has stalled.
  */
-function hang(grounds: SafetyFacts): ActiveNodeBounds {
+function hang(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
   if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
     const gone = crash(grounds);
@@ -181,7 +191,7 @@ function hang(grounds: SafetyFacts): ActiveNodeBounds {
  * Returns the guarantee if a virtual machine pauses. This is like a hung node, except that its
  * watchdog and sbd pause too.
  */
-function vmPause(grounds: SafetyFacts): ActiveNodeBounds {
+function vmPause(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
   if (reliesOnSbd(grounds) && grounds.runners.length > 1) {
@@ -193,7 +203,7 @@ function vmPause(grounds: SafetyFacts): ActiveNodeBounds {
       strengthen: ["on virtual machines, the hypervisor's fence agent instead of SBD"],
     };
   }
-  const blind: SafetyFacts = isAsleep
+  const blind: ConfigSafetyProperties = isAsleep
     ? {
       ...grounds,
       fencing: {
@@ -206,10 +216,10 @@ function vmPause(grounds: SafetyFacts): ActiveNodeBounds {
   return asleep(blind, fencingFor(blind));
 }
 
-const reliesOnSbd = ({ fencing }: SafetyFacts): boolean =>
+const reliesOnSbd = ({ fencing }: ConfigSafetyProperties): boolean =>
   fencing.kind === "covers" && fencing.proof === "sbd";
 
-function asleep(grounds: SafetyFacts, strengthen: readonly string[]): ActiveNodeBounds {
+function asleep(grounds: ConfigSafetyProperties, strengthen: readonly string[]): ActiveNodeBounds {
   const gone = crash(grounds);
   const { runners, fencing, deadtime } = grounds;
   if (runners.length === 1 || fencing.kind === "covers") return gone;
@@ -222,7 +232,7 @@ function asleep(grounds: SafetyFacts, strengthen: readonly string[]): ActiveNode
   };
 }
 
-function stopFails(grounds: SafetyFacts): ActiveNodeBounds {
+function stopFails(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { ignoresStop, fencing, runners } = grounds;
   if (ignoresStop !== null && runners.length > 1) {
     return splitBrainPossible(
@@ -243,7 +253,7 @@ function stopFails(grounds: SafetyFacts): ActiveNodeBounds {
  * The guarantee for a full network partition, in which neither side receives the other's
  * heartbeats.
  */
-function cut(grounds: SafetyFacts): ActiveNodeBounds {
+function cut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = grounds;
   if (nodes === 1) return exactlyOne("the cluster has only one node", null);
   if (runners.length === 1) return singleRunner(grounds);
@@ -280,7 +290,7 @@ function cut(grounds: SafetyFacts): ActiveNodeBounds {
  * The guarantee if only one node can run resources. A split brain is impossible, but that node may
  * lose quorum.
  */
-function singleRunner(grounds: SafetyFacts): ActiveNodeBounds {
+function singleRunner(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const because = `only ${grounds.runners[0]} can run resources`;
   return grounds.halvable && grounds.releases
     ? outagePossible(`${because}, and it may lose quorum`, ODD_VOTES)
@@ -288,7 +298,7 @@ function singleRunner(grounds: SafetyFacts): ActiveNodeBounds {
 }
 
 /** The guarantee for a partition with fencing: the side that fences the other first survives. */
-function fenceRace(grounds: SafetyFacts): ActiveNodeBounds {
+function fenceRace(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   if (grounds.halvable) return noMajority(grounds);
   if (!grounds.twoNodes && !grounds.ignoresQuorum) {
     return exactlyOne(
@@ -307,7 +317,7 @@ function fenceRace(grounds: SafetyFacts): ActiveNodeBounds {
   };
 }
 
-function majority(grounds: SafetyFacts): ActiveNodeBounds {
+function majority(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   if (grounds.halvable) return noMajority(grounds);
   return exactlyOne(
     "a node without quorum stops all resources at ¾ deadtime, before the majority " +
@@ -316,13 +326,13 @@ function majority(grounds: SafetyFacts): ActiveNodeBounds {
   );
 }
 
-const noMajority = ({ votes, arbiter }: SafetyFacts): ActiveNodeBounds =>
+const noMajority = ({ votes, arbiter }: ConfigSafetyProperties): ActiveNodeBounds =>
   outagePossible(
     `the cluster can split so that no partition has more than half of the ${votes} votes`,
     arbiter ? WITHOUT_ARBITER : ODD_VOTES,
   );
 
-const quorumCondition = ({ votes, nodes, arbiter }: SafetyFacts): string | null =>
+const quorumCondition = ({ votes, nodes, arbiter }: ConfigSafetyProperties): string | null =>
   arbiter
     ? "one partition reaches the arbiter"
     : nodes === 2
@@ -333,7 +343,7 @@ const quorumCondition = ({ votes, nodes, arbiter }: SafetyFacts): string | null 
  * Returns the guarantee if links work in one direction only. A node whose outgoing heartbeats are
  * lost detects this because its peers stop acknowledging them.
  */
-function oneWayCut(grounds: SafetyFacts): ActiveNodeBounds {
+function oneWayCut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1 || runners.length === 1 || fencing.kind === "covers") return cut(grounds);
   if (!releases) {
@@ -352,7 +362,7 @@ function oneWayCut(grounds: SafetyFacts): ActiveNodeBounds {
  * Returns the guarantee for one-way links in a two-node cluster. A node that receives no heartbeats
  * needs ping nodes to distinguish this fault from a crash of its peer.
  */
-function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
+function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { detectsIsolation, waitForAll } = grounds;
   const because = detectsIsolation
     ? "a node that receives neither heartbeats nor ping replies gives up quorum; if it loses only " +
@@ -377,14 +387,14 @@ function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
   };
 }
 
-const pingCondition = ({ detectsIsolation }: SafetyFacts): string | null =>
+const pingCondition = ({ detectsIsolation }: ConfigSafetyProperties): string | null =>
   detectsIsolation ? "a node reaches a ping node" : null;
 
 /**
  * The guarantee if a node that lost quorum is still stopping its resources when its peers may take
  * over.
  */
-function slowStop(grounds: SafetyFacts): ActiveNodeBounds {
+function slowStop(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const apart = cut(grounds);
   const { fencing, panics, runners } = grounds;
   if (!apart.atMostOne || fencing.kind === "covers" || runners.length === 1) return apart;
@@ -408,7 +418,7 @@ function slowStop(grounds: SafetyFacts): ActiveNodeBounds {
   };
 }
 
-function arbiterLost({ votes }: SafetyFacts): ActiveNodeBounds {
+function arbiterLost({ votes }: ConfigSafetyProperties): ActiveNodeBounds {
   const own = votes - 1;
   return own * 2 > votes
     ? exactlyOne(
@@ -425,7 +435,7 @@ function arbiterLost({ votes }: SafetyFacts): ActiveNodeBounds {
  * The guarantee if nodes boot during a partition, and so do not know which resources their peers
  * run.
  */
-function powerUp(grounds: SafetyFacts): ActiveNodeBounds {
+function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1) return cut(grounds);
   if (waitForAll) {
@@ -518,14 +528,14 @@ const both = (one: string | null, other: string | null): string | null =>
  * Returns the configuration change that would give the cluster effective fencing, or an empty list
  * if it already has it.
  */
-const fencingFor = ({ fencing }: SafetyFacts): readonly string[] =>
+const fencingFor = ({ fencing }: ConfigSafetyProperties): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 
 /**
  * Returns the condition that fencing must meet before a failover, or null if the cluster has no
  * effective fencing.
  */
-const confirmed = ({ fencing }: SafetyFacts): string | null =>
+const confirmed = ({ fencing }: ConfigSafetyProperties): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];
 
 const CONFIRMED: Readonly<Record<FenceConfirmationMethod, string>> = {

@@ -2,19 +2,19 @@
 import {
   type ClusterConfig,
   configPartsByName,
-  detectsIsolation,
   effectiveMeta,
   type FenceDeviceConfig,
   isSbdDevice,
   isTwoNodeCluster,
   maxWatchdogResetDelay,
   type Millis,
+  mustStopWithoutQuorum,
   NO_OVERRIDES,
   type NodeName,
-  stopsWithoutQuorum,
+  usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
 
-export interface SafetyFacts {
+export interface ConfigSafetyProperties {
   /** The nodes that can run resources, which are all except witnesses. */
   readonly runners: readonly NodeName[];
   readonly nodes: number;
@@ -88,7 +88,7 @@ export type FencingEffectiveness =
  */
 export type FenceConfirmationMethod = "device" | "operator" | "sbd" | "watchdog";
 
-export function safetyFactsOf(config: ClusterConfig): SafetyFacts {
+export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyProperties {
   const { nodes, arbiter, noQuorum, fencing, watchdog, deadtime, keepalive } = config;
   const twoNodes = isTwoNodeCluster(config);
   const votes = nodes.reduce((sum, node) => sum + node.votes, 0) + (arbiter === null ? 0 : 1);
@@ -102,8 +102,8 @@ export function safetyFactsOf(config: ClusterConfig): SafetyFacts {
     arbiter: arbiter !== null,
     needsArbiter: arbiter !== null && nodes.some((lost) => (votes - 1 - lost.votes) * 2 <= votes),
     twoNodes,
-    detectsIsolation: detectsIsolation(config),
-    releases: stopsWithoutQuorum(config),
+    detectsIsolation: usesPingsToDetectIsolation(config),
+    releases: mustStopWithoutQuorum(config),
     ignoresQuorum,
     panics: noQuorum === "fence" && typeof fencing.panic === "string",
     indispensable: bound ? indispensableOf(config, votes) : null,
@@ -119,7 +119,10 @@ export function safetyFactsOf(config: ClusterConfig): SafetyFacts {
   };
 }
 
-function indispensableOf({ nodes }: ClusterConfig, votes: number): SafetyFacts["indispensable"] {
+function indispensableOf(
+  { nodes }: ClusterConfig,
+  votes: number,
+): ConfigSafetyProperties["indispensable"] {
   const lost = nodes.find((node) => (votes - node.votes) * 2 <= votes);
   return lost === undefined ? null : { node: lost.name, left: votes - lost.votes };
 }
@@ -182,7 +185,7 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
  * feeding its watchdog.
  */
 const losesQuorumIfIsolated = (config: ClusterConfig): boolean =>
-  !isTwoNodeCluster(config) && stopsWithoutQuorum(config);
+  !isTwoNodeCluster(config) && mustStopWithoutQuorum(config);
 
 function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationMethod {
   if (proofs.includes("watchdog")) return "watchdog";

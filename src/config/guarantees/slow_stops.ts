@@ -17,7 +17,7 @@ import {
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
-import type { SafetyFacts } from "./safety_facts.ts";
+import type { ConfigSafetyProperties } from "./safety_facts.ts";
 
 const STORAGE =
   "filesystem|fs|mount|disk|storage|drbd(disk)?|lvm|zfs|(md)?raid|crypt|iscsi[a-z]*|" +
@@ -45,7 +45,7 @@ export const timeToStopAfterQuorumLoss = ({ deadtime }: ClusterConfig): Millis =
  */
 export function resourcesAtRiskFromSlowStop(
   config: ClusterConfig,
-  grounds: SafetyFacts,
+  grounds: ConfigSafetyProperties,
 ): readonly ResourceId[] {
   const { fencing, panics, releases, runners } = grounds;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
@@ -64,7 +64,10 @@ export function resourcesAtRiskFromSlowStop(
  * guarantee against split brain in a network partition. Null if no resource is at risk from a slow
  * stop.
  */
-export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts): string | null {
+export function describeStopDeadlineCondition(
+  config: ClusterConfig,
+  grounds: ConfigSafetyProperties,
+): string | null {
   const slow = resourcesAtRiskFromSlowStop(config, grounds);
   if (slow.length === 0) return null;
   const time = formatMillis(timeToStopAfterQuorumLoss(config));

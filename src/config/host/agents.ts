@@ -9,7 +9,7 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
-import { type HostProblem, hostWarning } from "./host_safety.ts";
+import { type HostPrerequisiteProblem, hostPrerequisiteWarning } from "./host_safety.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
@@ -49,19 +49,21 @@ export function checkAgainstAgentMetaData(
   { resources, clones, groups, fencing }: ClusterConfig,
   node: NodeName,
   agents: AgentDescriptions,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const promotableAt = new Map(clones.flatMap(({ of, meta }, index) => {
     const members: readonly string[] = groups.find(({ name }) => name === of)?.members ?? [of];
     const path = ["clone", index, "promotable"];
     return meta.promotable ? members.map((member) => [member, path] as const) : [];
   }));
   return [
-    ...resources.flatMap((resource, index): readonly HostProblem[] => {
+    ...resources.flatMap((resource, index): readonly HostPrerequisiteProblem[] => {
       const path = ["resource", index];
       const described = agents.get(formatAgentRef(resource.agent));
       if (described === undefined) return [];
       if (!described.ok) {
-        return [hostWarning([...path, "agent"], `${resource.id}: ${described.problem}`)];
+        return [
+          hostPrerequisiteWarning([...path, "agent"], `${resource.id}: ${described.problem}`),
+        ];
       }
       if (described.value.unitType !== undefined) {
         return checkUnitTimeouts(path, resource, described.value);
@@ -73,14 +75,14 @@ export function checkAgainstAgentMetaData(
       ];
     }),
     ...fencing.devices.flatMap(
-      ({ name, agent, from, params, unfencing }, index): readonly HostProblem[] => {
+      ({ name, agent, from, params, unfencing }, index): readonly HostPrerequisiteProblem[] => {
         const path = ["fence", index];
         const described = agent.kind === "fence" && from.includes(node)
           ? agents.get(agent.name)
           : undefined;
         if (described === undefined) return [];
         if (!described.ok) {
-          return [hostWarning([...path, "agent"], `${name}: ${described.problem}`)];
+          return [hostPrerequisiteWarning([...path, "agent"], `${name}: ${described.problem}`)];
         }
         return [
           ...checkParameters(
@@ -107,7 +109,7 @@ function checkParameters(
   params: Readonly<Record<string, string>>,
   { parameters }: AgentDescription,
   isElsewhere: (param: string) => boolean,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const names = parameters.filter(({ deprecated }) => !deprecated).map(({ name }) => name);
   const lacking = parameters.filter(({ name, oldName, required, deprecated, ...rest }) =>
     required && !deprecated && !rest.default && !isElsewhere(name) &&
@@ -115,7 +117,7 @@ function checkParameters(
   );
   return [
     ...lacking.map(({ name }) =>
-      hostWarning(
+      hostPrerequisiteWarning(
         [...path, "params"],
         `${id} lacks the parameter ${name}, which its agent requires`,
       )
@@ -125,12 +127,14 @@ function checkParameters(
       const found = parameters.find(({ name }) => name === param);
       if (found === undefined) {
         const why = `the agent of ${id} has no such parameter${didYouMean(param, names)}`;
-        return [hostWarning(here, `${param} has no effect: ${why}`)];
+        return [hostPrerequisiteWarning(here, `${param} has no effect: ${why}`)];
       }
       if (!found.deprecated) return [];
       const now = parameters.find(({ oldName }) => oldName === param);
       const remedy = now === undefined ? "remove it" : `use ${now.name} instead`;
-      return [hostWarning(here, `Deprecated agent parameter: ${param} of ${id}; ${remedy}`)];
+      return [
+        hostPrerequisiteWarning(here, `Deprecated agent parameter: ${param} of ${id}; ${remedy}`),
+      ];
     }),
   ];
 }
@@ -140,7 +144,7 @@ function checkTimes(
   path: TomlPath,
   { id, timeouts, monitors }: ResourceConfig,
   { actions }: AgentDescription,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const shorter = (what: string, given: Millis, advised: Millis): readonly string[] =>
     given < advised ? [`${what} ${formatMillis(given)} (${formatMillis(advised)})`] : [];
   const of = (name: string, depth: number) =>
@@ -165,7 +169,7 @@ function checkTimes(
   });
   const all = [...new Set([...single, ...recurring])];
   return all.length === 0 ? [] : [
-    hostWarning(
+    hostPrerequisiteWarning(
       path,
       `Timeouts or intervals below the agent's recommendation (in parentheses) for ${id}: ` +
         `${all.join(", ")}`,
@@ -177,11 +181,11 @@ function checkUnitTimeouts(
   path: TomlPath,
   { id, timeouts }: ResourceConfig,
   { actions }: AgentDescription,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   return (["start", "stop"] as const).flatMap((action) => {
     const configured = timeouts[action];
     const own = minRecommended(actions.filter(({ name }) => name === action), "timeout");
-    return configured === undefined || configured >= own ? [] : [hostWarning(
+    return configured === undefined || configured >= own ? [] : [hostPrerequisiteWarning(
       path,
       `Timeout shorter than the systemd unit's: the ${action} of ${id} fails after ` +
         `${formatMillis(configured)}, but systemd allows ${formatMillis(own)}. Remove or raise ` +
@@ -213,10 +217,10 @@ function checkPromotion(
   path: TomlPath | undefined,
   { id, agent }: ResourceConfig,
   { actions }: AgentDescription,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const names = [...new Set(actions.map(({ name }) => name))];
   if (path === undefined || names.includes("promote") && names.includes("demote")) return [];
-  return [hostWarning(
+  return [hostPrerequisiteWarning(
     path,
     `${id} can never be promoted: its agent ${formatAgentRef(agent)} does not support ` +
       `promote and demote, only ${names.join(", ")}; remove promotable, or use another agent`,
@@ -228,7 +232,7 @@ function checkFencing(
   device: string,
   { actions }: AgentDescription,
   unfencing: boolean,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const here = [...path, "agent"];
   const names = actions.map(({ name }) => name);
   if (actions.length > 0 && !names.includes("off") && !names.includes("reboot")) {
@@ -240,7 +244,7 @@ function checkFencing(
     }];
   }
   return !unfencing && actions.some(({ name, automatic }) => name === "on" && automatic)
-    ? [hostWarning(
+    ? [hostPrerequisiteWarning(
       here,
       `Manual unfencing required: hb does not restore a node's access after ${device} has ` +
         "fenced it; set unfencing = true, or run: hb fence NODE --action on",

@@ -1,5 +1,5 @@
 /** firewalld's zones, and the ports that they accept for one protocol. */
-import { type ClusterConfig, linkInterface, type NodeName } from "../../model/mod.ts";
+import { type ClusterConfig, linkInterfaceOnNode, type NodeName } from "../../model/mod.ts";
 import { isInNetwork, parseNetwork } from "../schema/address.ts";
 import type { HostFacts } from "./host.ts";
 
@@ -9,8 +9,8 @@ export type FirewallProtocol = "tcp" | "udp";
  * firewalld's two rule sets. A reload or a reboot replaces the runtime rules with the permanent
  * rules.
  */
-export const FIREWALL_SCOPES = ["runtime", "permanent"] as const;
-export type FirewallScope = typeof FIREWALL_SCOPES[number];
+export const FIREWALL_RULE_SETS = ["runtime", "permanent"] as const;
+export type FirewallRuleSet = typeof FIREWALL_RULE_SETS[number];
 
 export interface FirewallZone {
   readonly name: string;
@@ -22,7 +22,7 @@ export interface FirewallZone {
   readonly ports: readonly string[];
 }
 
-export interface Firewall extends Readonly<Record<FirewallScope, readonly FirewallZone[]>> {
+export interface FirewalldRules extends Readonly<Record<FirewallRuleSet, readonly FirewallZone[]>> {
   readonly defaultZone: string;
 }
 
@@ -32,7 +32,7 @@ export interface FirewallZonePort {
 }
 
 export const firewallCmdLine = (
-  scope: FirewallScope,
+  scope: FirewallRuleSet,
   ...options: readonly string[]
 ): readonly string[] => [
   "firewall-cmd",
@@ -52,11 +52,11 @@ const accepts = ({ acceptsAll, ports }: FirewallZone, port: number): boolean =>
     return first <= port && port <= last;
   });
 
-export const scopesWithPortClosed = (
-  firewall: Firewall,
+export const ruleSetsWithPortClosed = (
+  firewall: FirewalldRules,
   { zone, port }: FirewallZonePort,
-): readonly FirewallScope[] =>
-  FIREWALL_SCOPES.filter((scope) =>
+): readonly FirewallRuleSet[] =>
+  FIREWALL_RULE_SETS.filter((scope) =>
     !firewall[scope].some((one) => one.name === zone && accepts(one, port))
   );
 
@@ -64,14 +64,14 @@ export const scopesWithPortClosed = (
  * Returns the zones and ports on which this node receives heartbeats, with the index of each link.
  */
 export function heartbeatFirewallPorts(
-  firewall: Firewall,
+  firewall: FirewalldRules,
   config: ClusterConfig,
   node: NodeName,
   { interfaces }: HostFacts,
 ): readonly (FirewallZonePort & { readonly link: number })[] {
   return config.links.flatMap((link, index) => {
     if (link.kind === "serial") return [];
-    const local = { ...link, interface: linkInterface(link, node) };
+    const local = { ...link, interface: linkInterfaceOnNode(link, node) };
     const subnets = interfaces.find(({ name }) => name === local.interface)?.addresses;
     if (subnets === undefined) return [];
     const senders = link.kind === "ucast"
@@ -90,7 +90,7 @@ export function heartbeatFirewallPorts(
  * ipset, or part of a broadcast subnet), that zone is chosen only if it accepts the link's port.
  */
 function zoneOf(
-  firewall: Firewall,
+  firewall: FirewalldRules,
   link: { readonly interface: string; readonly port: number },
   senders: readonly string[],
 ): string {
@@ -109,7 +109,7 @@ function zoneOf(
  * cluster's nodes, is omitted.
  */
 export function clientFirewallZones(
-  firewall: Firewall,
+  firewall: FirewalldRules,
   name: string,
   subnet: string,
 ): readonly string[] {
@@ -119,7 +119,7 @@ export function clientFirewallZones(
   return [...new Set([interfaceZone(firewall, name), ...local ? [local.name] : []])];
 }
 
-const interfaceZone = ({ runtime, defaultZone }: Firewall, name: string): string =>
+const interfaceZone = ({ runtime, defaultZone }: FirewalldRules, name: string): string =>
   runtime.find(({ interfaces }) => interfaces.includes(name))?.name ?? defaultZone;
 
 function contains(outer: string, inner: string): boolean {

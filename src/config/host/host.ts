@@ -1,9 +1,9 @@
 /** Checks a configuration against the local host. */
-import { didYouMean, sharePrefix } from "../../base/mod.ts";
+import { didYouMean, haveSameNetworkPrefix } from "../../base/mod.ts";
 import {
   isVirtualIp,
   type LinkConfig,
-  linkInterface,
+  linkInterfaceOnNode,
   LOOPBACK_INTERFACE,
   type NodeName,
   type ResourceConfig,
@@ -133,9 +133,9 @@ function checkLink(
     return problems.error(where, `Cannot use link ${link.name}: this host has no ${device}`);
   }
   const at = locate(["link", index, link.interfaces ? "interfaces" : "interface"]);
-  const found = interfaces.find(({ name }) => name === linkInterface(link, node));
+  const found = interfaces.find(({ name }) => name === linkInterfaceOnNode(link, node));
   if (found === undefined) {
-    const absent = explainAbsent(linkInterface(link, node), interfaces);
+    const absent = explainAbsent(linkInterfaceOnNode(link, node), interfaces);
     return problems.error(at, `Cannot use link ${link.name}: ${absent}`);
   }
   if (!found.up) problems.warning(at, `${link.name} is down: interface ${found.name} is not up`);
@@ -194,7 +194,9 @@ export function explainMissingVipInterface(
   const homeless = splitListParam(text).find((word) => {
     const vip = parseIpv4Cidr(word);
     return vip !== null &&
-      !networks.some(({ address, prefix }) => sharePrefix(vip.address, address, prefix ?? 32));
+      !networks.some(({ address, prefix }) =>
+        haveSameNetworkPrefix(vip.address, address, prefix ?? 32)
+      );
   });
   if (homeless === undefined) return null;
   const reason =

@@ -16,7 +16,7 @@ import type { HostFileLookup } from "./agent_files.ts";
 import {
   explainExposedSecretFile,
   isReadableByOthers,
-  type PathFacts,
+  type PathPermissions,
   type ProcessUser,
 } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -27,12 +27,12 @@ export interface HostPermissionFacts extends HostFileLookup {
    * Returns the owner and permissions of each component of a path, from the root directory to the
    * file. The list is empty if the file is missing or was not examined.
    */
-  readonly wayTo: (path: string) => readonly PathFacts[];
+  readonly wayTo: (path: string) => readonly PathPermissions[];
   /** The user that hb runs as. */
   readonly self: ProcessUser;
 }
 
-export interface HostProblem {
+export interface HostPrerequisiteProblem {
   readonly severity: "error" | "warning";
   readonly path: TomlPath;
   readonly message: string;
@@ -42,13 +42,13 @@ export function checkHostPrerequisites(
   config: ClusterConfig,
   node: NodeName,
   host: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const { fencing: { devices, panic }, watchdog, arbiter, heartbeat } = config;
   return [
     ...devices.flatMap((device, index) => checkDevice(device, index, node, host)),
     ...typeof panic === "string" ? [] : checkPanic(panic, host),
     ...watchdog === null || host.fileExists(watchdog.device) ? [] : [
-      hostWarning(
+      hostPrerequisiteWarning(
         ["watchdog", "device"],
         `Watchdog device missing: ${watchdog.device} does not exist; load its driver at ` +
           "boot or, without watchdog hardware, use softdog: echo softdog > " +
@@ -61,17 +61,19 @@ export function checkHostPrerequisites(
     ...config.runs.flatMap(({ name, command: [program = ""] }, index) => {
       const absent = explainProgram(program, host);
       const message = `${name} cannot run on this host: ${absent}`;
-      return absent === null ? [] : [hostWarning(["run", index, "command"], message)];
+      return absent === null ? [] : [hostPrerequisiteWarning(["run", index, "command"], message)];
     }),
     ...config.notifyScripts.flatMap(({ command: [program = ""], nodes }, index) => {
       const absent = nodes.length === 0 || nodes.includes(node)
         ? explainProgram(program, host)
         : null;
       const message = `Notify script cannot run on this host: ${absent}`;
-      return absent === null ? [] : [hostWarning(["notify", index, "command"], message)];
+      return absent === null
+        ? []
+        : [hostPrerequisiteWarning(["notify", index, "command"], message)];
     }),
     ...config.alerts.flatMap(({ name, mail }, index) =>
-      mail === null || host.fileExists(SENDMAIL_PATH) ? [] : [hostWarning(
+      mail === null || host.fileExists(SENDMAIL_PATH) ? [] : [hostPrerequisiteWarning(
         ["alert", index, "mail"],
         `Alert ${name} cannot send mail from this host: ${SENDMAIL_PATH} does not exist; ` +
           "install a mail server such as postfix",
@@ -85,10 +87,10 @@ function checkDevice(
   index: number,
   node: NodeName,
   host: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const absent = from.includes(node) ? explainAbsent(agent, host) : null;
   return absent === null ? [] : [
-    hostWarning(
+    hostPrerequisiteWarning(
       ["fence", index, "agent"],
       `Fence device ${name} cannot be used on this host: ${absent}`,
     ),
@@ -142,17 +144,23 @@ const explainProgram = (program: string, host: HostFileLookup): string | null =>
     ? `cannot find ${program}; copy it to this host, or correct the name`
     : null;
 
-function checkPanic(panic: readonly string[], host: HostPermissionFacts): readonly HostProblem[] {
+function checkPanic(
+  panic: readonly string[],
+  host: HostPermissionFacts,
+): readonly HostPrerequisiteProblem[] {
   const absent = explainProgram(panic[0] ?? "", host);
   return absent === null ? [] : [
-    hostWarning(
+    hostPrerequisiteWarning(
       ["fencing", "panic", 0],
       `Panic command missing, so this host cannot fence itself: ${absent}`,
     ),
   ];
 }
 
-function checkArbiter(arbiter: ArbiterConfig, host: HostPermissionFacts): readonly HostProblem[] {
+function checkArbiter(
+  arbiter: ArbiterConfig,
+  host: HostPermissionFacts,
+): readonly HostPrerequisiteProblem[] {
   const { passwordFile, caFile, certFile, keyFile } = arbiter;
   const files = {
     password_file: passwordFile,
@@ -160,7 +168,7 @@ function checkArbiter(arbiter: ArbiterConfig, host: HostPermissionFacts): readon
     cert_file: certFile,
     key_file: keyFile,
   };
-  return Object.entries(files).flatMap(([key, file]): readonly HostProblem[] => {
+  return Object.entries(files).flatMap(([key, file]): readonly HostPrerequisiteProblem[] => {
     const path = ["arbiter", key];
     if (file === null) return [];
     if (!host.fileExists(file)) {
@@ -169,7 +177,7 @@ function checkArbiter(arbiter: ArbiterConfig, host: HostPermissionFacts): readon
     }
     const isSecret = key === "password_file" || key === "key_file";
     return isSecret && isReadableByOthers(host.wayTo(file), host.self)
-      ? [hostWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
+      ? [hostPrerequisiteWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
@@ -177,12 +185,12 @@ function checkArbiter(arbiter: ArbiterConfig, host: HostPermissionFacts): readon
 function checkStatus(
   { tls, tokenFile }: StatusConfig,
   host: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const files = [
     ...tls === undefined ? [] : [["tls", tls.certificate], ["tls", tls.key]] as const,
     ...tokenFile === undefined ? [] : [["token_file", tokenFile]] as const,
   ];
-  return files.flatMap(([key, file]): readonly HostProblem[] => {
+  return files.flatMap(([key, file]): readonly HostPrerequisiteProblem[] => {
     const path = ["status", key];
     const found = host.wayTo(file).at(-1);
     const why = !host.fileExists(file)
@@ -194,7 +202,7 @@ function checkStatus(
       return [{ severity: "error", path, message: `Cannot use ${file} in [status]: ${why}` }];
     }
     return file === tls?.key && isReadableByOthers(host.wayTo(file), host.self)
-      ? [hostWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
+      ? [hostPrerequisiteWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
@@ -206,7 +214,7 @@ function checkStatus(
 function checkAuthkeys(
   { authkeys }: HeartbeatConfig,
   host: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const why = !host.fileExists(authkeys)
     ? "there is no such file; copy it from a node that runs Heartbeat"
     : isReadableByOthers(host.wayTo(authkeys), host.self)
@@ -216,7 +224,10 @@ function checkAuthkeys(
   return why === null ? [] : [{ severity: "error", path: ["compat", "authkeys"], message }];
 }
 
-export const hostWarning = (path: TomlPath, message: string): HostProblem => ({
+export const hostPrerequisiteWarning = (
+  path: TomlPath,
+  message: string,
+): HostPrerequisiteProblem => ({
   severity: "warning",
   path,
   message,

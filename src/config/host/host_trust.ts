@@ -12,8 +12,8 @@ import { agentPath } from "./agent_files.ts";
 import {
   fenceAgentPath,
   type HostPermissionFacts,
-  type HostProblem,
-  hostWarning,
+  type HostPrerequisiteProblem,
+  hostPrerequisiteWarning,
   programPath,
 } from "./host_safety.ts";
 import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
@@ -28,7 +28,7 @@ export function checkHostPermissions(
   node: NodeName,
   host: HostPermissionFacts,
   file: string,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const { fencing: { devices, panic }, arbiter, keysFile } = config;
   const isWitness = config.nodes.some((each) => each.name === node && each.witness);
   const resources = isWitness ? [] : config.resources;
@@ -113,7 +113,7 @@ const FILES = [
 function checkAgents(
   resources: readonly ResourceConfig[],
   host: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const seen = new Set<string>();
   return resources.flatMap(({ agent }, index) => {
     const name = formatAgentRef(agent);
@@ -128,7 +128,7 @@ function trustOfCheck(
   index: number,
   host: HostPermissionFacts,
   file: string,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   if (check === undefined) return [];
   const { command = [], user = "root", http = "", headers = {} } = check;
   const path = ["resource", index, "check"];
@@ -139,7 +139,7 @@ function trustOfCheck(
     ...warnIfModifiable([...path, "command"], `the check command of ${id}`, program, host),
     ...hasSecrets && isReadableByOthers(host.wayTo(file), host.self)
       ? [
-        hostWarning(
+        hostPrerequisiteWarning(
           path,
           `Non-root users can read secrets in the check of ${id}: chmod 600 ${file}`,
         ),
@@ -153,9 +153,11 @@ function warnIfModifiable(
   what: string,
   file: string | null,
   { wayTo, self }: HostPermissionFacts,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   const why = file === null ? null : explainUntrustedPath(wayTo(file), self);
-  return why === null ? [] : [hostWarning(path, `Non-root users can modify ${what}: ${why}`)];
+  return why === null
+    ? []
+    : [hostPrerequisiteWarning(path, `Non-root users can modify ${what}: ${why}`)];
 }
 
 const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
@@ -169,11 +171,11 @@ function openSecrets(
   node: NodeName,
   { wayTo, self }: HostPermissionFacts,
   file: string,
-): readonly HostProblem[] {
+): readonly HostPrerequisiteProblem[] {
   if (!isReadableByOthers(wayTo(file), self)) return [];
   const warnOfSecret = (table: string, index: number, name: string, params: Params, hint = "") =>
     secretParams(params).slice(0, 1).map((param) =>
-      hostWarning(
+      hostPrerequisiteWarning(
         [table, index, "params", param],
         `Non-root users can read ${param} of ${name}: chmod 600 ${file}` +
           (/^pass(wd|word)$/.test(param) && hint !== ""
@@ -204,11 +206,11 @@ const openWebhooks = (
   { alerts }: ClusterConfig,
   { wayTo, self }: HostPermissionFacts,
   file: string,
-): readonly HostProblem[] =>
+): readonly HostPrerequisiteProblem[] =>
   !isReadableByOthers(wayTo(file), self)
     ? []
     : alerts.flatMap(({ name, webhook }, index) =>
-      webhook === null ? [] : [hostWarning(
+      webhook === null ? [] : [hostPrerequisiteWarning(
         ["alert", index, "webhook"],
         `Non-root users can read the webhook of ${name}: chmod 600 ${file}`,
       )]

@@ -4,7 +4,7 @@
  */
 
 /** The permissions and owner of one path component: a file, directory or symbolic link. */
-export interface PathFacts {
+export interface PathPermissions {
   readonly path: string;
   /** The permission bits. A symbolic link has none, so its mode is 0. */
   readonly mode: number;
@@ -26,7 +26,10 @@ const STICKY = 0o1000;
  * user can.
  * @param way the path components from the root directory to the file, with symbolic links followed.
  */
-export function explainUntrustedPath(way: readonly PathFacts[], self: ProcessUser): string | null {
+export function explainUntrustedPath(
+  way: readonly PathPermissions[],
+  self: ProcessUser,
+): string | null {
   for (const each of way) {
     const why = explainOne(each, self);
     if (why !== null) return why;
@@ -34,7 +37,7 @@ export function explainUntrustedPath(way: readonly PathFacts[], self: ProcessUse
   return null;
 }
 
-function explainOne({ path, mode, uid, gid }: PathFacts, self: ProcessUser): string | null {
+function explainOne({ path, mode, uid, gid }: PathPermissions, self: ProcessUser): string | null {
   if (uid !== null && uid !== 0 && uid !== self.uid) {
     return `${path} belongs to user ${uid}; chown root ${path}`;
   }
@@ -51,7 +54,7 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: ProcessUser): str
  * Returns true if a user other than root or the user that hb runs as can read the file, which is
  * the last of the given path components.
  */
-export function isReadableByOthers(way: readonly PathFacts[], self: ProcessUser): boolean {
+export function isReadableByOthers(way: readonly PathPermissions[], self: ProcessUser): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };
   return (mode & 0o004) !== 0 || ((mode & 0o040) !== 0 && isForeignGroup(gid, self));
 }

@@ -1,7 +1,7 @@
 /** The inverse of `parseRule`. */
 import { assert } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
-import { printDate } from "./rule_dates.ts";
+import { formatRuleDate } from "./rule_dates.ts";
 import { RULE_KEYWORDS } from "./rule_text.ts";
 
 export function printRule(rule: Rule): string {
@@ -36,11 +36,11 @@ function printAttribute({ attribute, operation, value, type, valueSource }: Attr
 function printDateRule({ operation, start = 0, end = 0, spec = {} }: DateRule): string {
   switch (operation) {
     case "lt":
-      return `date lt ${printDate(end)}`;
+      return `date lt ${formatRuleDate(end)}`;
     case "gt":
-      return `date gt ${printDate(start)}`;
+      return `date gt ${formatRuleDate(start)}`;
     case "in_range":
-      return `date in ${printDate(start)} to ${printDate(end)}`;
+      return `date in ${formatRuleDate(start)} to ${formatRuleDate(end)}`;
     case "date_spec":
       return Object.entries(spec).map(([unit, range]) => `${unit} ${range}`).join(" ");
   }

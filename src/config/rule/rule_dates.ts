@@ -53,5 +53,5 @@ export function parseDate(text: string): number | null {
 }
 
 /** The inverse of `parseDate`. It omits a time of midnight. */
-export const printDate = (seconds: number): string =>
+export const formatRuleDate = (seconds: number): string =>
   new Date(seconds * 1000).toISOString().replace(/\.\d+Z$/, "Z").replace("T00:00:00Z", "");

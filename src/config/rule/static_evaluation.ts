@@ -35,8 +35,8 @@ function combine(rules: readonly Rule[], node: string, decisive: boolean): boole
 }
 
 /** Returns the node names that the rule compares with `#uname`. */
-export function nodesNamedIn(rule: Rule): readonly string[] {
-  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(nodesNamedIn);
+export function nodeNamesInRule(rule: Rule): readonly string[] {
+  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(nodeNamesInRule);
   const isName = rule.kind === "attribute" && rule.attribute === "#uname" &&
     (rule.operation === "eq" || rule.operation === "ne") && rule.valueSource === undefined;
   return isName ? [rule.value ?? ""] : [];

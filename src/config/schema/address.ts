@@ -4,11 +4,11 @@ import {
   broadcastAddressOf,
   type Cidr,
   hasHostBits,
+  haveSameNetworkPrefix,
   type IpAddress,
   ipv4FromBytes,
   parseCidr,
   parseIpv6,
-  sharePrefix,
 } from "../../base/mod.ts";
 
 /** Parses `10.0.0.1` or `10.0.0.1/24`. The prefix length has at most two digits. */
@@ -59,7 +59,7 @@ export function explainInvalidIpv4Host(value: string, wanted: string): string | 
     : `it must not have a prefix length; remove /${address.prefix}`;
 }
 
-export interface Network {
+export interface IpNetwork {
   readonly address: IpAddress;
   readonly prefix: number;
 }
@@ -68,7 +68,7 @@ export interface Network {
  * Parses `10.0.0.1`, `10.0.0.0/24` or `fd00::/8`. It ignores an IPv6 zone, and converts an
  * IPv4-mapped address (`::ffff:10.0.0.1`) to IPv4.
  */
-export function parseNetwork(text: string): Network | null {
+export function parseNetwork(text: string): IpNetwork | null {
   const [host = ""] = text.split("/");
   const cidr = parseCidr(isIpv6(host) ? host.replace(/%.*/, "") + text.slice(host.length) : text);
   if (cidr === null) return null;
@@ -80,14 +80,14 @@ export function parseNetwork(text: string): Network | null {
 const IPV4_MAPPED = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff);
 
 const unmapped = (address: IpAddress): IpAddress =>
-  typeof address !== "number" && sharePrefix(address, IPV4_MAPPED, 96)
+  typeof address !== "number" && haveSameNetworkPrefix(address, IPV4_MAPPED, 96)
     ? ipv4FromBytes(address.subarray(12))
     : address;
 
 /** Whether `text` is a single address in the network. */
-export function isInNetwork(text: string, { address, prefix }: Network): boolean {
+export function isInNetwork(text: string, { address, prefix }: IpNetwork): boolean {
   const host = text.includes("/") ? null : parseNetwork(text);
-  return host !== null && sharePrefix(host.address, address, prefix);
+  return host !== null && haveSameNetworkPrefix(host.address, address, prefix);
 }
 
 /** Returns true for an address in fe80::/10, with or without a zone or a prefix length. */

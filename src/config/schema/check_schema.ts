@@ -4,15 +4,15 @@ import { sourcePositionOf } from "../toml/tree.ts";
 import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";
 import {
   type DecodedTable,
+  encodeTomlTable,
+  freeFormTableReader,
   listReader,
   markSensitive,
   optionalKey,
-  recordReader,
   tableReader,
-  type ValueReader,
-  withFormat,
-  withWriter,
-  writeTable,
+  type TomlValueReader,
+  withTomlEncoder,
+  withValueHelp,
 } from "./decode.ts";
 import {
   explainInvalidHeaderName,
@@ -32,7 +32,7 @@ const hostAndPort = stringReader(
 );
 
 const statusCode = integerReader(200, 599);
-const statusCodes: ValueReader<readonly (number | undefined)[]> = withFormat(
+const statusCodes: TomlValueReader<readonly (number | undefined)[]> = withValueHelp(
   (tree, reading) =>
     tree.kind === "array" ? listReader(statusCode)(tree, reading) : [statusCode(tree, reading)],
   { is: "HTTP status code, or a list of them", example: 200 },
@@ -48,7 +48,7 @@ export const HEALTH_CHECK_SCHEMA = {
   http: markSensitive(
     "url",
     optionalKey(
-      withFormat(webhookUrlReader, { example: "http://127.0.0.1/" }),
+      withValueHelp(webhookUrlReader, { example: "http://127.0.0.1/" }),
       null,
       "The URL for a GET request. hb uses no proxy and does not follow redirects.",
     ),
@@ -57,13 +57,13 @@ export const HEALTH_CHECK_SCHEMA = {
   command: markSensitive(
     "command",
     optionalKey(
-      listReader(withFormat(commandArgumentReader, { example: "/usr/bin/pg_isready" })),
+      listReader(withValueHelp(commandArgumentReader, { example: "/usr/bin/pg_isready" })),
       null,
       "A program and its arguments, run without a shell. The check passes on exit status 0.",
     ),
   ),
   user: optionalKey(
-    withFormat(userNameReader, { example: "postgres" }),
+    withValueHelp(userNameReader, { example: "postgres" }),
     null,
     "The command runs as this user.",
     "root",
@@ -79,8 +79,8 @@ export const HEALTH_CHECK_SCHEMA = {
   headers: markSensitive(
     "secret",
     optionalKey(
-      withFormat(
-        recordReader(
+      withValueHelp(
+        freeFormTableReader(
           headerValueReader,
           (key) =>
             /^host$/i.test(key)
@@ -94,7 +94,7 @@ export const HEALTH_CHECK_SCHEMA = {
     ),
   ),
   ca_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
+    withValueHelp(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
@@ -112,7 +112,7 @@ export const HEALTH_CHECK_SCHEMA = {
     "the resource's monitor interval, or 10s without a monitor",
   ),
   timeout: optionalKey(
-    withFormat(durationReader("50ms", "1h"), { example: "2s" }),
+    withValueHelp(durationReader("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",
@@ -134,8 +134,8 @@ export type HealthCheckDraft = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
 const readKeys = tableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
-export const healthCheckReader: ValueReader<HealthCheckDraft> = withWriter(
-  (check) => writeTable(HEALTH_CHECK_SCHEMA, check),
+export const healthCheckReader: TomlValueReader<HealthCheckDraft> = withTomlEncoder(
+  (check) => encodeTomlTable(HEALTH_CHECK_SCHEMA, check),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;
     if (tree.kind !== "table") {

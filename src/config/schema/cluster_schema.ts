@@ -3,18 +3,18 @@ import { DEFAULT_OPTIONS, INFINITY } from "../../model/mod.ts";
 import { COLOCATION_SCHEMA, LOCATION_SCHEMA, ORDER_SCHEMA } from "./constraint_schema.ts";
 import { explainInvalidAttributeName } from "./constraint_values.ts";
 import {
+  type ConfigValueHelp,
   type DecodedTable,
+  encodeTomlTable,
+  freeFormTableReader,
   listReader,
+  optionalFreeFormTable,
   optionalKey,
-  optionalRecord,
-  recordReader,
+  optionalTableWithDefaults,
   requiredKey,
   tableArrayReader,
   tableReader,
-  tableWithDefaults,
-  type ValueFormat,
-  withFormat,
-  writeTable,
+  withValueHelp,
 } from "./decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA, WATCHDOG_SCHEMA } from "./fence_schema.ts";
 import {
@@ -114,14 +114,14 @@ export const CLUSTER_SCHEMA = {
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optionalKey(
-    withFormat(durationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
+    withValueHelp(durationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
     "half of deadtime",
   ),
   initdead: optionalKey(
-    withFormat(durationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
+    withValueHelp(durationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
     null,
     "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
       "be at least deadtime.",
@@ -139,7 +139,7 @@ export const CLUSTER_SCHEMA = {
       "outweighs the preference. If false, they stay on their current node.",
   ),
   failback_delay: optionalKey(
-    withFormat(durationReader("1s", "24h"), { example: "5m" }),
+    withValueHelp(durationReader("1s", "24h"), { example: "5m" }),
     null,
     "With auto_failback, a running resource moves to a better node only after the nodes have been " +
       "stable for this long. A node that joins or leaves restarts the delay, and so does a change " +
@@ -214,7 +214,7 @@ export const CLUSTER_OPTIONS_SCHEMA = {
       "failure_timeout clears the failure; see also retry_failed. If false, hb retries up to " +
       "migration_threshold.",
   ),
-  node_health: tableWithDefaults(
+  node_health: optionalTableWithDefaults(
     NODE_HEALTH,
     "[cluster.node_health]",
     "Moves resources away from unhealthy nodes, based on #health-* node attributes.",
@@ -258,7 +258,7 @@ export const NODE_SCHEMA = {
     false,
     "If true, the node votes for quorum but never runs resources.",
   ),
-  attributes: optionalRecord(
+  attributes: optionalFreeFormTable(
     agentParamReader,
     explainInvalidAttributeName,
     { site: "north" },
@@ -281,21 +281,21 @@ const LINK = {
     "The network interface. Required, unless the link is serial or interfaces lists every node.",
   ),
   interfaces: optionalKey(
-    withFormat(recordReader(interfaceNameReader, () => null), {
+    withValueHelp(freeFormTableReader(interfaceNameReader, () => null), {
       example: { node1: "eth0", node2: "ens192" },
     }),
     null,
     "The interface on each node, if the names differ. A node that is not listed uses interface.",
   ),
   addresses: optionalKey(
-    withFormat(recordReader(linkAddressReader, () => null), {
+    withValueHelp(freeFormTableReader(linkAddressReader, () => null), {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
     "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
   port: optionalKey(
-    withFormat(integerReader(1, 65535), { example: 695 }),
+    withValueHelp(integerReader(1, 65535), { example: 695 }),
     null,
     "The UDP port of this link.",
     "udpport in [cluster]",
@@ -307,18 +307,18 @@ const LINK = {
     DEFAULT_MULTICAST_GROUP,
   ),
   ttl: optionalKey(
-    withFormat(integerReader(1, 255), { example: 2 }),
+    withValueHelp(integerReader(1, 255), { example: 2 }),
     null,
     "The time to live (hop limit) of packets on an mcast link.",
     "1 (local subnet only)",
   ),
   device: optionalKey(
-    withFormat(absolutePathReader, { example: "/dev/ttyS0" }),
+    withValueHelp(absolutePathReader, { example: "/dev/ttyS0" }),
     null,
     "The device of a serial link, if it is the same on both nodes of a two-node cluster.",
   ),
   devices: optionalKey(
-    withFormat(recordReader(absolutePathReader, () => null), {
+    withValueHelp(freeFormTableReader(absolutePathReader, () => null), {
       example: { node1: "/dev/ttyS0", node2: "/dev/ttyUSB0" },
     }),
     null,
@@ -338,12 +338,12 @@ local2 local3 local4 local5 local6 local7".split(" ");
 
 const LOG = {
   file: optionalKey(
-    withFormat(absolutePathReader, { example: "/var/log/hb.log" }),
+    withValueHelp(absolutePathReader, { example: "/var/log/hb.log" }),
     null,
     "If set, hb logs to this file in addition to standard error.",
   ),
   facility: optionalKey(
-    withFormat(choiceReader(LOG_FACILITIES), { example: "daemon" }),
+    withValueHelp(choiceReader(LOG_FACILITIES), { example: "daemon" }),
     null,
     "If set, hb also logs to syslog with this facility.",
   ),
@@ -393,7 +393,7 @@ const STATUS = {
     "Serves the status page and API over HTTPS instead of HTTP.",
   ),
   token_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/hb/status-token" }),
+    withValueHelp(absolutePathReader, { example: "/etc/hb/status-token" }),
     null,
     "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
       'the token, health checks such as /active return only "ok" or "no".',
@@ -413,7 +413,11 @@ const FILE = {
     "A heartbeat link between the nodes. A node is declared dead only if its heartbeats " +
       "stop on all links.",
   ),
-  defaults: tableWithDefaults(DEFAULTS_SCHEMA, "[defaults]", "Default settings for all resources."),
+  defaults: optionalTableWithDefaults(
+    DEFAULTS_SCHEMA,
+    "[defaults]",
+    "Default settings for all resources.",
+  ),
   group: optionalKey(
     tableArrayReader(tableReader(GROUP_SCHEMA, "[[group]]")),
     [],
@@ -454,7 +458,7 @@ const FILE = {
     [],
     "A constraint on the order in which resources start, stop, or change role.",
   ),
-  fencing: tableWithDefaults(
+  fencing: optionalTableWithDefaults(
     FENCING_SCHEMA,
     "[fencing]",
     "Cluster-wide fencing (STONITH) settings. Fencing powers off or reboots a failed node " +
@@ -503,16 +507,16 @@ const FILE = {
     null,
     "Lets this node join a running Heartbeat 3 cluster during a migration.",
   ),
-  log: tableWithDefaults(LOG, "[log]", "Log destinations and verbosity."),
-  status: tableWithDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
+  log: optionalTableWithDefaults(LOG, "[log]", "Log destinations and verbosity."),
+  status: optionalTableWithDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
 };
 
 /** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
-export const CONFIG_FILE_FORMAT: ValueFormat = { keys: FILE };
+export const CONFIG_FILE_FORMAT: ConfigValueHelp = { keys: FILE };
 
 export const decodeConfigFile = tableReader(FILE, "this file");
 export const encodeConfigFile = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
-  writeTable(FILE, tables) ?? {};
+  encodeTomlTable(FILE, tables) ?? {};
 
 /**
  * The values of cluster.toml after each key has been validated on its own, but before the checks

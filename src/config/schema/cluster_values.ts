@@ -12,11 +12,11 @@ import {
 } from "../../model/mod.ts";
 import { explainInvalidIpv4Host, isIpv6, isLinkLocalIpv6 } from "./address.ts";
 import {
-  type ReadContext,
   rejectValue,
-  type ValueReader,
-  withFormat,
-  withWriter,
+  type TomlReadContext,
+  type TomlValueReader,
+  withTomlEncoder,
+  withValueHelp,
 } from "./decode.ts";
 import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
@@ -35,14 +35,14 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
 export const objectNameReader = stringReader(explainInvalidName, "name", "web");
 
 /** Value readers for keys that refer by name to a node, resource, group or clone. */
-export const nodeReferenceReader = withFormat(objectNameReader, {
+export const nodeReferenceReader = withValueHelp(objectNameReader, {
   is: "node name",
   example: "node1",
 });
-export const unitReferenceReader = withFormat(objectNameReader, {
+export const unitReferenceReader = withValueHelp(objectNameReader, {
   is: "name of a resource, group or clone",
 });
-export const resourceReferenceReader = withFormat(objectNameReader, {
+export const resourceReferenceReader = withValueHelp(objectNameReader, {
   is: "resource name",
   example: "vip",
 });
@@ -107,7 +107,7 @@ export const networkAddressReader = stringReader(
 );
 
 /** Reads an etcd endpoint URL without a path, such as `http://10.0.0.1:2379`. */
-export const etcdEndpointReader: ValueReader<string> = withFormat((tree, reading) => {
+export const etcdEndpointReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
   const found = tree.kind === "string" ? tree.value.replace(/\/$/, "") : "";
   const url = URL.canParse(found) ? new URL(found) : null;
   const isPlain = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== "" &&
@@ -124,7 +124,7 @@ export const absolutePathReader = stringReader(
   "/etc/hb/file",
 );
 
-export const resourceAgentReader = withWriter<AgentRef>(formatAgentRef, (tree, reading) => {
+export const resourceAgentReader = withTomlEncoder<AgentRef>(formatAgentRef, (tree, reading) => {
   if (tree.kind !== "string") {
     return rejectValue(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
   }
@@ -150,7 +150,7 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
  * Reads a fence agent. For agent = "command", `buildDevice` later fills in the program from the
  * `command` key.
  */
-export const fenceAgentReader = withWriter<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
+export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
   if (tree.kind !== "string") return rejectValue(tree, reading, FENCE_AGENT);
   const { value } = tree;
   if (value === "manual" || value === "watchdog") return { kind: value };
@@ -172,7 +172,7 @@ export const fenceAgentReader = withWriter<FenceAgentRef>(writeFenceAgent, (tree
  * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
  * machine.
  */
-export const fencePlugReader: ValueReader<string> = withFormat((tree, reading) => {
+export const fencePlugReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
   const value = agentParamReader(tree, reading);
   return value === undefined || (value !== "" && !/[\r\n]/.test(value)) ? value : rejectValue(
     tree,
@@ -197,7 +197,7 @@ const PARAM = "a string, a number, a boolean, or a list of these";
  * Reads an agent parameter. Every value becomes a string, because agents receive parameters in
  * environment variables.
  */
-export const agentParamReader: ValueReader<string> = withFormat((tree, reading) => {
+export const agentParamReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
   switch (tree.kind) {
     case "string":
       return tree.value.includes("\0")
@@ -218,7 +218,7 @@ export const agentParamReader: ValueReader<string> = withFormat((tree, reading) 
 }, { is: PARAM, example: "value" });
 
 /** Joins a list into the space-separated string that agents expect. */
-function listParam(tree: ArrayTree, reading: ReadContext): string | undefined {
+function listParam(tree: ArrayTree, reading: TomlReadContext): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
       ? rejectValue(item, reading, `a parameter must be ${PARAM}`)
@@ -262,7 +262,7 @@ const writeListen = (listen: NonNullable<Listen> | "off"): string => {
  * Reads a listen address: "127.0.0.1:7694", ":7694" for all IPv4 addresses, or "off", which gives
  * null.
  */
-export const listenAddressReader = withWriter<Listen>(writeListen, (tree, reading) => {
+export const listenAddressReader = withTomlEncoder<Listen>(writeListen, (tree, reading) => {
   const found = tree.kind === "string" ? tree.value : tree.text;
   if (found === "off") return null;
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([A-Za-z0-9.-]*)):(\d{1,5})$/.exec(found);

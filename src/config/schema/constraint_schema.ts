@@ -1,6 +1,6 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type DecodedTable, optionalKey, withFormat } from "./decode.ts";
+import { type DecodedTable, optionalKey, withValueHelp } from "./decode.ts";
 import {
   attributeNameReader,
   constraintNameReader,
@@ -12,7 +12,7 @@ import { requiredKey } from "./decode.ts";
 import { booleanReader, choiceReader, scoreReader } from "./values.ts";
 import { nodeReferenceReader } from "./cluster_values.ts";
 
-const ROLE = withFormat(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
+const ROLE = withValueHelp(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
   example: "promoted",
 });
 const ACTION = choiceReader(["start", "stop", "promote", "demote"]);
@@ -53,7 +53,7 @@ export const LOCATION_SCHEMA = {
     '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
   score_attribute: optionalKey(
-    withFormat(attributeNameReader, { example: "disk-speed" }),
+    withValueHelp(attributeNameReader, { example: "disk-speed" }),
     null,
     "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
@@ -81,7 +81,7 @@ export const COLOCATION_SCHEMA = {
     "The dependent resource, which is placed relative to `with`.",
   ),
   with: optionalKey(
-    withFormat(constraintTargetReader(ROLE), { example: "db" }),
+    withValueHelp(constraintTargetReader(ROLE), { example: "db" }),
     null,
     "The primary resource, which is placed first.",
   ),
@@ -114,7 +114,7 @@ export const COLOCATION_SCHEMA = {
     "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
   influence: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "If true, both resources move when `resource` can no longer run on their node. If " +
       "false, `with` stays and `resource` stops.",
@@ -125,7 +125,7 @@ export const COLOCATION_SCHEMA = {
 export const ORDER_SCHEMA = {
   name: NAME,
   first: optionalKey(
-    withFormat(constraintTargetReader(ACTION), { example: "db" }),
+    withValueHelp(constraintTargetReader(ACTION), { example: "db" }),
     null,
     "The resource whose action must complete first.",
   ),
@@ -147,21 +147,21 @@ export const ORDER_SCHEMA = {
       "allows either order but never runs the actions concurrently.",
   ),
   symmetrical: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
       "false, only the stated order applies.",
     'true, except with kind = "serialize"',
   ),
   first_action: optionalKey(
-    withFormat(ACTION, { example: "promote" }),
+    withValueHelp(ACTION, { example: "promote" }),
     null,
     "The action of `first` that must complete.",
     "start",
   ),
   then_action: optionalKey(ACTION, null, "The action of `then` that waits.", "first_action"),
   require_all: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
       "running instance is enough.",

@@ -6,15 +6,15 @@ import { isPrototypeKey } from "../../base/mod.ts";
 import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
   type DecodedTable,
+  encodeTomlTable,
   listReader,
   optionalKey,
   rejectValue,
   requiredKey,
   tableReader,
-  type ValueReader,
-  withFormat,
-  withWriter,
-  writeTable,
+  type TomlValueReader,
+  withTomlEncoder,
+  withValueHelp,
 } from "./decode.ts";
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
@@ -35,9 +35,9 @@ export interface ConstraintTarget<Word extends string> {
  * @param word parses the role or action after the colon.
  */
 export function constraintTargetReader<Word extends string>(
-  word: ValueReader<Word>,
-): ValueReader<ConstraintTarget<Word>> {
-  return withFormat((tree, reading) => {
+  word: TomlValueReader<Word>,
+): TomlValueReader<ConstraintTarget<Word>> {
+  return withValueHelp((tree, reading) => {
     if (tree.kind !== "string") {
       return rejectValue(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
     }
@@ -72,15 +72,15 @@ export interface ResourceSetDraft {
 }
 
 interface SetOptionReaders {
-  readonly role: ValueReader<Role>;
-  readonly action?: ValueReader<OrderedAction>;
-  readonly score?: ValueReader<Score>;
+  readonly role: TomlValueReader<Role>;
+  readonly action?: TomlValueReader<OrderedAction>;
+  readonly score?: TomlValueReader<Score>;
 }
 
 /** Reads resource sets, such as `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
 export function resourceSetsReader(
   { role, action, score }: SetOptionReaders,
-): ValueReader<readonly (ResourceSetDraft | undefined)[]> {
+): TomlValueReader<readonly (ResourceSetDraft | undefined)[]> {
   const schema = {
     resources: requiredKey(
       listReader(unitReferenceReader),
@@ -124,14 +124,14 @@ export function resourceSetsReader(
    * plain list of names if no option remains.
    */
   const write = ({ sequential, requireAll, ...set }: ResourceSet) => {
-    const written = writeTable(schema, {
+    const written = encodeTomlTable(schema, {
       ...set,
       ...(sequential ? {} : { sequential }),
       ...(requireAll ? {} : { requireAll }),
     });
     return Object.keys(written ?? {}).length > 1 ? written : set.resources;
   };
-  return listReader(withWriter<ResourceSetDraft>(write, (tree, reading) => {
+  return listReader(withTomlEncoder<ResourceSetDraft>(write, (tree, reading) => {
     if (tree.kind === "array") {
       const resources = names(tree, { ...reading, what: "a set's resources" });
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
@@ -147,7 +147,7 @@ export function resourceSetsReader(
 const NOTHING = { role: null, action: null, score: null, isList: false };
 
 /** Reads a rule expression, and reports a syntax error at its column inside the string. */
-export const ruleExpressionReader = withWriter<Rule>(printRule, (tree, reading) => {
+export const ruleExpressionReader = withTomlEncoder<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
     return rejectValue(
       tree,

@@ -12,18 +12,18 @@ import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
 
 /** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
-export interface ValueReader<Value> {
-  (tree: TomlTree, reading: ReadContext): Value | undefined;
+export interface TomlValueReader<Value> {
+  (tree: TomlTree, reading: TomlReadContext): Value | undefined;
   /**
    * Encodes the value for cluster.toml. Absent if the value has the same representation in TOML and
    * in `ClusterConfig`.
    */
   readonly write?: Writer;
-  readonly form?: ValueFormat;
+  readonly form?: ConfigValueHelp;
 }
 
 /** Describes the valid values of a key, for `hb help config`. */
-export interface ValueFormat {
+export interface ConfigValueHelp {
   /**
    * A description of the valid values, such as `time from 10ms to 1m`. Absent for a nested table.
    */
@@ -40,41 +40,41 @@ export interface ValueFormat {
 type Writer = (value: any) => TomlValue | undefined;
 
 /**
- * Attaches an encoder to a `ValueReader`, for a value whose representation differs between
+ * Attaches an encoder to a `TomlValueReader`, for a value whose representation differs between
  * `ClusterConfig` and the file.
  */
-export const withWriter = <Value>(
+export const withTomlEncoder = <Value>(
   write: Writer,
-  read: ValueReader<Value>,
-  form: ValueFormat = {},
-): ValueReader<Value> => Object.assign(read, { write, form });
+  read: TomlValueReader<Value>,
+  form: ConfigValueHelp = {},
+): TomlValueReader<Value> => Object.assign(read, { write, form });
 
 /**
- * Copies a `ValueReader` and gives it a more specific description or example for the help, such as
- * "node name" in place of "name".
+ * Copies a `TomlValueReader` and gives it a more specific description or example for the help, such
+ * as "node name" in place of "name".
  */
-export const withFormat = <Value>(
-  read: ValueReader<Value>,
-  form: ValueFormat,
-): ValueReader<Value> =>
+export const withValueHelp = <Value>(
+  read: TomlValueReader<Value>,
+  form: ConfigValueHelp,
+): TomlValueReader<Value> =>
   Object.assign(
-    (tree: TomlTree, reading: ReadContext) => read(tree, reading),
+    (tree: TomlTree, reading: TomlReadContext) => read(tree, reading),
     read.write === undefined ? {} : { write: read.write },
     { form: { ...read.form, ...form } },
   );
 
 /**
- * The context that a `ValueReader` receives: the key to name in error messages, and the list that
- * collects the problems.
+ * The context that a `TomlValueReader` receives: the key to name in error messages, and the list
+ * that collects the problems.
  */
-export interface ReadContext {
+export interface TomlReadContext {
   /** The key or table header that is being read. */
   readonly what: string;
   readonly problems: ProblemList;
 }
 
-export interface SchemaField<Value> {
-  readonly read: ValueReader<Value>;
+export interface ConfigKeySchema<Value> {
+  readonly read: TomlValueReader<Value>;
   /**
    * What to do if the key is absent. An optional key has a default `value`. A required key has
    * `add`, the line that the error message suggests adding.
@@ -85,7 +85,7 @@ export interface SchemaField<Value> {
   /** A description of the default, if it is derived from other keys. */
   readonly otherwise?: string;
   /** Present if the value can contain a secret. */
-  readonly mark?: Sensitivity;
+  readonly mark?: RedactionRule;
 }
 
 /**
@@ -99,22 +99,24 @@ export interface SchemaField<Value> {
  * - `url`: the query.
  * - `webhook`: the path and query of an HTTP URL, otherwise as for `command`.
  */
-export type Sensitivity = "secret" | "params" | "command" | "agent" | "url" | "webhook";
+export type RedactionRule = "secret" | "params" | "command" | "agent" | "url" | "webhook";
 
 export const markSensitive = <Value>(
-  mark: Sensitivity,
-  field: SchemaField<Value>,
-): SchemaField<Value> => ({
+  mark: RedactionRule,
+  field: ConfigKeySchema<Value>,
+): ConfigKeySchema<Value> => ({
   ...field,
   mark,
 });
 
 // deno-lint-ignore no-explicit-any -- a schema's fields have types of their own
-export type TableSchema = Readonly<Record<string, SchemaField<any>>>;
+export type TableSchema = Readonly<Record<string, ConfigKeySchema<any>>>;
 
 /** A decoded table. An invalid value is undefined, so that later checks skip it. */
 export type DecodedTable<S extends TableSchema> = {
-  readonly [Key in keyof S]: (S[Key] extends SchemaField<infer Value> ? Value : never) | undefined;
+  readonly [Key in keyof S]:
+    | (S[Key] extends ConfigKeySchema<infer Value> ? Value : never)
+    | undefined;
 };
 
 /**
@@ -122,10 +124,10 @@ export type DecodedTable<S extends TableSchema> = {
  * @param about the key's help text; a test fails if it is empty.
  */
 export const requiredKey = <Value>(
-  read: ValueReader<Value>,
+  read: TomlValueReader<Value>,
   add: string,
   about = "",
-): SchemaField<Value> => ({
+): ConfigKeySchema<Value> => ({
   read,
   absent: { add },
   about,
@@ -136,11 +138,11 @@ export const requiredKey = <Value>(
  * @param otherwise a description of the default, if `value` cannot express it.
  */
 export const optionalKey = <Value, Default>(
-  read: ValueReader<Value>,
+  read: TomlValueReader<Value>,
   value: Default,
   about = "",
   otherwise?: string,
-): SchemaField<Value | Default> => ({
+): ConfigKeySchema<Value | Default> => ({
   read,
   absent: { value },
   about,
@@ -150,7 +152,7 @@ export const optionalKey = <Value, Default>(
 /** Reports an invalid value with the reason, and returns undefined. */
 export function rejectValue(
   tree: TomlTree,
-  { what, problems }: ReadContext,
+  { what, problems }: TomlReadContext,
   reason: string,
 ): undefined {
   if (tree.kind === "unreadable") return;
@@ -168,8 +170,8 @@ export function rejectValue(
 export function tableReader<S extends TableSchema>(
   schema: S,
   title: string,
-): ValueReader<DecodedTable<S>> {
-  return withWriter((values) => writeTable(schema, values), (tree, { problems }) => {
+): TomlValueReader<DecodedTable<S>> {
+  return withTomlEncoder((values) => encodeTomlTable(schema, values), (tree, { problems }) => {
     if (tree.kind !== "table") return refuseShape(tree, title, problems);
     const meant = new Set<string | null>();
     for (const [key, { keyAt, value }] of tree.entries) {
@@ -196,10 +198,10 @@ export function tableReader<S extends TableSchema>(
  * Encodes `values` as a TOML table with the keys of `schema`. `values` uses the field names of
  * `ClusterConfig`. Returns undefined if no key has a value.
  */
-export function writeTable(schema: TableSchema, values: object): TomlTable | undefined {
+export function encodeTomlTable(schema: TableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
-    const value = encodeValue(read, known.get(configFieldNameOf(key)));
+    const value = encodeTomlValue(read, known.get(configFieldNameOf(key)));
     return value === undefined ? [] : [[key, value] as const];
   });
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
@@ -209,22 +211,28 @@ export function writeTable(schema: TableSchema, values: object): TomlTable | und
  * Encodes one value for cluster.toml. Returns undefined for null or undefined, so that the key is
  * omitted.
  */
-export const encodeValue = (read: ValueReader<unknown>, value: unknown): TomlValue | undefined =>
+export const encodeTomlValue = (
+  read: TomlValueReader<unknown>,
+  value: unknown,
+): TomlValue | undefined =>
   value === undefined || value === null
     ? undefined
     : read.write === undefined
     ? value as TomlValue
     : read.write(value);
 
-const writeAll = (read: ValueReader<unknown>, values: readonly unknown[]): readonly TomlValue[] =>
-  values.map((value) => encodeValue(read, value)).filter((value) => value !== undefined);
+const writeAll = (
+  read: TomlValueReader<unknown>,
+  values: readonly unknown[],
+): readonly TomlValue[] =>
+  values.map((value) => encodeTomlValue(read, value)).filter((value) => value !== undefined);
 
 /** Declares an optional table whose keys all have defaults. */
-export const tableWithDefaults = <S extends TableSchema>(
+export const optionalTableWithDefaults = <S extends TableSchema>(
   schema: S,
   title: string,
   about = "",
-): SchemaField<DecodedTable<S>> =>
+): ConfigKeySchema<DecodedTable<S>> =>
   optionalKey(tableReader(schema, title), defaultsOf(schema), about);
 
 function defaultsOf<S extends TableSchema>(schema: S): DecodedTable<S> {
@@ -240,11 +248,11 @@ function defaultsOf<S extends TableSchema>(schema: S): DecodedTable<S> {
  * still match the file.
  */
 export function tableArrayReader<Value>(
-  read: ValueReader<Value>,
-): ValueReader<readonly (Value | undefined)[]> {
+  read: TomlValueReader<Value>,
+): TomlValueReader<readonly (Value | undefined)[]> {
   const writeTables = (values: readonly unknown[]) =>
     values.length === 0 ? undefined : writeAll(read, values);
-  return withWriter(writeTables, (tree, reading) => {
+  return withTomlEncoder(writeTables, (tree, reading) => {
     if (tree.kind === "array") return tree.items.map((item) => read(item, reading));
     if (tree.kind !== "table") {
       return rejectValue(tree, reading, `it must be a table with the header [[${reading.what}]]`);
@@ -261,15 +269,15 @@ export function tableArrayReader<Value>(
  * Returns a reader for a table with arbitrary keys. `refusal` returns the reason why a key is
  * invalid, or null. `read` decodes each value.
  */
-export function recordReader<Value>(
-  read: ValueReader<Value>,
+export function freeFormTableReader<Value>(
+  read: TomlValueReader<Value>,
   refusal: (key: string) => string | null,
-): ValueReader<Readonly<Record<string, Value | undefined>>> {
+): TomlValueReader<Readonly<Record<string, Value | undefined>>> {
   const writeRecord = (values: object) => {
-    const pairs = Object.entries(values).map(([key, value]) => [key, encodeValue(read, value)]);
+    const pairs = Object.entries(values).map(([key, value]) => [key, encodeTomlValue(read, value)]);
     return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
   };
-  return withWriter(writeRecord, (tree, reading) => {
+  return withTomlEncoder(writeRecord, (tree, reading) => {
     if (tree.kind !== "table") {
       return rejectValue(
         tree,
@@ -288,19 +296,19 @@ export function recordReader<Value>(
 }
 
 /** Declares an optional table with arbitrary keys, which is empty by default. */
-export const optionalRecord = <Value>(
-  read: ValueReader<Value>,
+export const optionalFreeFormTable = <Value>(
+  read: TomlValueReader<Value>,
   refusal: (key: string) => string | null,
   example: TomlTable,
   about: string,
-): SchemaField<Readonly<Record<string, Value | undefined>>> =>
-  optionalKey(withFormat(recordReader(read, refusal), { example }), {}, about);
+): ConfigKeySchema<Readonly<Record<string, Value | undefined>>> =>
+  optionalKey(withValueHelp(freeFormTableReader(read, refusal), { example }), {}, about);
 
 /** Reads a list, and reports each invalid item at its own position. */
 export function listReader<Value>(
-  read: ValueReader<Value>,
-): ValueReader<readonly (Value | undefined)[]> {
-  return withWriter(
+  read: TomlValueReader<Value>,
+): TomlValueReader<readonly (Value | undefined)[]> {
+  return withTomlEncoder(
     (values) => writeAll(read, values),
     (tree, reading) =>
       tree.kind === "array"

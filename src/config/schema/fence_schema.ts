@@ -2,15 +2,15 @@
 import { DEFAULT_FENCING_CONFIG, type Millis } from "../../model/mod.ts";
 import {
   type DecodedTable,
+  freeFormTableReader,
   listReader,
   markSensitive,
+  optionalFreeFormTable,
   optionalKey,
-  optionalRecord,
-  recordReader,
   requiredKey,
-  type ValueReader,
-  withFormat,
-  withWriter,
+  type TomlValueReader,
+  withTomlEncoder,
+  withValueHelp,
 } from "./decode.ts";
 import {
   absolutePathReader,
@@ -29,7 +29,7 @@ const DELAY = durationReader("0s", "10m");
 const TIMEOUT = durationReader("1s", "1h");
 
 /** Reads `panic`: "reboot", "off", or a command with its arguments. */
-const panic: ValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withFormat(
+const panic: TomlValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withValueHelp(
   (tree, reading) =>
     tree.kind === "array"
       ? listReader(commandArgumentReader)(tree, reading)
@@ -84,9 +84,9 @@ export type FenceTargetsDraft =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
 
-const fencedNodes: ValueReader<FenceTargetsDraft> = withFormat((tree, reading) => {
+const fencedNodes: TomlValueReader<FenceTargetsDraft> = withValueHelp((tree, reading) => {
   if (tree.kind === "table") {
-    const plugs = recordReader(fencePlugReader, () => null)(tree, reading);
+    const plugs = freeFormTableReader(fencePlugReader, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
   }
   const names = listReader(objectNameReader)(tree, reading);
@@ -96,13 +96,13 @@ const fencedNodes: ValueReader<FenceTargetsDraft> = withFormat((tree, reading) =
   example: { node1: "7", node2: "8" },
 });
 
-const DELAYS = recordReader(DELAY, () => null);
+const DELAYS = freeFormTableReader(DELAY, () => null);
 
 /**
  * Reads a fence device's `delay`: either one delay for all target nodes, or a table with a delay
  * for each node. `ClusterConfig` always stores it as a table.
  */
-const delays = withWriter<Millis | Readonly<Record<string, Millis | undefined>>>(
+const delays = withTomlEncoder<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),
   (tree, reading) => (tree.kind === "table" ? DELAYS : DELAY)(tree, reading),
   { is: `${DELAY.form?.is}, or a table with a time for each target node`, example: "5s" },
@@ -133,7 +133,7 @@ export const FENCE_DEVICE_SCHEMA = {
   ),
   params: markSensitive(
     "params",
-    optionalRecord(
+    optionalFreeFormTable(
       agentParamReader,
       explainInvalidParamName,
       { ip: "192.168.2.1", username: "admin", lanplus: true },
@@ -148,7 +148,7 @@ export const FENCE_DEVICE_SCHEMA = {
     "all nodes",
   ),
   from: optionalKey(
-    withFormat(listReader(nodeReferenceReader), { example: ["node1", "node2"] }),
+    withValueHelp(listReader(nodeReferenceReader), { example: ["node1", "node2"] }),
     null,
     "The nodes that may use this device to fence others.",
     "all nodes",
@@ -178,7 +178,7 @@ export const FENCE_DEVICE_SCHEMA = {
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
   timeout: optionalKey(
-    withFormat(TIMEOUT, { example: "2m" }),
+    withValueHelp(TIMEOUT, { example: "2m" }),
     null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
@@ -197,7 +197,7 @@ export const FENCE_DEVICE_SCHEMA = {
     "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
   monitor: optionalKey(
-    withFormat(durationReader("1s", "24h", { off: 0 }), { example: "5m" }),
+    withValueHelp(durationReader("1s", "24h", { off: 0 }), { example: "5m" }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',

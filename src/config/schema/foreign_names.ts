@@ -1,5 +1,5 @@
 /** Keys and values of Heartbeat, Pacemaker and keepalived, and their names in cluster.toml. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
@@ -175,4 +175,4 @@ export function equivalentKeyOf(
 }
 
 const equivalentOf = (word: string): Equivalent | null =>
-  getOwn(EQUIVALENTS, word.toLowerCase().replaceAll("-", "_")) ?? null;
+  getOwnProperty(EQUIVALENTS, word.toLowerCase().replaceAll("-", "_")) ?? null;

@@ -5,12 +5,12 @@
 import { ALERT_KINDS } from "../../model/mod.ts";
 import {
   type DecodedTable,
+  freeFormTableReader,
   listReader,
   markSensitive,
   optionalKey,
-  recordReader,
   requiredKey,
-  withFormat,
+  withValueHelp,
 } from "./decode.ts";
 import { booleanReader, choiceReader, durationReader, stringReader } from "./values.ts";
 import {
@@ -65,14 +65,14 @@ export const ARBITER_SCHEMA = {
     "/hb/CLUSTER_NAME",
   ),
   ttl: optionalKey(
-    withFormat(durationReader("2s", "1h"), { example: "10s" }),
+    withValueHelp(durationReader("2s", "1h"), { example: "10s" }),
     null,
     "The duration of the lease on the vote, in whole seconds. If the node with the vote " +
       "fails, other nodes must wait for the lease to expire.",
     "deadtime, but at least 5s",
   ),
   timeout: optionalKey(
-    withFormat(durationReader("50ms", "5m"), { example: "1s" }),
+    withValueHelp(durationReader("50ms", "5m"), { example: "1s" }),
     null,
     "The timeout for each etcd request. It must be at most a quarter of ttl.",
     "a quarter of ttl",
@@ -83,23 +83,23 @@ export const ARBITER_SCHEMA = {
     "An etcd user with read and write access to KEY and KEY/turn. Requires password_file.",
   ),
   password_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/hb/etcd-password" }),
+    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd-password" }),
     null,
     "A file that contains only the etcd user's password.",
   ),
   ca_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/hb/etcd-ca.pem" }),
+    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies the etcd servers.",
     "the system's trusted CAs",
   ),
   cert_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/hb/etcd.pem" }),
+    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd.pem" }),
     null,
     "The PEM file with this node's client certificate, if etcd requires one. Requires key_file.",
   ),
   key_file: optionalKey(
-    withFormat(absolutePathReader, { example: "/etc/hb/etcd.key" }),
+    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd.key" }),
     null,
     "The PEM file with the client certificate's private key.",
   ),
@@ -107,7 +107,7 @@ export const ARBITER_SCHEMA = {
 
 export const PING_SCHEMA = {
   name: optionalKey(
-    withFormat(objectNameReader, { example: "router" }),
+    withValueHelp(objectNameReader, { example: "router" }),
     null,
     "The ping node's name in the status and the log.",
     "its first address",
@@ -118,13 +118,13 @@ export const PING_SCHEMA = {
     "The address to ping, typically a router on the client network.",
   ),
   addresses: optionalKey(
-    withFormat(listReader(pingAddressReader), { example: ["192.168.1.253", "192.168.1.254"] }),
+    withValueHelp(listReader(pingAddressReader), { example: ["192.168.1.253", "192.168.1.254"] }),
     null,
     "A group of addresses that counts as reachable if any of them replies. Use instead of " +
       "address.",
   ),
   interval: optionalKey(
-    withFormat(durationReader("100ms", "10m"), { example: "1s" }),
+    withValueHelp(durationReader("100ms", "10m"), { example: "1s" }),
     null,
     "The interval between pings to each address.",
     "keepalive, but at least 1s",
@@ -145,7 +145,7 @@ export const PING_SCHEMA = {
 export const ALERT_SCHEMA = {
   name: requiredKey(objectNameReader, 'name = "mail"', "The alert's name in the log."),
   command: optionalKey(
-    withFormat(absolutePathReader, { example: "/usr/local/bin/alert" }),
+    withValueHelp(absolutePathReader, { example: "/usr/local/bin/alert" }),
     null,
     "A program to run for each event. Pacemaker alert agents work unchanged.",
   ),
@@ -160,7 +160,7 @@ export const ALERT_SCHEMA = {
   headers: markSensitive(
     "secret",
     optionalKey(
-      withFormat(recordReader(headerValueReader, explainInvalidHeaderName), {
+      withValueHelp(freeFormTableReader(headerValueReader, explainInvalidHeaderName), {
         example: { Authorization: "Bearer x7" },
       }),
       {},
@@ -175,7 +175,7 @@ export const ALERT_SCHEMA = {
   recipients: markSensitive(
     "webhook",
     optionalKey(
-      withFormat(listReader(word), { example: ["ops@example.org"] }),
+      withValueHelp(listReader(word), { example: ["ops@example.org"] }),
       [],
       "hb runs the command once for each recipient, or just once if the list is empty.",
     ),
@@ -192,7 +192,7 @@ export const ALERT_SCHEMA = {
 /** The keys of [[run]]: a program that hb keeps running on each node, like `respawn` in ha.cf. */
 export const SUPERVISED_PROGRAM_SCHEMA = {
   name: optionalKey(
-    withFormat(objectNameReader, { example: "exporter" }),
+    withValueHelp(objectNameReader, { example: "exporter" }),
     null,
     "The program's name in the status and the log.",
     "the program's file name",
@@ -241,7 +241,9 @@ export const HEARTBEAT_COMPAT_SCHEMA = {
   lines: markSensitive(
     "agent",
     optionalKey(
-      withFormat(recordReader(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
+      withValueHelp(freeFormTableReader(line, () => null), {
+        example: { web: "IPaddr::10.0.0.1/24/eth0" },
+      }),
       {},
       "Maps a group to the first resource on its haresources line. Needed only if that entry " +
         "differs from the one that hb generates.",

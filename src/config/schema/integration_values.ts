@@ -1,5 +1,5 @@
 /** Readers for [[alert]] and [[run]]: URLs, HTTP headers, email addresses and user names. */
-import { type ValueReader, withFormat } from "./decode.ts";
+import { type TomlValueReader, withValueHelp } from "./decode.ts";
 import { stringReader } from "./values.ts";
 
 /** Returns a reader for a secret string. Its error messages never include the value. */
@@ -7,8 +7,8 @@ const secret = (
   refusal: (value: string) => string | null,
   is: string,
   example: string,
-): ValueReader<string> =>
-  withFormat((tree, { what, problems }) => {
+): TomlValueReader<string> =>
+  withValueHelp((tree, { what, problems }) => {
     if (tree.kind === "unreadable") return undefined;
     const reason = tree.kind === "string" ? refusal(tree.value) : "it must be a quoted string";
     if (tree.kind === "string" && reason === null) return tree.value;

@@ -1,6 +1,6 @@
 /** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
 import { explainInvalidIpv4Host, isIpv6, parseIpv4Cidr } from "./address.ts";
-import { rejectValue, type ValueReader, withFormat } from "./decode.ts";
+import { rejectValue, type TomlValueReader, withValueHelp } from "./decode.ts";
 import { stringReader } from "./values.ts";
 
 /**
@@ -36,7 +36,7 @@ export const multicastGroupReader = stringReader(
 
 const BAUD_RATES = [1200, 2400, 4800, 9600, 19200, 38400, 57600, 115200, 230400, 460800, 921600];
 
-export const baudRateReader: ValueReader<number> = withFormat(
+export const baudRateReader: TomlValueReader<number> = withValueHelp(
   (tree, reading) =>
     tree.kind === "number" && BAUD_RATES.includes(tree.value)
       ? tree.value

@@ -2,7 +2,7 @@
  * Converts between the keys of cluster.toml and the field names of `ClusterConfig`, such as
  * `auto_failback` and `autoFailback`.
  */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 
 /**
  * The keys of cluster.toml whose field name in `ClusterConfig` is not simply their camel-case form.
@@ -27,7 +27,7 @@ type Camel<Key extends string> = Key extends `${infer First}_${infer Rest}`
   : Key;
 
 export const configFieldNameOf = (key: string): string =>
-  getOwn(IRREGULAR_NAMES, key) ??
+  getOwnProperty(IRREGULAR_NAMES, key) ??
     key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 /** Converts a field name of `ClusterConfig` to its key in cluster.toml. */

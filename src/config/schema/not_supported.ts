@@ -3,7 +3,7 @@
  * unsupported, not as unknown. They are never ignored, because a setting that silently has no
  * effect is worse than an error.
  */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 
 /**
  * The unsupported keys of each table, indexed by the table's name in error messages. "this file" is
@@ -19,4 +19,4 @@ export const UNSUPPORTED_VALUES = {
 } as const;
 
 export const isUnsupportedKey = (title: string, key: string): boolean =>
-  getOwn(NOT_SUPPORTED, title)?.includes(key) ?? false;
+  getOwnProperty(NOT_SUPPORTED, title)?.includes(key) ?? false;

@@ -7,19 +7,19 @@ import {
   objectNameReader,
 } from "./cluster_values.ts";
 import {
+  freeFormTableReader,
   listReader,
   markSensitive,
   optionalKey,
-  recordReader,
   requiredKey,
-  withFormat,
+  withValueHelp,
 } from "./decode.ts";
 import { userNameReader } from "./integration_values.ts";
 import { booleanReader, choiceReader, durationReader, integerReader } from "./values.ts";
 
 export const NOTIFY_SCRIPT_SCHEMA = {
   resource: requiredKey(
-    withFormat(objectNameReader, { is: "name of a resource or group" }),
+    withValueHelp(objectNameReader, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
@@ -43,7 +43,7 @@ export const NOTIFY_SCRIPT_SCHEMA = {
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optionalKey(
-    withFormat(recordReader(integerReader(1, 255), explainInvalidName), {
+    withValueHelp(freeFormTableReader(integerReader(1, 255), explainInvalidName), {
       example: { node1: 150 },
     }),
     {},
@@ -58,13 +58,13 @@ export const NOTIFY_SCRIPT_SCHEMA = {
     "all nodes",
   ),
   user: optionalKey(
-    withFormat(userNameReader, { example: "keepalived_script" }),
+    withValueHelp(userNameReader, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
   group: optionalKey(
-    withFormat(userNameReader, { is: "group name", example: "keepalived_script" }),
+    withValueHelp(userNameReader, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",

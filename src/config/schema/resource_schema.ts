@@ -2,16 +2,16 @@
 import { ACTIONS_WITH_TIMEOUT, INFINITY, type Millis, type ResourceMeta } from "../../model/mod.ts";
 import {
   type DecodedTable,
+  encodeTomlTable,
   listReader,
   markSensitive,
+  optionalFreeFormTable,
   optionalKey,
-  optionalRecord,
+  optionalTableWithDefaults,
   requiredKey,
   tableArrayReader,
   tableReader,
-  tableWithDefaults,
-  withFormat,
-  writeTable,
+  withValueHelp,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
 import { healthCheckReader } from "./check_schema.ts";
@@ -38,16 +38,16 @@ import {
 /** The default interval between monitors. */
 export const DEFAULT_MONITOR_INTERVAL: Millis = 10_000;
 
-const OPERATION_TIME = withFormat(durationReader("100ms", "24h"), { example: "2m" });
-const MONITOR = withFormat(durationReader("100ms", "24h", { off: 0 }), { example: "30s" });
-const ON_FAIL = withFormat(
+const OPERATION_TIME = withValueHelp(durationReader("100ms", "24h"), { example: "2m" });
+const MONITOR = withValueHelp(durationReader("100ms", "24h", { off: 0 }), { example: "30s" });
+const ON_FAIL = withValueHelp(
   choiceReader(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
   { example: "restart" },
 );
 const SIZE = integerReader(0, 2_147_483_647);
 const COUNT = integerReader(1, 10_000);
 
-export const UTILIZATION_FIELD = optionalRecord(
+export const UTILIZATION_FIELD = optionalFreeFormTable(
   SIZE,
   explainInvalidCapacityName,
   { memory: 32, cpu: 8 },
@@ -55,8 +55,10 @@ export const UTILIZATION_FIELD = optionalRecord(
     'Ignored if placement_strategy is "default".',
 );
 
-const THRESHOLD = withFormat(scoreReader(1), { example: 3 });
-const FAILURE_TIMEOUT = withFormat(durationReader("1s", "8784h", { never: 0 }), { example: "10m" });
+const THRESHOLD = withValueHelp(scoreReader(1), { example: 3 });
+const FAILURE_TIMEOUT = withValueHelp(durationReader("1s", "8784h", { never: 0 }), {
+  example: "10m",
+});
 const STICKINESS = scoreReader(-INFINITY);
 
 const THRESHOLD_HELP =
@@ -82,7 +84,7 @@ export const FAILURE_HANDLING_SCHEMA = {
 /** The meta attributes that resources, templates, groups, clones and [defaults] share. */
 export const META_ATTRIBUTES_SCHEMA = {
   target_role: optionalKey(
-    withFormat(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
+    withValueHelp(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
       example: "stopped",
     }),
     null,
@@ -91,7 +93,7 @@ export const META_ATTRIBUTES_SCHEMA = {
     '"started"',
   ),
   managed: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "If false, hb monitors the resource but does not start or stop it.",
     "true",
@@ -109,7 +111,7 @@ export const META_ATTRIBUTES_SCHEMA = {
     "0",
   ),
   critical: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "If true, a resource that reaches migration_threshold moves together with its group " +
       "and the resources that it is colocated with. If false, it stops and they stay.",
@@ -125,7 +127,7 @@ export const META_ATTRIBUTES_SCHEMA = {
     "keep the resource running on one node and stop it on the others",
   ),
   requires: optionalKey(
-    withFormat(choiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
+    withValueHelp(choiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
       example: "fencing",
     }),
     null,
@@ -190,8 +192,12 @@ export const DEFAULTS_SCHEMA = {
     DEFAULT_MONITOR_INTERVAL,
     'The interval between monitors of each resource. "off" disables them.',
   ),
-  timeouts: tableWithDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
-  operation: tableWithDefaults(
+  timeouts: optionalTableWithDefaults(
+    TIMEOUTS,
+    "[defaults.timeouts]",
+    "Default timeouts for each action.",
+  ),
+  operation: optionalTableWithDefaults(
     OPERATION_DEFAULTS,
     "[defaults.operation]",
     "Default settings for all operations of all resources.",
@@ -241,7 +247,7 @@ export const CLONE_META_SCHEMA = {
     "1",
   ),
   max: optionalKey(
-    withFormat(COUNT, { example: 2 }),
+    withValueHelp(COUNT, { example: 2 }),
     null,
     "The maximum number of instances in the cluster.",
     "one for each node",
@@ -311,7 +317,7 @@ const OPERATION = {
     "The agent action that these settings apply to.",
   ),
   interval: optionalKey(
-    withFormat(OPERATION_TIME, { example: "30s" }),
+    withValueHelp(OPERATION_TIME, { example: "30s" }),
     null,
     "The interval between runs of a monitor. Each monitor of a resource needs a different " +
       "interval.",
@@ -344,7 +350,7 @@ const OPERATION = {
     "0s",
   ),
   enabled: optionalKey(
-    withFormat(booleanReader, { example: false }),
+    withValueHelp(booleanReader, { example: false }),
     null,
     "If false, this monitor does not run.",
     "true",
@@ -355,7 +361,7 @@ const SETTINGS = {
   agent: markSensitive(
     "agent",
     optionalKey(
-      withFormat(resourceAgentReader, { example: "ocf:heartbeat:pgsql" }),
+      withValueHelp(resourceAgentReader, { example: "ocf:heartbeat:pgsql" }),
       null,
       "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
         "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
@@ -365,7 +371,7 @@ const SETTINGS = {
   ),
   params: markSensitive(
     "params",
-    optionalRecord(
+    optionalFreeFormTable(
       agentParamReader,
       explainInvalidParamName,
       { pgdata: "/var/lib/pgsql/data" },
@@ -382,7 +388,7 @@ const SETTINGS = {
   preflight: markSensitive(
     "command",
     optionalKey(
-      withFormat(listReader(commandArgumentReader), { example: ["nginx", "-t"] }),
+      withValueHelp(listReader(commandArgumentReader), { example: ["nginx", "-t"] }),
       null,
       "A command that tests whether a node could start the resource. Each node runs it as root " +
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
@@ -415,7 +421,7 @@ export const RESOURCE_SCHEMA = {
     "The resource's name in commands and constraints.",
   ),
   template: optionalKey(
-    withFormat(objectNameReader, { example: "web-server" }),
+    withValueHelp(objectNameReader, { example: "web-server" }),
     null,
     "The [[template]] that supplies the settings that this resource omits.",
   ),
@@ -429,14 +435,14 @@ export const RESOURCE_SCHEMA = {
 
 /** Converts meta attributes to the TOML keys that set them. */
 export const encodeMetaAttributes = (meta: ResourceMeta): TomlTable =>
-  writeTable(
+  encodeTomlTable(
     { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA, ...CLONE_META_SCHEMA },
     meta,
   ) ?? {};
 
 /** Returns true if any of the meta attributes applies only to clones. */
 export const hasCloneOnlyMeta = (meta: ResourceMeta): boolean =>
-  writeTable(CLONE_META_SCHEMA, meta) !== undefined;
+  encodeTomlTable(CLONE_META_SCHEMA, meta) !== undefined;
 
 /** The keys of [[template]], which holds settings that several resources share. */
 export const TEMPLATE_SCHEMA = {

@@ -1,7 +1,7 @@
 /** Readers for scalar values: strings, booleans, integers, scores, choices and durations. */
 import { didYouMean } from "../../base/mod.ts";
 import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
-import { rejectValue, type ValueReader, withFormat, withWriter } from "./decode.ts";
+import { rejectValue, type TomlValueReader, withTomlEncoder, withValueHelp } from "./decode.ts";
 import { equivalentValueOf } from "./foreign_names.ts";
 
 /**
@@ -13,8 +13,8 @@ export function stringReader(
   refusal: (value: string) => string | null,
   is = "text",
   example?: string,
-): ValueReader<string> {
-  return withFormat((tree, reading) => {
+): TomlValueReader<string> {
+  return withValueHelp((tree, reading) => {
     if (tree.kind !== "string") {
       return rejectValue(
         tree,
@@ -27,7 +27,7 @@ export function stringReader(
   }, { is, ...example === undefined ? {} : { example } });
 }
 
-export const booleanReader: ValueReader<boolean> = withFormat(
+export const booleanReader: TomlValueReader<boolean> = withValueHelp(
   (tree, reading) =>
     tree.kind === "boolean"
       ? tree.value
@@ -35,9 +35,9 @@ export const booleanReader: ValueReader<boolean> = withFormat(
   { is: "true or false", example: true },
 );
 
-export function integerReader(low: number, high: number): ValueReader<number> {
+export function integerReader(low: number, high: number): TomlValueReader<number> {
   const is = `whole number from ${low} to ${high}`;
-  return withFormat(
+  return withValueHelp(
     (tree, reading) =>
       tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
         tree.value <= high
@@ -52,9 +52,9 @@ export const encodeScore = (score: Score): string | number =>
   Math.abs(score) >= INFINITY ? formatScore(score) : score;
 
 /** Reads a score: an integer, or "INFINITY" as in Pacemaker. */
-export function scoreReader(low: number): ValueReader<Score> {
+export function scoreReader(low: number): TomlValueReader<Score> {
   const is = `whole number from ${low} to ${INFINITY}, or "INFINITY"`;
-  return withWriter(encodeScore, (tree, reading) => {
+  return withTomlEncoder(encodeScore, (tree, reading) => {
     if (tree.kind === "string" && /^\+?INFINITY$/i.test(tree.value)) return INFINITY;
     if (tree.kind === "string" && low < 0 && /^-INFINITY$/i.test(tree.value)) return -INFINITY;
     const isScore = tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
@@ -67,9 +67,9 @@ export function scoreReader(low: number): ValueReader<Score> {
 export function choiceReader<const Word extends string>(
   words: readonly Word[],
   unsupported: readonly string[] = [],
-): ValueReader<Word> {
+): TomlValueReader<Word> {
   const allowed = words.map((candidate) => `"${candidate}"`).join(", ");
-  return withFormat((tree, reading) => {
+  return withValueHelp((tree, reading) => {
     const found = tree.kind === "string" ? tree.value : tree.text;
     const word = words.find((candidate) => candidate === found);
     if (word !== undefined && tree.kind === "string") return word;
@@ -99,7 +99,7 @@ export function durationReader(
   low: string,
   high: string,
   words: Readonly<Record<string, Millis>> = {},
-): ValueReader<Millis> {
+): TomlValueReader<Millis> {
   const beside = Object.keys(words).map((word) => `, or "${word}"`).join("");
   const is = `time from ${low} to ${high}${beside}`;
   const isWithin = (time: string) => {
@@ -108,7 +108,7 @@ export function durationReader(
   };
   const write = (time: Millis) =>
     Object.keys(words).find((word) => words[word] === time) ?? formatMillis(time);
-  return withWriter(write, (tree, reading) => {
+  return withTomlEncoder(write, (tree, reading) => {
     if (tree.kind === "number" && tree.value > 0) {
       return rejectValue(
         tree,

@@ -9,7 +9,7 @@ import {
   formatAgentRef,
 } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
-import type { Sensitivity, TableSchema } from "../schema/decode.ts";
+import type { RedactionRule, TableSchema } from "../schema/decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA } from "../schema/fence_schema.ts";
 import { configFieldNameOf } from "../schema/model_names.ts";
 import { NOTIFY_SCRIPT_SCHEMA } from "../schema/notify_schema.ts";
@@ -21,9 +21,9 @@ import {
 import { RESOURCE_SCHEMA } from "../schema/resource_schema.ts";
 import {
   createRedactor,
+  extractSecretStrings,
   privateParamNames,
-  secretsIn,
-  type SensitiveValue,
+  type SensitiveConfigValue,
   type SensitiveValueRewriter,
 } from "./rules.ts";
 
@@ -39,7 +39,7 @@ export const redactConfig = (
 ): ClusterConfig =>
   rewriteSensitiveValues(config, (values, agent) => {
     const privateNames = privateParamNames(agents, agent);
-    return createRedactor(secretsIn(values, privateNames), privateNames);
+    return createRedactor(extractSecretStrings(values, privateNames), privateNames);
   });
 
 /**
@@ -48,15 +48,18 @@ export const redactConfig = (
  */
 export function redactAgent(agent: AgentRef): AgentRef {
   if (agent.class !== "heartbeat") return agent;
-  const value: SensitiveValue = { mark: "agent", name: "agent", words: agent.args };
-  return { ...agent, args: createRedactor(secretsIn([value], []), [])(value) };
+  const value: SensitiveConfigValue = { mark: "agent", name: "agent", words: agent.args };
+  return { ...agent, args: createRedactor(extractSecretStrings([value], []), [])(value) };
 }
 
 /**
  * Returns the function that rewrites the sensitive values of one object, such as a resource.
  * `agent` is the name of the object's agent, or empty if it has none.
  */
-type RewriteFor = (values: readonly SensitiveValue[], agent: string) => SensitiveValueRewriter;
+type RewriteFor = (
+  values: readonly SensitiveConfigValue[],
+  agent: string,
+) => SensitiveValueRewriter;
 
 /**
  * Returns a copy of the configuration in which every value that the schema marks as sensitive has
@@ -67,7 +70,7 @@ export function rewriteSensitiveValues(
   rewriteFor: RewriteFor,
 ): ClusterConfig {
   const rewrite = <Table extends object>(schema: TableSchema, table: Table, agent = ""): Table => {
-    const values: SensitiveValue[] = [];
+    const values: SensitiveConfigValue[] = [];
     rewriteTable(schema, table, (value) => {
       values.push(value);
       return value.words;
@@ -118,7 +121,7 @@ function rewriteTable<Table extends object>(
 type Value = string | readonly string[] | AgentRef | Readonly<Record<string, string>>;
 
 function rewriteValue(
-  mark: Sensitivity,
+  mark: RedactionRule,
   name: string,
   value: Value,
   rewrite: SensitiveValueRewriter,
@@ -142,7 +145,7 @@ function rewriteValue(
  * are rewritten, which follow the script name and are separated by `::`.
  */
 export function rewriteSensitiveString(
-  mark: Sensitivity,
+  mark: RedactionRule,
   name: string,
   text: string,
   rewrite: SensitiveValueRewriter,

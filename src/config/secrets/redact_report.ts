@@ -5,7 +5,7 @@
 import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import { redactConfig, rewriteSensitiveValues } from "./redact_config.ts";
-import { privateParamNames, secretsIn, type SensitiveValue } from "./rules.ts";
+import { extractSecretStrings, privateParamNames, type SensitiveConfigValue } from "./rules.ts";
 
 /**
  * Matches the password X in `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X
@@ -37,7 +37,7 @@ export function secretsForDiagnosticReport(
     const passwords = lines.flatMap((line) => [...line.matchAll(PASSWORD_ARGUMENT)])
       .flatMap(([, password]) => password ?? []);
     secrets.push(
-      ...secretsIn(values, privateParamNames(agents, agent)),
+      ...extractSecretStrings(values, privateParamNames(agents, agent)),
       ...[...lines.filter((line) => line.includes(" ")), ...passwords]
         .flatMap((secret) => secretsAmong({ secret })),
     );
@@ -50,7 +50,7 @@ export function secretsForDiagnosticReport(
  * Returns the possible command lines in a value, each split into words. Agents do not declare which
  * parameters are commands, so every parameter is treated as one.
  */
-const commandsIn = ({ mark, words }: SensitiveValue): readonly (readonly string[])[] =>
+const commandsIn = ({ mark, words }: SensitiveConfigValue): readonly (readonly string[])[] =>
   mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));
 
 const hasArguments = ([first = "", ...rest]: readonly string[]): boolean =>

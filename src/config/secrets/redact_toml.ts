@@ -1,5 +1,5 @@
 /** Redacts the source text of cluster.toml, which also has comments and templates. */
-import { assert, getOwn } from "../../base/mod.ts";
+import { assert, getOwnProperty } from "../../base/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
 import type { TableSchema } from "../schema/decode.ts";
@@ -8,7 +8,12 @@ import { tomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { rewriteSensitiveString } from "./redact_config.ts";
 import { redactText } from "./redact_text.ts";
-import { createRedactor, privateParamNames, secretsIn, type SensitiveValue } from "./rules.ts";
+import {
+  createRedactor,
+  extractSecretStrings,
+  privateParamNames,
+  type SensitiveConfigValue,
+} from "./rules.ts";
 
 /** Redacts the file and preserves its line numbers. `text` must be a valid configuration. */
 export function redactToml(text: string, agents: AgentDescriptions): string {
@@ -17,7 +22,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
   // A resource may get its agent from a template, so treat a parameter as secret in every table if
   // any agent declares it private.
   const privateNames = privateParamNames(agents);
-  const secrets = secretsIn(markedValues(spans), privateNames);
+  const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {
     if (path === null) return redactText(value, secrets);
     const key = markedKey(path);
@@ -42,7 +47,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
  * Collects the values of the keys that the schema marks as sensitive. The items of a list are
  * grouped into one value.
  */
-function markedValues(spans: readonly TomlSpan[]): readonly SensitiveValue[] {
+function markedValues(spans: readonly TomlSpan[]): readonly SensitiveConfigValue[] {
   const byKey = Map.groupBy(
     spans,
     ({ path }) => JSON.stringify(typeof path?.at(-1) === "number" ? path.slice(0, -1) : path),
@@ -55,11 +60,11 @@ function markedValues(spans: readonly TomlSpan[]): readonly SensitiveValue[] {
   });
 }
 
-function markedKey(path: TomlPath): Omit<SensitiveValue, "words"> | null {
+function markedKey(path: TomlPath): Omit<SensitiveConfigValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
   let schema: TableSchema | undefined = CONFIG_FILE_FORMAT.keys;
   for (const name of names) {
-    const field: TableSchema[string] | undefined = getOwn(schema ?? {}, name);
+    const field: TableSchema[string] | undefined = getOwnProperty(schema ?? {}, name);
     if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };
     schema = field?.read.form?.keys;
   }

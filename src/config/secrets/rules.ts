@@ -1,14 +1,14 @@
 /**
- * The redaction rule for each kind of sensitive key (`Sensitivity`). Every output of the
+ * The redaction rule for each kind of sensitive key (`RedactionRule`). Every output of the
  * configuration uses these rules.
  */
 import { isSecretName, redact, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
-import type { Sensitivity } from "../schema/decode.ts";
+import type { RedactionRule } from "../schema/decode.ts";
 
 /** The value of a key that the schema marks as sensitive, or one entry if that value is a table. */
-export interface SensitiveValue {
-  readonly mark: Sensitivity;
+export interface SensitiveConfigValue {
+  readonly mark: RedactionRule;
   /**
    * The name of the sensitive key. If the key's value is a table, the name of the entry in that
    * table.
@@ -19,7 +19,7 @@ export interface SensitiveValue {
 }
 
 /** A function that returns the replacement strings for a sensitive value. */
-export type SensitiveValueRewriter = (value: SensitiveValue) => readonly string[];
+export type SensitiveValueRewriter = (value: SensitiveConfigValue) => readonly string[];
 
 /**
  * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
@@ -31,8 +31,8 @@ export const privateParamNames = (agents: AgentDescriptions, agent?: string): re
     .flatMap(({ name, secret }) => secret ? [name] : []);
 
 /** Returns the secrets in the values, longest first, because one may contain another. */
-export function secretsIn(
-  values: readonly SensitiveValue[],
+export function extractSecretStrings(
+  values: readonly SensitiveConfigValue[],
   privateNames: readonly string[],
 ): readonly string[] {
   const secrets = values.flatMap(({ mark, name, words }) =>
@@ -43,7 +43,7 @@ export function secretsIn(
 }
 
 /**
- * Returns a function that redacts a value according to its `Sensitivity`, and also redacts any
+ * Returns a function that redacts a value according to its `RedactionRule`, and also redacts any
  * occurrence of `secrets`.
  */
 export const createRedactor =

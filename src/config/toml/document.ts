@@ -1,6 +1,6 @@
 /** A TOML text as plain values, together with the syntax nodes that define each value. */
 import type { AST } from "toml-eslint-parser";
-import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import { scanTomlOutline } from "./outline.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
@@ -36,7 +36,7 @@ export function parseDocument(source: string): Result<TomlDocument, string> {
     const { line, column, reason } = parsed.fault;
     return refuse(`the file is not valid TOML at line ${line}, column ${column}: ${reason}`);
   }
-  const definitions = definitionsOf(parsed.program);
+  const definitions = tomlDefinitionsOf(parsed.program);
   return ok({
     text,
     root: plainTable(buildTomlTree(parsed.program, text, new Set())),
@@ -44,7 +44,7 @@ export function parseDocument(source: string): Result<TomlDocument, string> {
   });
 }
 
-export const definitionsOf = (program: AST.TOMLProgram): readonly TomlDefinition[] =>
+export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlDefinition[] =>
   program.body[0].body.flatMap((node) =>
     node.type === "TOMLKeyValue" ? inPair([], node) : [
       { path: node.resolvedKey, node, depth: 0 },
@@ -112,7 +112,7 @@ export function resolveTomlPath(root: TomlTable, wanted: TomlPath): ResolvedPath
       : step;
     const child: TomlValue | undefined = typeof key === "number"
       ? (isArray(value) ? value[key] : undefined)
-      : (isTable(value) ? getOwn(value, key) : undefined);
+      : (isTable(value) ? getOwnProperty(value, key) : undefined);
     if (child === undefined) break;
     path.push(key);
     value = child;
@@ -138,5 +138,5 @@ export function readTomlValue(text: string, path: TomlPath): TomlValue | undefin
 export const arrayItemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
   isArray(value) ? value : [];
 
-export const readTables = (text: string, path: TomlPath): readonly TomlTable[] =>
+export const readTomlTables = (text: string, path: TomlPath): readonly TomlTable[] =>
   arrayItemsOf(readTomlValue(text, path)).filter(isTable);

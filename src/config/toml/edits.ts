@@ -19,7 +19,7 @@ import {
   type TomlDocument,
 } from "./document.ts";
 import { replaceTextRange } from "./layout.ts";
-import { addItem, addKey, nodeAt, removeDefinition } from "./structure.ts";
+import { addTomlArrayItem, addTomlKey, removeDefinition, tomlNodeAt } from "./structure.ts";
 import { type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
 import type { TomlPath } from "./tree.ts";
 
@@ -29,7 +29,7 @@ type Edit = (text: string) => Edited;
 /**
  * Combines text edits into one that applies them in order, and stops at the first edit that fails.
  */
-export const composeEdits = (edits: readonly Edit[]): Edit => (text) =>
+export const composeTomlEdits = (edits: readonly Edit[]): Edit => (text) =>
   edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
 
 const editAt =
@@ -50,7 +50,7 @@ const isEqual = (one: TomlValue | undefined, other: TomlValue): boolean =>
  * Sets a value and creates missing parent tables. In an existing table or array, it rewrites only
  * the entries that differ.
  */
-export const setValue = (wanted: TomlPath, value: TomlValue): Edit =>
+export const setTomlValue = (wanted: TomlPath, value: TomlValue): Edit =>
   editAt(wanted, (document, found) => {
     const { path, value: old, missing } = found;
     const { text } = document;
@@ -58,7 +58,7 @@ export const setValue = (wanted: TomlPath, value: TomlValue): Edit =>
     if (isEqual(old, value)) return ok(text);
     if (isTable(old) && isTable(value)) return updateTable(path, old, value)(text);
     if (isArray(old) && isArray(value)) return updateArray(path, old, value)(text);
-    const node = nodeAt(document, path);
+    const node = tomlNodeAt(document, path);
     return node === undefined || node.type === "TOMLTable"
       ? refuse(`${wanted.join(".")} is a table, not a value`)
       : ok(replaceTextRange(text, ...node.range, tomlValue(value)));
@@ -83,7 +83,7 @@ function create(
     return refuse(`there is no ${wanted.join(".")}`);
   }
   const nested = rest.reduceRight<TomlValue>((inner, name) => ({ [name]: inner }), value);
-  return ok(addKey(document, found.path, key, nested));
+  return ok(addTomlKey(document, found.path, key, nested));
 }
 
 export function explainUnknownName(kind: string, name: string, names: readonly string[]): string {
@@ -93,10 +93,10 @@ export function explainUnknownName(kind: string, name: string, names: readonly s
 }
 
 const updateTable = (path: TomlPath, old: TomlTable, table: TomlTable): Edit =>
-  composeEdits([
-    ...Object.entries(table).map(([key, value]) => setValue([...path, key], value)),
+  composeTomlEdits([
+    ...Object.entries(table).map(([key, value]) => setTomlValue([...path, key], value)),
     ...Object.keys(old).filter((key) => !Object.hasOwn(table, key)).map((key) =>
-      unsetValue([...path, key])
+      unsetTomlValue([...path, key])
     ),
   ]);
 
@@ -115,16 +115,16 @@ function updateArray(path: TomlPath, old: readonly TomlValue[], items: readonly 
         isTable(each) && isTable(item) && each.name === item.name &&
         !items.some((other) => isEqual(other, each))
       );
-    for (let count = 0; count < kept; count++) edits.push(unsetValue([...path, index]));
-    if (kept < 0) edits.push(insertItem(path, item, index));
-    else if (equal < 0) edits.push(setValue([...path, index], item));
+    for (let count = 0; count < kept; count++) edits.push(unsetTomlValue([...path, index]));
+    if (kept < 0) edits.push(insertTomlItem(path, item, index));
+    else if (equal < 0) edits.push(setTomlValue([...path, index], item));
     rest = rest.slice(kept + 1);
   }
-  return composeEdits([...edits, ...rest.map(() => unsetValue([...path, items.length]))]);
+  return composeTomlEdits([...edits, ...rest.map(() => unsetTomlValue([...path, items.length]))]);
 }
 
 /** Removes a key, a table or an array element, if it exists. */
-export const unsetValue = (wanted: TomlPath): Edit =>
+export const unsetTomlValue = (wanted: TomlPath): Edit =>
   editAt(wanted, (document, { path, missing }) => {
     const outermost = definitionsUnder(document, path).filter(({ depth }) => depth < path.length);
     const last = outermost.at(-1);
@@ -132,21 +132,22 @@ export const unsetValue = (wanted: TomlPath): Edit =>
     // Remove definitions from last to first, so that a table's sub-tables never attach to the
     // preceding table.
     const text = removeDefinition(document.text, last);
-    return outermost.length > 1 ? unsetValue(path)(text) : ok(text);
+    return outermost.length > 1 ? unsetTomlValue(path)(text) : ok(text);
   });
 
 /** Inserts a table or an element, by default at the end. Creates the array if necessary. */
-export const insertItem = (wanted: TomlPath, item: TomlValue, index: number = Infinity): Edit =>
+export const insertTomlItem = (wanted: TomlPath, item: TomlValue, index: number = Infinity): Edit =>
   editAt(wanted, (document, found) => {
     if (found.missing.length > 0) return create(document, wanted, found, [item]);
     if (!isArray(found.value)) return refuse(`${wanted.join(".")} is not a list`);
-    const text = addItem(document, found.path, item, index);
+    const text = addTomlArrayItem(document, found.path, item, index);
     return text === null ? refuse(`${wanted.join(".")} can contain only tables`) : ok(text);
   });
 
-export const removeItems =
+export const removeTomlItems =
   (path: TomlPath, matches: (item: TomlValue) => boolean): Edit => (text) =>
-    composeEdits(
+    composeTomlEdits(
       arrayItemsOf(readTomlValue(text, path))
-        .flatMap((item, index) => matches(item) ? [unsetValue([...path, index])] : []).reverse(),
+        .flatMap((item, index) => matches(item) ? [unsetTomlValue([...path, index])] : [])
+        .reverse(),
     )(text);

@@ -48,7 +48,7 @@ export const insertLineAfter = (text: string, { range }: AST.TOMLNode, line: str
   insertLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
 
 /** Returns the text range of a table, including the adjacent comment lines that belong to it. */
-export function sectionRange(text: string, table: AST.TOMLTable): readonly [number, number] {
+export function tomlTableTextRange(text: string, table: AST.TOMLTable): readonly [number, number] {
   const first = lineStart(text, table.range[0]);
   const last = nextLine(text, (table.body.at(-1) ?? table.key).range[1]);
   // Do not search for comments inside the previous table or key, because the last lines of a
@@ -65,14 +65,14 @@ export function sectionRange(text: string, table: AST.TOMLTable): readonly [numb
 }
 
 /** Inserts tables, and separates them from their neighbours with blank lines. */
-export function insertSection(text: string, at: number, lines: string): string {
+export function insertTomlTables(text: string, at: number, lines: string): string {
   const before = at === 0 || lineAt(text, at - 1) === "" ? "" : "\n";
   const after = at === text.length || lineAt(text, at) === "" ? "" : "\n";
   return insertLines(text, at, before + lines + after);
 }
 
-export function removeSection(text: string, table: AST.TOMLTable): string {
-  const [start, end] = sectionRange(text, table);
+export function removeTomlTable(text: string, table: AST.TOMLTable): string {
+  const [start, end] = tomlTableTextRange(text, table);
   const leavesTwoBlanks = lineAt(text, start - 1) === "" &&
     (end === text.length || lineAt(text, end) === "");
   return replaceTextRange(text, leavesTwoBlanks ? lineStart(text, start - 1) : start, end);
@@ -97,7 +97,7 @@ const hasOwnLines = (text: string, { range }: AST.TOMLNode): boolean =>
  * Inserts an element into an array, or a key into an inline table. An index past the end appends
  * it.
  */
-export function insertMember(
+export function insertTomlElement(
   text: string,
   container: Container,
   member: string,
@@ -123,7 +123,11 @@ export function insertMember(
     : replaceTextRange(insertLineAfter(text, last, member), end, end, ",");
 }
 
-export function removeMember(text: string, container: Container, member: AST.TOMLNode): string {
+export function removeTomlElement(
+  text: string,
+  container: Container,
+  member: AST.TOMLNode,
+): string {
   const previous = membersOf(container).at(-2);
   if (previous === undefined && container.type === "TOMLInlineTable") {
     return replaceTextRange(text, ...container.range, "{}");

@@ -53,7 +53,7 @@ export const isDuplicateKeyError = (fault: TomlSyntaxError): boolean =>
  * Returns true if the line causes the same error when parsed alone, so that parsing can continue
  * without it.
  */
-export function isConfinedToLine(fault: TomlSyntaxError, line: string): boolean {
+export function isErrorConfinedToLine(fault: TomlSyntaxError, line: string): boolean {
   const alone = tryParseToml(line);
   return "fault" in alone && alone.fault.reason === fault.reason &&
     alone.fault.column === fault.column;

@@ -1,5 +1,5 @@
 /** Locates the values and comments of a TOML text, so that a caller can mask them in place. */
-import { definitionsOf } from "./document.ts";
+import { tomlDefinitionsOf } from "./document.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlPath } from "./tree.ts";
 
@@ -16,7 +16,7 @@ export function tomlSpansOf(text: string): readonly TomlSpan[] | null {
   // A space in place of the byte order mark preserves the offsets.
   const parsed = tryParseToml(text.replace(/^\uFEFF/, " "));
   if ("fault" in parsed) return null;
-  const values = definitionsOf(parsed.program).flatMap(({ path, node }) => {
+  const values = tomlDefinitionsOf(parsed.program).flatMap(({ path, node }) => {
     const content = node.type === "TOMLKeyValue" ? node.value : node;
     if (content.type !== "TOMLValue") return [];
     return [{ path, value: String(content.value), range: content.range }];

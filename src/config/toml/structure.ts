@@ -15,18 +15,18 @@ import {
 import {
   insertLineAfter,
   insertLines,
-  insertMember,
-  insertSection,
+  insertTomlElement,
+  insertTomlTables,
   removeLines,
-  removeMember,
-  removeSection,
-  sectionRange,
+  removeTomlElement,
+  removeTomlTable,
+  tomlTableTextRange,
 } from "./layout.ts";
 import { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
 import type { TomlPath } from "./tree.ts";
 
 /** Returns the syntax node of the value at `path`, or undefined if no single node defines it. */
-export function nodeAt(
+export function tomlNodeAt(
   document: TomlDocument,
   path: TomlPath,
 ): AST.TOMLTable | AST.TOMLContentNode | undefined {
@@ -66,12 +66,12 @@ function beside(
   const section = definitionsUnder(document, path).map(({ node }) => node)
     .filter((node) => node.type === "TOMLTable").at(side === "before" ? 0 : -1);
   assert(section !== undefined, "a value that no key defines has a table header");
-  const [start, end] = sectionRange(document.text, section);
-  return insertSection(document.text, side === "before" ? start : end, lines);
+  const [start, end] = tomlTableTextRange(document.text, section);
+  return insertTomlTables(document.text, side === "before" ? start : end, lines);
 }
 
 /** Adds a key that the table at `path` does not have. */
-export function addKey(
+export function addTomlKey(
   document: TomlDocument,
   path: TomlPath,
   key: string,
@@ -81,11 +81,11 @@ export function addKey(
   const pair = pairText([key], value);
   if (path.length === 0) {
     return isTable(value) || isTableArray(value)
-      ? insertSection(text, text.length, sectionText([key], value))
+      ? insertTomlTables(text, text.length, sectionText([key], value))
       : insertLines(text, 0, pair);
   }
-  const node = nodeAt(document, path);
-  if (node?.type === "TOMLInlineTable") return insertMember(text, node, pair);
+  const node = tomlNodeAt(document, path);
+  if (node?.type === "TOMLInlineTable") return insertTomlElement(text, node, pair);
   if (node?.type === "TOMLTable") {
     return isTableArray(value)
       ? beside(document, "after", path, sectionText([...path, key], value))
@@ -98,7 +98,7 @@ export function addKey(
   }
   const dottedPair = pairText([...path.slice(sibling.depth), key], value);
   return sibling.node.parent.type === "TOMLInlineTable"
-    ? insertMember(text, sibling.node.parent, dottedPair)
+    ? insertTomlElement(text, sibling.node.parent, dottedPair)
     : insertLineAfter(text, sibling.node, dottedPair);
 }
 
@@ -106,25 +106,27 @@ export function addKey(
  * Inserts an item into the array at `path`. Returns null if the array is written with headers and
  * the item is not a table.
  */
-export function addItem(
+export function addTomlArrayItem(
   document: TomlDocument,
   path: TomlPath,
   item: TomlValue,
   index: number,
 ): string | null {
-  const node = nodeAt(document, path);
-  if (node?.type === "TOMLArray") return insertMember(document.text, node, tomlValue(item), index);
+  const node = tomlNodeAt(document, path);
+  if (node?.type === "TOMLArray") {
+    return insertTomlElement(document.text, node, tomlValue(item), index);
+  }
   if (!isTable(item)) return null;
   const lines = sectionText(path, [item]);
-  return nodeAt(document, [...path, index]) === undefined
+  return tomlNodeAt(document, [...path, index]) === undefined
     ? beside(document, "after", path, lines)
     : beside(document, "before", [...path, index], lines);
 }
 
 export function removeDefinition(text: string, { node }: TomlDefinition): string {
-  if (node.type === "TOMLTable") return removeSection(text, node);
+  if (node.type === "TOMLTable") return removeTomlTable(text, node);
   const { parent } = node;
   return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"
-    ? removeMember(text, parent, node)
+    ? removeTomlElement(text, parent, node)
     : removeLines(text, node);
 }

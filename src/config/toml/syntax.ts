@@ -5,8 +5,8 @@
 import type { ProblemList } from "./problem.ts";
 import { explainRepeatedKey, explainSyntaxError } from "./syntax_explanation.ts";
 import {
-  isConfinedToLine,
   isDuplicateKeyError,
+  isErrorConfinedToLine,
   type TomlSyntaxError,
   tryParseToml,
 } from "./parser.ts";
@@ -87,7 +87,7 @@ function setAside(fault: TomlSyntaxError, lines: string[], unreadable: Set<numbe
     lines[fault.line - 1] = isHeader ? `[["${SET_ASIDE}"]]` : "";
     return true;
   }
-  if (isHeader || !isConfinedToLine(fault, line)) return false;
+  if (isHeader || !isErrorConfinedToLine(fault, line)) return false;
   // Give the key a dummy value, so that it is not also reported as missing.
   const key = /^\s*[A-Za-z0-9_-]+(?=\s*=)/.exec(line)?.[0];
   lines[fault.line - 1] = key === undefined ? "" : `${key} = 0`;

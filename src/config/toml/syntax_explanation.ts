@@ -10,8 +10,8 @@ import {
   truncateForMessage,
 } from "./tree.ts";
 import {
-  isConfinedToLine,
   isDuplicateKeyError,
+  isErrorConfinedToLine,
   type TomlSyntaxError,
   tryParseToml,
 } from "./parser.ts";
@@ -21,7 +21,7 @@ export function explainSyntaxError(fault: TomlSyntaxError, lines: readonly strin
   const line = (lines[fault.line - 1] ?? "").trimEnd();
   if (isDuplicateKeyError(fault)) return explainDuplicate(fault, lines);
   const thing = line === "" ? "to the end" : quoted(line);
-  const mistake = isConfinedToLine(fault, line) && !mayHaveSecret(line)
+  const mistake = isErrorConfinedToLine(fault, line) && !mayHaveSecret(line)
     ? explainMistake(line.trim())
     : null;
   if (mistake !== null) return `Cannot read ${thing}: ${mistake}`;

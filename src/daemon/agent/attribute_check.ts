@@ -3,13 +3,13 @@
  * successes or `fall` failures. A state file holds the counter across daemon restarts.
  */
 import {
-  type AgentHost,
+  type AgentHostSettings,
+  agentInvocationOf,
+  type AgentOutcome,
   attributeNameOfCheckAgent,
   checkAgentCommandTimeout,
   checkAgentParamsProblem,
-  invocationOf,
   type Operation,
-  type Outcome,
   trackedFileWeight,
 } from "../../engine/executor/mod.ts";
 import {
@@ -22,14 +22,14 @@ import {
 import { runCheck } from "../checks/probe/run_check.ts";
 import {
   checkTrackedFile,
+  failedTrackedFileResult,
   initializeTrackedFile,
-  trackedFileFault,
 } from "../checks/probe/tracked_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const OCF = { success: 0, unimplemented: 3, notInstalled: 5, notConfigured: 6, notRunning: 7 };
 
-const exited = (status: number, reason = ""): Outcome & { kind: "exited" } => ({
+const exited = (status: number, reason = ""): AgentOutcome & { kind: "exited" } => ({
   kind: "exited",
   status,
   output: reason && `ocf-exit-reason:${reason}`,
@@ -38,9 +38,9 @@ const exited = (status: number, reason = ""): Outcome & { kind: "exited" } => ({
 
 export async function runAttributeCheck(
   operation: Operation,
-  host: AgentHost,
+  host: AgentHostSettings,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
@@ -103,7 +103,7 @@ function statusOf(
 
 export async function validateAttributeCheck(
   { params }: ResourceConfig,
-): Promise<Outcome & { kind: "exited" }> {
+): Promise<AgentOutcome & { kind: "exited" }> {
   const problem = checkAgentParamsProblem(params);
   if (problem !== null) return exited(OCF.notConfigured, problem);
   const { user } = params;
@@ -134,7 +134,7 @@ async function userOf({ action, resource: { params } }: Operation): Promise<stri
 
 async function attempt(
   operation: Operation,
-  host: AgentHost,
+  host: AgentHostSettings,
   signal: AbortSignal,
 ): Promise<{ readonly result: CheckResult; readonly score?: number }> {
   const { params } = operation.resource;
@@ -145,12 +145,12 @@ async function attempt(
       checkTrackedFile(params["file"], trackedFileWeight(params)),
       signal,
     ) ??
-      trackedFileFault("reading the file timed out");
+      failedTrackedFileResult("reading the file timed out");
   }
   // The command is passed in the environment, because a `pgrep -f` check would otherwise match the
   // shell's own arguments.
   const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
-  const env = { ...invocationOf(operation, host)?.env, LC_ALL: "" };
+  const env = { ...agentInvocationOf(operation, host)?.env, LC_ALL: "" };
   return {
     result: await runCheck({ command, user: await userOf(operation), timeout }, {
       env,

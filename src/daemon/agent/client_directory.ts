@@ -7,4 +7,4 @@
  * Holds the script behind `crm_attribute` and the agents' other commands if /run is mounted
  * `noexec`. It is not in /var, because hardened hosts mount /var `noexec` too.
  */
-export const TOOL_CLIENT_DIRECTORY = "/usr/local/libexec/hb";
+export const AGENT_TOOLS_FALLBACK_DIRECTORY = "/usr/local/libexec/hb";

@@ -8,7 +8,7 @@
 import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
-import { killGroup } from "../../host/process/kill.ts";
+import { signalProcessGroup } from "../../host/process/kill.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
@@ -55,7 +55,7 @@ export class LeftoverAgents {
     if (this.#settled.has(resource)) return;
     const note = this.#read(resource);
     while (note !== null && startTimeOf(note.pid) === note.startedAt && !signal.aborted) {
-      if (bootNow() >= note.until) killGroup(note.pid);
+      if (bootNow() >= note.until) signalProcessGroup(note.pid);
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
     if (signal.aborted) return;

@@ -7,18 +7,18 @@
  * agent's last saved traits, or long provisional timeouts. Failed queries are repeated.
  */
 import {
-  type AgentHost,
+  AGENT_TRAITS_WITHOUT_METADATA,
+  type AgentHostSettings,
+  agentInvocationOf,
   type AgentTraits,
   type AgentTraitsMap,
   agentTraitsOf,
+  agentTraitsOfScript,
   hasMetadata,
-  invocationOf,
   METADATA_TIMEOUT,
   metadataFromOutcome,
-  PROVISIONAL_TIMEOUT,
-  PROVISIONAL_TRAITS,
   standaloneOperation,
-  traitsOfScript,
+  TIMEOUT_WITHOUT_METADATA,
 } from "../../engine/executor/mod.ts";
 import {
   formatAgentRef,
@@ -50,7 +50,7 @@ interface Timing {
 
 const NONE: AgentTraits = { timeouts: {}, reload: null };
 
-export class AgentCatalog {
+export class AgentTraitsCache {
   /**
    * The default timeouts and capabilities of each agent, by name. An entry is kept after its agent
    * leaves the configuration, because the agent's resources may still have to be stopped.
@@ -84,7 +84,10 @@ export class AgentCatalog {
    * Returns the default timeouts and capabilities of the resources' agents. Each agent is queried
    * once.
    */
-  async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<AgentTraitsMap> {
+  async load(
+    resources: readonly ResourceConfig[],
+    host: AgentHostSettings,
+  ): Promise<AgentTraitsMap> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
     const external = resources.filter(({ agent }) => !runsInProcess(agent));
@@ -113,7 +116,7 @@ export class AgentCatalog {
     }
   }
 
-  #repeat(resources: readonly ResourceConfig[], host: AgentHost): void {
+  #repeat(resources: readonly ResourceConfig[], host: AgentHostSettings): void {
     clearInterval(this.#timer);
     if (this.#isClosed) return;
     let pending = new Set<ResourceConfig>();
@@ -132,7 +135,7 @@ export class AgentCatalog {
    * Queries the meta-data of each resource's agent, and removes the resource from `pending` when
    * its query has ended.
    */
-  async #queryAll(pending: Set<ResourceConfig>, host: AgentHost): Promise<void> {
+  async #queryAll(pending: Set<ResourceConfig>, host: AgentHostSettings): Promise<void> {
     const queue = [...pending].values();
     const work = async (): Promise<void> => {
       for (const resource of queue) {
@@ -143,7 +146,7 @@ export class AgentCatalog {
     await Promise.all(Array.from({ length: MAX_CONCURRENT_QUERIES }, work));
   }
 
-  async #query(resource: ResourceConfig, host: AgentHost): Promise<void> {
+  async #query(resource: ResourceConfig, host: AgentHostSettings): Promise<void> {
     const name = nameOf(resource);
     const outcome = await queryAgent(resource, "meta-data", host, METADATA_TIMEOUT);
     if (this.#isClosed) return;
@@ -166,7 +169,10 @@ export class AgentCatalog {
     const [traits, timeouts]: [AgentTraits, string] = saved !== undefined
       ? [saved, "its last known timeouts"]
       : isProvisional
-      ? [{ ...PROVISIONAL_TRAITS, problem }, `timeouts of ${formatMillis(PROVISIONAL_TIMEOUT)}`]
+      ? [
+        { ...AGENT_TRAITS_WITHOUT_METADATA, problem },
+        `timeouts of ${formatMillis(TIMEOUT_WITHOUT_METADATA)}`,
+      ]
       : [NONE, "the default timeouts"];
     const warning = `Agent meta-data unavailable: ${name}: ${problem}. Using ${timeouts} for ` +
       `actions without a configured timeout, and retrying every ${
@@ -194,11 +200,11 @@ export class AgentCatalog {
 
 const nameOf = ({ agent }: ResourceConfig): string => formatAgentRef(agent);
 
-async function readScript(resource: ResourceConfig, host: AgentHost): Promise<AgentTraits> {
+async function readScript(resource: ResourceConfig, host: AgentHostSettings): Promise<AgentTraits> {
   const monitor = standaloneOperation(resource, "monitor", METADATA_TIMEOUT);
-  for (const path of invocationOf(monitor, host)?.programs ?? []) {
+  for (const path of agentInvocationOf(monitor, host)?.programs ?? []) {
     const text = await readText(path);
-    if (text.ok) return traitsOfScript(text.value);
+    if (text.ok) return agentTraitsOfScript(text.value);
   }
   return NONE;
 }

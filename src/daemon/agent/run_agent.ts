@@ -1,19 +1,19 @@
 /** Runs the operations of agents of all classes, and reports their results. */
 import {
-  type AgentHost,
-  type AgentInquiry,
+  type AgentHostSettings,
+  agentInvocationOf,
   AgentLog,
   type AgentLogMessage,
+  type AgentOutcome,
+  type AgentQueryAction,
+  agentQueryInvocationOf,
   CHECK_AGENT_METADATA_XML,
-  inquiryInvocationOf,
   interpretOutcome,
-  invocationOf,
   isCheckAgent,
-  judgeStopByStatus,
-  needsStatusAfterStop,
+  needsStatusCheckAfterStop,
   type Operation,
-  type Outcome,
   type RefusedToolCall,
+  reinterpretStopFromStatusCall,
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
@@ -32,14 +32,14 @@ import {
   retryTransientSpawn,
   runProgram,
 } from "../../host/process/program.ts";
-import { runLocalCheck } from "../checks/probe/local_check.ts";
+import { runLocalHealthCheck } from "../checks/probe/local_check.ts";
 import { resumeService } from "./resume_service.ts";
 import { bootNow, monotonicNow } from "../../host/system/clock.ts";
 import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
 import { killMarkedProcesses, newRunMark } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
-import { StartSequence } from "./start_sequence.ts";
+import { StartSequenceTracker } from "./start_sequence.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
@@ -55,7 +55,7 @@ export class AgentRunner {
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceExitWatcher;
-  readonly #starts = new StartSequence(monotonicNow);
+  readonly #starts = new StartSequenceTracker(monotonicNow);
   readonly #output = new AgentLog();
   readonly #lastOperations = new Map<ResourceId, Operation>();
 
@@ -65,8 +65,8 @@ export class AgentRunner {
    * @param log receives the agent's output, before `finished` is called.
    */
   constructor(
-    private readonly host: AgentHost,
-    private readonly finished: (id: number, outcome: Outcome, took: Millis) => void,
+    private readonly host: AgentHostSettings,
+    private readonly finished: (id: number, outcome: AgentOutcome, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
     private readonly log: (message: AgentLogMessage) => void = () => {},
   ) {
@@ -96,12 +96,12 @@ export class AgentRunner {
     });
   }
 
-  async #execute(operation: Operation, signal: AbortSignal): Promise<Outcome> {
+  async #execute(operation: Operation, signal: AbortSignal): Promise<AgentOutcome> {
     const { attempt, resource: { id } } = operation;
     if (attempt !== undefined) {
       const checkResult = await workQueue.run(
         "monitor",
-        () => runLocalCheck(attempt, signal),
+        () => runLocalHealthCheck(attempt, signal),
         signal,
       );
       if (checkResult === null) return CANCELLED;
@@ -131,8 +131,8 @@ export class AgentRunner {
   async #runQueued(
     operation: Operation,
     options: RunOptions & { signal: AbortSignal },
-  ): Promise<Outcome> {
-    const begin = (): Promise<Outcome> => runOperation(operation, this.host, options);
+  ): Promise<AgentOutcome> {
+    const begin = (): Promise<AgentOutcome> => runOperation(operation, this.host, options);
     return await workQueue.run(priorityOf(operation.action), begin, options.signal) ?? CANCELLED;
   }
 
@@ -140,7 +140,7 @@ export class AgentRunner {
    * Runs the operation after any agent that an earlier daemon left running for the resource has
    * exited.
    */
-  async #runAlone(operation: Operation, signal: AbortSignal): Promise<Outcome> {
+  async #runAlone(operation: Operation, signal: AbortSignal): Promise<AgentOutcome> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newRunMark() } : {};
@@ -207,18 +207,18 @@ const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
 /** Runs one operation to its end. Never rejects. */
 export const runOperation = (
   operation: Operation,
-  host: AgentHost,
+  host: AgentHostSettings,
   options: RunOptions = {},
-): Promise<Outcome> =>
+): Promise<AgentOutcome> =>
   retryTransientSpawn(() => runOnce(operation, host, options), operation.timeout, options.signal);
 
 type RunOptions = Pick<ProcessOptions, "signal" | "spawned" | "sparedMark">;
 
 async function runOnce(
   operation: Operation,
-  host: AgentHost,
+  host: AgentHostSettings,
   options: RunOptions,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   if (isVirtualIp(operation.resource.agent)) {
     return await runBuiltIn(
       operation,
@@ -233,20 +233,20 @@ async function runOnce(
       options.signal,
     );
   }
-  const invocation = invocationOf(operation, host);
+  const invocation = agentInvocationOf(operation, host);
   if (invocation === null) return DONE;
   const { timeout, resource, secrets: named } = operation;
   const secrets = secretsOf(resource, named);
   const start = bootNow();
   const outcome = await runProgram(invocation, { timeout, secrets, ...options });
-  const question = needsStatusAfterStop(operation, outcome)
-    ? invocationOf({ ...operation, action: "probe" }, host)
+  const question = needsStatusCheckAfterStop(operation, outcome)
+    ? agentInvocationOf({ ...operation, action: "probe" }, host)
     : null;
   if (question === null) return outcome;
   const left = Math.max(0, timeout - since(start, bootNow()));
   const { signal } = options;
   const answer = await runProgram(question, { timeout: left, secrets, signal });
-  return judgeStopByStatus(resource.agent, outcome, answer);
+  return reinterpretStopFromStatusCall(resource.agent, outcome, answer);
 }
 
 /**
@@ -256,16 +256,16 @@ async function runOnce(
  */
 export async function queryAgent(
   resource: ResourceConfig,
-  inquiry: AgentInquiry,
-  host: AgentHost,
+  inquiry: AgentQueryAction,
+  host: AgentHostSettings,
   timeout: Millis,
-): Promise<Outcome | null> {
+): Promise<AgentOutcome | null> {
   if (isCheckAgent(resource.agent)) {
     return inquiry === "meta-data"
       ? { kind: "exited", status: 0, output: CHECK_AGENT_METADATA_XML, notes: [] }
       : await validateAttributeCheck(resource);
   }
-  const invocation = inquiryInvocationOf(resource, inquiry, host);
+  const invocation = agentQueryInvocationOf(resource, inquiry, host);
   if (invocation === null) return null;
   if (inquiry !== "meta-data") {
     return await runProgram(invocation, { timeout, secrets: secretsOf(resource) });
@@ -279,21 +279,26 @@ const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] =
     named,
   );
 
-const CANCELLED: Outcome = { kind: "timedOut", after: 0, output: "" };
-const DONE: Outcome = { kind: "exited", status: 0, output: "", notes: [] };
+const CANCELLED: AgentOutcome = { kind: "timedOut", after: 0, output: "" };
+const DONE: AgentOutcome = { kind: "exited", status: 0, output: "", notes: [] };
 
 async function runBuiltIn(
   operation: Operation,
-  run: (operation: Operation, signal: AbortSignal) => Promise<Outcome>,
+  run: (operation: Operation, signal: AbortSignal) => Promise<AgentOutcome>,
   signal?: AbortSignal,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const controller = new AbortController();
   const start = bootNow();
   // Forward the abort synchronously. Otherwise the next task in the work queue could still run for
   // the cancelled operation.
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
-    .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));
+    .catch((error): AgentOutcome => ({
+      kind: "exited",
+      status: 1,
+      output: String(error),
+      notes: [],
+    }));
   const outcome = await awaitWithTimeout(operation.timeout, running, signal);
   if (outcome !== null) return outcome;
   controller.abort();

@@ -16,7 +16,7 @@ import type { Millis, ResourceId } from "../../model/mod.ts";
  */
 const MAX_PAUSE: Millis = 30_000;
 
-export class StartSequence {
+export class StartSequenceTracker {
   /**
    * The resources that were last seen stopped. Only the start of such a resource may restart an
    * active systemd service. This keeps a repeated start from restarting a service that hb already

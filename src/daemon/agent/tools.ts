@@ -12,7 +12,7 @@
 import { createHash } from "node:crypto";
 import { TOOL_NAMES_FOR_AGENTS } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
-import { TOOL_CLIENT_DIRECTORY } from "./client_directory.ts";
+import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
@@ -53,7 +53,7 @@ export interface AgentPaths {
 export function makeAgentTools(
   directory: string,
   socket: string,
-  fallback: string = TOOL_CLIENT_DIRECTORY,
+  fallback: string = AGENT_TOOLS_FALLBACK_DIRECTORY,
 ): readonly string[] {
   // The directory must also be accessible to agents that switch to another user.
   makeDirectory(directory, 0o755, true);

@@ -7,7 +7,7 @@ import { type AlertConfig, type Instant, SENDMAIL_PATH } from "../../model/mod.t
 import { type Alert, formatAlertMail, webhookBody } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
-import { type WebhookOptions, Webhooks } from "./webhook.ts";
+import { type WebhookOptions, WebhookSender } from "./webhook.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
 /**
@@ -35,13 +35,13 @@ interface QueuedAlert extends Alert {
   readonly recipient: string;
 }
 
-export interface AlertsOptions extends WebhookOptions {
+export interface AlertDispatcherOptions extends WebhookOptions {
   readonly sendmail?: string;
 }
 
-export class Alerts {
+export class AlertDispatcher {
   readonly #queues = new Map<string, Queue>();
-  readonly #webhooks: Webhooks;
+  readonly #webhooks: WebhookSender;
   #sequence = 0;
 
   /**
@@ -50,9 +50,9 @@ export class Alerts {
    */
   constructor(
     private readonly logError: (text: string) => void,
-    private readonly options: AlertsOptions = {},
+    private readonly options: AlertDispatcherOptions = {},
   ) {
-    this.#webhooks = new Webhooks(options);
+    this.#webhooks = new WebhookSender(options);
   }
 
   send(event: Alert, alerts: readonly AlertConfig[]): void {

@@ -21,7 +21,7 @@ export interface WebhookOptions {
   readonly authorities?: readonly string[];
 }
 
-export class Webhooks {
+export class WebhookSender {
   readonly #end = new AbortController();
   /**
    * One HTTP client for each proxy, keyed by the proxy's label. The key is undefined for direct

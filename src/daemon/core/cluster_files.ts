@@ -2,11 +2,11 @@
 import {
   checkHost,
   formatProblem,
-  liveChangeProblem,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
   type Problem,
+  reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type ClusterConfig, type ClusterKeys, type NodeName, nodeName } from "../../model/mod.ts";
@@ -70,7 +70,9 @@ export async function readClusterFilesAtStartup(
   if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
   if (!saved.ok) return files;
-  const conflict = files.ok ? liveChangeProblem(saved.value.config, files.value.config) : null;
+  const conflict = files.ok
+    ? reasonToRefuseLiveConfigChange(saved.value.config, files.value.config)
+    : null;
   if (files.ok && conflict === null) return files;
   const problems = files.ok ? [`${path}: ${conflict}`] : files.problem;
   const notice = `Configuration file refused: ${path} has errors, so hb starts from the saved ` +

@@ -9,7 +9,11 @@ import {
   type PeerHistory,
   type Timeline,
 } from "../../views/status/mod.ts";
-import { MAX_PEER_HISTORY_BYTES, type PeerEventsHost, PeerEventTransfers } from "./peer_events.ts";
+import {
+  MAX_PEER_HISTORY_BYTES,
+  type PeerHistoryHost,
+  PeerHistoryTransfers,
+} from "./peer_events.ts";
 
 /**
  * The total size in bytes of the histories that the daemon parses for the status page: about 500
@@ -17,16 +21,16 @@ import { MAX_PEER_HISTORY_BYTES, type PeerEventsHost, PeerEventTransfers } from 
  */
 const PAGE_HISTORY = 128 * 1024;
 
-export interface ClusterHistoryHost extends PeerEventsHost {
+export interface ClusterHistoryHost extends PeerHistoryHost {
   readonly config: () => ClusterConfig;
   readonly snapshot: () => Snapshot;
 }
 
 export class ClusterHistory implements EventHistorySource {
-  readonly transfers: PeerEventTransfers;
+  readonly transfers: PeerHistoryTransfers;
 
   constructor(private readonly stateDirectory: string, private readonly host: ClusterHistoryHost) {
-    this.transfers = new PeerEventTransfers(host);
+    this.transfers = new PeerHistoryTransfers(host);
   }
 
   async own(bytes?: number): Promise<LocalEventHistory> {

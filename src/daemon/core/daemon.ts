@@ -24,11 +24,11 @@ import {
   addRevisionRoutes,
   createControlApp,
   createStatusApp,
-  CURRENT_STATUS_PATH,
+  FRESH_STATUS_URL_PATH,
   renderLiveUpdate,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import { AgentCatalog } from "../agent/metadata.ts";
+import { AgentTraitsCache } from "../agent/metadata.ts";
 import { ExternalCheckMonitor } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
@@ -37,20 +37,20 @@ import { type ClusterFiles, validateConfigText } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
-  agentHost,
+  buildAgentHost,
+  buildFenceAgentHostConfig,
   type DaemonOptions,
   type DaemonPaths,
-  fenceHost,
 } from "./paths.ts";
 import { NodeHistory } from "./node_history.ts";
 import { ClusterHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
-import { FailoverMonitor } from "./failover_monitor.ts";
+import { FailoverReadinessMonitor } from "./failover_monitor.ts";
 import { runConfigFileTask } from "./file_task.ts";
 import { IncidentCache } from "../http/incident_cache.ts";
 import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
-import { logSubjectOf, MassEventLog } from "../log/mass_events.ts";
+import { logSummaryKeyOf, SummarizingEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
@@ -64,11 +64,11 @@ import { Reloader } from "./reloader.ts";
 import { awaitWrites, checkInPlaceUpgrade, checkSystemdRestart } from "./restart.ts";
 import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
 import { realHostPower, selfFenceHost } from "../fence/panic.ts";
-import { prefetchProgram } from "../../host/system/realtime.ts";
+import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
 import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
-import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
+import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
@@ -86,14 +86,14 @@ export class Daemon {
   readonly #self: NodeName;
   readonly #store: StateStore;
   readonly #driver: Driver;
-  readonly #catalog: AgentCatalog;
+  readonly #catalog: AgentTraitsCache;
   readonly #runner: AgentRunner;
   readonly #links: Links;
   readonly #services: DaemonServices;
   readonly #notifier: NotifyScriptDispatcher;
   readonly #external: ExternalCheckMonitor | null;
   /** Null in a Heartbeat 3 cluster, which has no planner. */
-  readonly #failover: FailoverMonitor | null;
+  readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
   readonly #restartHint: RestartHintWriter;
   readonly #endpoint: StatusEndpoint;
@@ -102,7 +102,7 @@ export class Daemon {
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
   readonly #unloadedFile: UnloadedConfigWatcher;
-  readonly #events = new MassEventLog((level, text) => {
+  readonly #events = new SummarizingEventLog((level, text) => {
     this.#logger[level](text);
     if (level !== "debug") notifySystemd("STATUS", text);
   });
@@ -191,20 +191,20 @@ export class Daemon {
       snapshot: () => this.#driver.snapshot(),
       report: (report) => this.#driver.turn({ kind: "externalChecks", report }),
     });
-    this.#catalog = new AgentCatalog(
+    this.#catalog = new AgentTraitsCache(
       paths.state,
       (agents) => this.#driver.turn({ kind: "agents", agents }),
       (warning) => this.#logger.warning(warning),
     );
     this.#runner = new AgentRunner(
-      agentHost(config.name, self, paths),
+      buildAgentHost(config.name, self, paths),
       (operation, outcome, took) =>
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
     );
     const fencer = new FenceRunner(
-      fenceHost(config.name, self),
+      buildFenceAgentHostConfig(config.name, self),
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
@@ -275,8 +275,8 @@ export class Daemon {
     );
   }
 
-  #monitorFailover(engine: Node): FailoverMonitor {
-    return new FailoverMonitor(this.#self, {
+  #monitorFailover(engine: Node): FailoverReadinessMonitor {
+    return new FailoverReadinessMonitor(this.#self, {
       input: () => {
         const input = engine.failoverInput(bootNow());
         return this.#services.arbiterWrites.result?.problem
@@ -310,7 +310,7 @@ export class Daemon {
     addEventRoutes(app, this.#clusterHistory);
     const handler = withToolEndpoint(
       (request, asker) => {
-        if (request.url.endsWith(CURRENT_STATUS_PATH)) this.#failover?.refresh();
+        if (request.url.endsWith(FRESH_STATUS_URL_PATH)) this.#failover?.refresh();
         return app.fetch(request, asker);
       },
       () => this.#document(),
@@ -324,9 +324,9 @@ export class Daemon {
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
-    const reset = takeWatchdogReset(this.paths.runtime);
+    const reset = detectWatchdogResetOncePerBoot(this.paths.runtime);
     if (reset !== null) this.#report(reset);
-    void prefetchProgram();
+    void prefetchAndLockProgramPages();
     this.#reloader.start(this.files, this.#learnAgents());
     this.#services.start();
     this.#notifier.configure(this.#config);
@@ -361,7 +361,7 @@ export class Daemon {
   }
 
   #askAgents({ name, resources }: ClusterConfig): Promise<AgentTraitsMap> {
-    return this.#catalog.load(resources, agentHost(name, this.#self, this.paths));
+    return this.#catalog.load(resources, buildAgentHost(name, this.#self, this.paths));
   }
 
   #document(): StatusDocument {
@@ -397,7 +397,7 @@ export class Daemon {
     if (event.kind === "configRefused") this.#refusal = event.why;
     const { level, text } = this.#nodeHistory.add(event);
     this.#services.sendAlerts(event, () => this.#driver.snapshotOfStep());
-    this.#events.log(level, text, logSubjectOf(event));
+    this.#events.log(level, text, logSummaryKeyOf(event));
     if (level !== "debug") this.#notifier.onEvent(event);
   }
 
@@ -489,7 +489,7 @@ export class Daemon {
     complain(`Self-fencing this host now: ${why}`);
     selfFenceHost(
       this.#config.fencing.panic,
-      realHostPower(fenceHost(this.#config.name, this.#self)),
+      realHostPower(buildFenceAgentHostConfig(this.#config.name, this.#self)),
       complain,
     );
   }

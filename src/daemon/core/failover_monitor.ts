@@ -1,7 +1,11 @@
 /** Runs the assessment of failover readiness in the background, and reports its changes. */
 import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, since } from "../../model/mod.ts";
-import { type FailoverInput, FailoverTracker, type FailoverView } from "../../engine/node/mod.ts";
+import {
+  type FailoverPredictionInput,
+  FailoverTracker,
+  type FailoverView,
+} from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
@@ -17,20 +21,20 @@ const PAUSE_FACTOR = 4;
  */
 const MAX_IMMEDIATE_SIZE = 100;
 
-export interface FailoverHost {
-  readonly input: () => FailoverInput;
+export interface FailoverMonitorCallbacks {
+  readonly input: () => FailoverPredictionInput;
   /** Receives events only while this node is the DC, so that each alert is sent once. */
   readonly report: (event: Event) => void;
   readonly warn: (text: string) => void;
 }
 
-export class FailoverMonitor {
+export class FailoverReadinessMonitor {
   #tracker = new FailoverTracker();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   #lastBug: string | null = null;
 
-  constructor(private readonly self: string, private readonly host: FailoverHost) {}
+  constructor(private readonly self: string, private readonly host: FailoverMonitorCallbacks) {}
 
   get view(): FailoverView | null {
     return this.#tracker.view;
@@ -74,7 +78,7 @@ export class FailoverMonitor {
    * Runs one stage of the failover assessment, and returns true if more remain. Exceptions are
    * caught, because all nodes assess the same state and a bug would crash them all.
    */
-  #advance(input: FailoverInput): boolean {
+  #advance(input: FailoverPredictionInput): boolean {
     try {
       return this.#tracker.advance(input, bootNow());
     } catch (error) {

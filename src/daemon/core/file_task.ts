@@ -1,7 +1,7 @@
 /** Executes the engine's operations on cluster.toml. */
 import { hashOfText } from "../../config/mod.ts";
 import type { ConfigFileResult, ConfigFileTask } from "../../engine/node/mod.ts";
-import { tryChecks } from "../checks/probe/try_checks.ts";
+import { testRunHealthChecks } from "../checks/probe/try_checks.ts";
 import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
@@ -31,7 +31,11 @@ export async function runConfigFileTask(
     // Run the new file's health checks only if the file has passed validation. The checks may run
     // commands, and validation rejects commands that other users can modify.
     const trials = problem === null && task.action === "stage" ? task.trials ?? [] : [];
-    return { problem, found, ...trials.length > 0 && { checks: await tryChecks(trials) } };
+    return {
+      problem,
+      found,
+      ...trials.length > 0 && { checks: await testRunHealthChecks(trials) },
+    };
   } catch (error) {
     return { problem: `cannot write ${path}: ${(error as Error).message}`, found };
   }

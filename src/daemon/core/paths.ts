@@ -2,9 +2,9 @@
  * The daemon's directories and sockets. Command-line options take precedence over systemd's
  * variables, and those over the defaults.
  */
-import type { AgentHost } from "../../engine/executor/mod.ts";
+import type { AgentHostSettings } from "../../engine/executor/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { FenceHost } from "../fence/call.ts";
+import type { FenceAgentHostConfig } from "../fence/call.ts";
 import { statOf } from "../../host/file/stat.ts";
 
 export interface DaemonOptions {
@@ -81,11 +81,11 @@ const systemdDirectory = (variable: string): string | undefined =>
  * Describes where agents are installed and how they reach the daemon. `paths` is null if there is
  * no daemon.
  */
-export const agentHost = (
+export const buildAgentHost = (
   cluster: string,
   node: NodeName,
   paths: DaemonPaths | null,
-): AgentHost => ({
+): AgentHostSettings => ({
   cluster,
   node,
   stateDir: paths?.agents ?? "/run/resource-agents",
@@ -97,7 +97,10 @@ export const agentHost = (
 });
 
 /** Describes where this host's fence agents are installed. */
-export const fenceHost = (cluster: string, node: NodeName): FenceHost => ({
+export const buildFenceAgentHostConfig = (
+  cluster: string,
+  node: NodeName,
+): FenceAgentHostConfig => ({
   cluster,
   node,
   path: ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"],

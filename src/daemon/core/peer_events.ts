@@ -34,7 +34,7 @@ const ATTEMPTS = 8;
  */
 const TRANSFER_TIMEOUT: Millis = 7000;
 
-export interface PeerEventsHost {
+export interface PeerHistoryHost {
   readonly send: (to: NodeName, message: EventTransfer) => void;
   readonly tail: (bytes?: number) => Promise<HistoryTail>;
   readonly wall: () => WallTime;
@@ -51,7 +51,7 @@ interface Reply {
   readonly clockOffset: Millis;
 }
 
-export class PeerEventTransfers {
+export class PeerHistoryTransfers {
   /**
    * The compressed history that was last sent to each peer, kept for the requests of its remaining
    * chunks.
@@ -61,7 +61,7 @@ export class PeerEventTransfers {
   /** For each peer, the promise of the last queued history fetch. A new fetch waits for it. */
   readonly #queues = new Map<NodeName, Promise<unknown>>();
 
-  constructor(private readonly host: PeerEventsHost) {}
+  constructor(private readonly host: PeerHistoryHost) {}
 
   receive(from: NodeName, message: EventTransfer): void {
     if (message.kind === "events") this.#awaited.get(from)?.(message);

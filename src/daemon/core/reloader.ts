@@ -1,7 +1,7 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
 import { changedHealthChecks } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import { joinAbbreviated, type RejectedFile } from "../../views/status/mod.ts";
+import { joinAbbreviated, type RejectedFileKind } from "../../views/status/mod.ts";
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { notifySystemd } from "../log/systemd.ts";
@@ -22,7 +22,7 @@ export interface ReloadTarget {
 
 export class Reloader {
   readonly #requests: ReloadRequests;
-  readonly #rejected = new Set<RejectedFile>();
+  readonly #rejected = new Set<RejectedFileKind>();
   #queue: Promise<unknown> = Promise.resolve();
   #loaded: ClusterConfig | null = null;
 
@@ -34,7 +34,7 @@ export class Reloader {
     this.#requests = new ReloadRequests(runtime, (text) => target.logger().warning(text));
   }
 
-  get rejected(): readonly RejectedFile[] {
+  get rejected(): readonly RejectedFileKind[] {
     return [...this.#rejected];
   }
 

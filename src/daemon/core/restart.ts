@@ -7,12 +7,12 @@
  *   sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to distinguish
  *   them.
  */
-import { liveChangeProblem } from "../../config/mod.ts";
+import { reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
   type InheritedLease,
-  isSurvivorLease,
+  isTwoNodeSurvivorLease,
   type Millis,
 } from "../../model/mod.ts";
 import { ownExecutablePath } from "../../host/system/own_process.ts";
@@ -121,14 +121,17 @@ async function whyNotResumed(
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
   // If this node's lease needs no acknowledgement from a peer, only a watchdog limits how long a
   // restart may take.
-  const needsNoPeer = nodes.length === 1 || isSurvivorLease(lease) || lease?.proxyFor !== undefined;
+  const needsNoPeer = nodes.length === 1 || isTwoNodeSurvivorLease(lease) ||
+    lease?.proxyFor !== undefined;
   const isUnhurried = watchdog === null && needsNoPeer;
   if (deadtime < minDeadtime && !isUnhurried) {
     return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
   const installed = await readClusterFiles(options.config, options.node, "start");
   // A change that a running cluster cannot apply takes effect only after a clean shutdown.
-  const conflict = installed.ok ? liveChangeProblem(config, installed.value.config) : null;
+  const conflict = installed.ok
+    ? reasonToRefuseLiveConfigChange(config, installed.value.config)
+    : null;
   if (conflict !== null) return conflict;
   const files = installed.ok ? installed : await readClusterFilesAtStartup(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";

@@ -6,7 +6,7 @@ import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./pa
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
 import { withNodeName } from "./node_name.ts";
-import { becomeRealtime, stayInMemory } from "../../host/system/realtime.ts";
+import { enableRealtimePriority, protectFromSwapAndOomKiller } from "../../host/system/realtime.ts";
 import { DaemonSignals } from "../../host/system/signals.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 
@@ -17,7 +17,7 @@ const printLater = (text: string): void =>
 export async function runDaemon(initialOptions: DaemonOptions): Promise<number> {
   // Raise the priority first, because a restarted daemon must send its heartbeat before `deadtime`
   // expires.
-  const refusal = becomeRealtime();
+  const refusal = enableRealtimePriority();
   const signals = new DaemonSignals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
   const located = await withLegacyDirectories(
@@ -42,7 +42,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
     if (status !== null) return status;
   }
   const earlyHeartbeat = sendEarlyHeartbeat(options, paths);
-  const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
+  const refusals = [...refusal === null ? [] : [refusal], ...protectFromSwapAndOomKiller()];
   const { startDaemon } = await import("./start_daemon.ts");
   return await startDaemon({ options, paths, crashLoop, signals, earlyHeartbeat, refusals });
 }

@@ -9,9 +9,9 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { Input, Snapshot } from "../../engine/node/mod.ts";
-import { alertOf, type ProgramView } from "../../views/status/mod.ts";
-import { UnitOverrides } from "../agent/unit_overrides.ts";
-import { Alerts } from "../alert/alerts.ts";
+import { alertOf, type SupervisedProgramStatus } from "../../views/status/mod.ts";
+import { SystemdDropIns } from "../agent/unit_overrides.ts";
+import { AlertDispatcher } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { swapWarning } from "./swap.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
@@ -29,9 +29,9 @@ import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
 import { resourceVirtualIps } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
-import { StrayScanner } from "../checks/strays/scanner.ts";
+import { HostResourceScanner } from "../checks/strays/scanner.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
-import { hostAddresses, reviewVirtualIps, vipRepairs } from "../vip/vip.ts";
+import { hostAddressTracker, updateVipsAfterInterfaceChange, vipRepairs } from "../vip/vip.ts";
 
 export class DaemonServices {
   readonly arbiter: ArbiterClient;
@@ -41,9 +41,9 @@ export class DaemonServices {
   readonly virtualIpPings: VirtualIpPings;
   readonly readiness: ReadinessVerifier;
   readonly #sbd: SbdMonitor;
-  readonly #alerts: Alerts;
-  readonly #units: UnitOverrides;
-  readonly #strays: StrayScanner;
+  readonly #alerts: AlertDispatcher;
+  readonly #units: SystemdDropIns;
+  readonly #strays: HostResourceScanner;
   readonly #programs: ProgramSupervisor;
   readonly #addresses: VipInterfaceMonitor;
 
@@ -88,16 +88,16 @@ export class DaemonServices {
       new PrivateRunDirectory(complain),
       turn,
     );
-    this.#alerts = new Alerts(complain);
-    this.#units = new UnitOverrides(complain);
-    this.#strays = new StrayScanner(
+    this.#alerts = new AlertDispatcher(complain);
+    this.#units = new SystemdDropIns(complain);
+    this.#strays = new HostResourceScanner(
       self,
       (findings) => turn({ kind: "hostScanned", findings }),
       complain,
     );
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
-    hostAddresses.configure(resourceVirtualIps(config.resources), config.links, self);
-    this.#addresses = new VipInterfaceMonitor(self, hostAddresses, vipRepairs, {
+    hostAddressTracker.configure(resourceVirtualIps(config.resources), config.links, self);
+    this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, vipRepairs, {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onConnectivity: (resource, connectivity) => {
@@ -142,7 +142,7 @@ export class DaemonServices {
   /**
    * The status of the programs that hb supervises on this node, as configured in [[run]] tables.
    */
-  get programs(): readonly ProgramView[] {
+  get programs(): readonly SupervisedProgramStatus[] {
     return this.#programs.views;
   }
 
@@ -153,7 +153,7 @@ export class DaemonServices {
    */
   configure(config: ClusterConfig): void {
     this.config = config;
-    hostAddresses.configure(resourceVirtualIps(config.resources), config.links, this.self);
+    hostAddressTracker.configure(resourceVirtualIps(config.resources), config.links, this.self);
     this.pings.configure(config.pings);
     this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);
@@ -175,7 +175,7 @@ export class DaemonServices {
    * interfaces may have changed.
    */
   review(interfaces: NetworkInterfaces): void {
-    reviewVirtualIps(interfaces);
+    updateVipsAfterInterfaceChange(interfaces);
     this.readiness.noteInterfaceChange();
     this.#addresses.review(interfaces, this.config);
   }

@@ -4,9 +4,9 @@
  */
 import { parseConfig } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
-import { LocalStop } from "../../engine/node/mod.ts";
+import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
-import { AgentCatalog } from "../agent/metadata.ts";
+import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { statOf } from "../../host/file/stat.ts";
@@ -16,7 +16,7 @@ import { type Logger, openLogger, printError } from "../log/log.ts";
 import { lockDirectory } from "../state/own_directory.ts";
 import { readPreviousRun, StateStore } from "../state/state.ts";
 import {
-  agentHost,
+  buildAgentHost,
   type DaemonOptions,
   type DaemonPaths,
   mayHaveRunningResources,
@@ -75,7 +75,7 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
   const self = nodeName(options.node ?? hostname());
   const logger = openLogger(config.log, self);
   logger.warning("Stopping all managed resources: the daemon exited and cannot resume monitoring");
-  const stop = new LocalStop(config, self, saved, bootId(), bootNow());
+  const stop = new LeftoverResourceStopper(config, self, saved, bootId(), bootNow());
   await runStops(stop, config, self, paths, logger);
   const isStopped = stop.failed.length === 0;
   if (!isStopped) {
@@ -100,13 +100,13 @@ async function readConfig(path: string): Promise<ClusterConfig | null> {
 }
 
 async function runStops(
-  stop: LocalStop,
+  stop: LeftoverResourceStopper,
   config: ClusterConfig,
   self: NodeName,
   paths: DaemonPaths,
   logger: Logger,
 ): Promise<void> {
-  const host = agentHost(config.name, self, paths);
+  const host = buildAgentHost(config.name, self, paths);
   const done = Promise.withResolvers<void>();
   const runner = new AgentRunner(
     host,
@@ -130,7 +130,7 @@ async function runStops(
     if (isDone) done.resolve();
   };
   step();
-  const catalog = new AgentCatalog(
+  const catalog = new AgentTraitsCache(
     paths.state,
     (agents) => stop.takeAgents(agents, bootNow()),
     (warning) => logger.warning(warning),

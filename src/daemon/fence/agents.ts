@@ -13,8 +13,8 @@ import type { Millis } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import {
   fenceAgentEnv,
+  type FenceAgentHostConfig,
   type FenceCall,
-  type FenceHost,
   fencePlugOf,
   fenceProgramPaths,
 } from "./call.ts";
@@ -47,7 +47,7 @@ const UNKNOWN_TRAITS: FenceTraits = {
 export class FenceMetadataCache {
   readonly #known = new Map<string, FenceTraits>();
 
-  constructor(private readonly host: FenceHost) {}
+  constructor(private readonly host: FenceAgentHostConfig) {}
 
   /**
    * Returns the actions and parameters that the fence agent supports. A query that fails or takes
@@ -67,7 +67,7 @@ export class FenceMetadataCache {
 /** Queries and parses a fence agent's meta-data. */
 export async function queryFenceMetadata(
   name: string,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
   timeout: Millis,
   signal?: AbortSignal,
 ): Promise<Result<AgentMetadata, string>> {
@@ -105,11 +105,11 @@ function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
 }
 
 /** Builds the call of a fence agent, or returns why the agent cannot perform the action. */
-export function fenceAgentCall(
+export function buildFenceAgentCall(
   name: string,
   operation: FenceOperation,
   traits: FenceTraits,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
   const { device, target } = operation;
   const action = actionOf(name, operation.action, traits);
@@ -147,7 +147,7 @@ const isTimeoutParam = (name: string): boolean =>
 const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
 
-const agentQuestion = (name: string, host: FenceHost) => ({
+const agentQuestion = (name: string, host: FenceAgentHostConfig) => ({
   programs: fenceProgramPaths(name, host),
   args: [],
   env: fenceAgentEnv(host),

@@ -1,11 +1,11 @@
 /** Types and helpers that are shared by all kinds of fence devices. */
-import type { AgentInvocation, Outcome } from "../../engine/executor/mod.ts";
+import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import { stripControlCodes } from "../../base/mod.ts";
 import { type NodeName, truncate } from "../../model/mod.ts";
 
 /** Where fence agents are installed, and the names that hb passes to them. */
-export interface FenceHost {
+export interface FenceAgentHostConfig {
   readonly cluster: string;
   readonly node: NodeName;
   /** The directories in which agents and commands are searched, in this order. */
@@ -32,7 +32,7 @@ export const fencePlugOf = ({ device, target }: FenceOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
 /** The environment of all agents. Nothing is inherited from the daemon. */
-export const fenceAgentEnv = (host: FenceHost): Readonly<Record<string, string>> => ({
+export const fenceAgentEnv = (host: FenceAgentHostConfig): Readonly<Record<string, string>> => ({
   PATH: host.path.join(":"),
   LANG: "C.UTF-8",
   HB_CLUSTER: host.cluster,
@@ -43,7 +43,10 @@ export const fenceAgentEnv = (host: FenceHost): Readonly<Record<string, string>>
  * Returns the paths to try for a fence program: the name itself if it contains a slash, or else the
  * name in each directory of `host.path`.
  */
-export function fenceProgramPaths(name: string, host: FenceHost): readonly [string, ...string[]] {
+export function fenceProgramPaths(
+  name: string,
+  host: FenceAgentHostConfig,
+): readonly [string, ...string[]] {
   const [first = name, ...others] = name.includes("/")
     ? []
     : host.path.map((directory) => `${directory}/${name}`);
@@ -55,30 +58,30 @@ export function fenceProgramPaths(name: string, host: FenceHost): readonly [stri
  * action. 2 for `status` means "power is off". Anything else is a failure. Source: FenceAgentAPI.md
  * of fence-agents, "Agent return codes".
  */
-export function fenceOutcomeOf({ action }: FenceOperation, outcome: Outcome): FenceOutcome {
+export function fenceOutcomeOf({ action }: FenceOperation, outcome: AgentOutcome): FenceOutcome {
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return { kind: "done" };
       if (outcome.status === 2 && action === "status") return { kind: "isOff" };
-      const line = fenceReasonLine(outcome.output);
-      return fenceFailure(`${line === "" ? "" : `${line}; `}exit status ${outcome.status}`);
+      const line = extractFenceFailureReason(outcome.output);
+      return failedFenceOutcome(`${line === "" ? "" : `${line}; `}exit status ${outcome.status}`);
     }
     case "timedOut": {
-      const line = fenceReasonLine(outcome.output);
+      const line = extractFenceFailureReason(outcome.output);
       const after = `no response within ${Math.round(outcome.after / 100) / 10} s`;
-      return fenceFailure(line === "" ? after : `${after}; last output: ${line}`);
+      return failedFenceOutcome(line === "" ? after : `${after}; last output: ${line}`);
     }
     case "notSpawned":
-      return fenceFailure(outcome.why);
+      return failedFenceOutcome(outcome.why);
   }
 }
 
-export const fenceFailure = (why: string): FenceOutcome => ({ kind: "failed", why });
+export const failedFenceOutcome = (why: string): FenceOutcome => ({ kind: "failed", why });
 
 const MAX_REASON_LENGTH = 200;
 
 /** Returns the last line of an agent's output that gives a reason, shortened for display. */
-export function fenceReasonLine(output: string): string {
+export function extractFenceFailureReason(output: string): string {
   const lines = output.split("\n").map(plain).filter((line) => line !== "");
   const line = lines.findLast((line) => !UNINFORMATIVE_LINE.test(line)) ?? lines.at(-1) ?? "";
   return truncate(line, MAX_REASON_LENGTH);

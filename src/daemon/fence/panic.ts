@@ -10,7 +10,12 @@
 import type { Millis, PanicAction } from "../../model/mod.ts";
 import { lastSystemError, libc } from "../../host/system/libc.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { fenceAgentEnv, type FenceHost, fenceProgramPaths, fenceReasonLine } from "./call.ts";
+import {
+  extractFenceFailureReason,
+  fenceAgentEnv,
+  type FenceAgentHostConfig,
+  fenceProgramPaths,
+} from "./call.ts";
 
 /** The calls that reset or power off a host. Each returns null, or the reason for its failure. */
 export interface HostPowerControl {
@@ -57,7 +62,7 @@ const TRIGGER = "/proc/sysrq-trigger";
 const COMMAND_WITHIN: Millis = 300_000;
 
 /** The real calls, which do reset this host. Only the daemon may use them; tests use fakes. */
-export const realHostPower = (host: FenceHost): HostPowerControl => ({
+export const realHostPower = (host: FenceAgentHostConfig): HostPowerControl => ({
   sysrq: (key) => {
     try {
       Deno.writeTextFileSync(TRIGGER, key, { create: false });
@@ -76,7 +81,7 @@ export const realHostPower = (host: FenceHost): HostPowerControl => ({
 /** Runs the configured self-fencing command. Returns null on success, or the error. */
 export async function runPanicCommand(
   [program = "", ...args]: readonly string[],
-  host: FenceHost,
+  host: FenceAgentHostConfig,
 ): Promise<string | null> {
   const programs = fenceProgramPaths(program, host);
   const outcome = await runProgram(
@@ -87,7 +92,9 @@ export async function runPanicCommand(
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return null;
-      return `${cannot}exit status ${outcome.status} (${fenceReasonLine(outcome.output)})`;
+      return `${cannot}exit status ${outcome.status} (${
+        extractFenceFailureReason(outcome.output)
+      })`;
     }
     case "timedOut":
       return `${cannot}timed out after ${COMMAND_WITHIN / 60_000} min`;

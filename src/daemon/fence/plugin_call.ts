@@ -10,8 +10,8 @@ import type { FenceOperation } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   fenceAgentEnv,
+  type FenceAgentHostConfig,
   type FenceCall,
-  type FenceHost,
   fencePlugOf,
   fenceProgramPaths,
 } from "./call.ts";
@@ -22,7 +22,7 @@ const EXTERNAL = "external/";
 export function fencePluginCall(
   name: string,
   operation: FenceOperation,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
   const { action, device } = operation;
   // A STONITH plugin's `status` command reports on the fence device, not on a node's power state.
@@ -69,7 +69,10 @@ const LOGGING = {
   HA_debug: "0",
 };
 
-function pluginPaths(name: string, { plugins }: FenceHost): readonly [string, ...string[]] {
+function pluginPaths(
+  name: string,
+  { plugins }: FenceAgentHostConfig,
+): readonly [string, ...string[]] {
   const [first = name, ...others] = plugins.map((directory) => `${directory}/${name}`);
   return [first, ...others];
 }

@@ -17,12 +17,12 @@ import {
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { fenceAgentCall, FenceMetadataCache } from "./agents.ts";
+import { buildFenceAgentCall, FenceMetadataCache } from "./agents.ts";
 import {
+  failedFenceOutcome,
   fenceAgentEnv,
+  type FenceAgentHostConfig,
   type FenceCall,
-  fenceFailure,
-  type FenceHost,
   fenceOutcomeOf,
   fencePlugOf,
   fenceProgramPaths,
@@ -40,7 +40,7 @@ export class FenceRunner {
 
   /** @param finished called once for each operation, but never within `run`. */
   constructor(
-    private readonly host: FenceHost,
+    private readonly host: FenceAgentHostConfig,
     private readonly finished: (id: number, outcome: FenceOutcome, took: Millis) => void,
   ) {
     this.#agents = new FenceMetadataCache(host);
@@ -62,7 +62,7 @@ export class FenceRunner {
     const outcome = await ended;
     if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
     return controller.signal.aborted
-      ? fenceFailure("monitor cancelled because the device is needed to fence a node")
+      ? failedFenceOutcome("monitor cancelled because the device is needed to fence a node")
       : outcome;
   }
 
@@ -80,13 +80,13 @@ const METADATA_SHARE = 0.25;
 /** Runs one operation to its end. Never rejects. */
 export async function runFenceOperation(
   operation: FenceOperation,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
   agents = new FenceMetadataCache(host),
   signal?: AbortSignal,
 ): Promise<FenceOutcome> {
   const start = bootNow();
   const call = await callOf(operation, host, agents, signal);
-  if (!call.ok) return fenceFailure(call.problem);
+  if (!call.ok) return failedFenceOutcome(call.problem);
   const outcome = await runProgram(call.value, {
     timeout: Math.max(0, operation.timeout - since(start, bootNow())),
     secrets: secretsOf(operation.device),
@@ -114,7 +114,7 @@ const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
 /** Builds the call for the device's kind of agent, or returns why there is nothing to call. */
 async function callOf(
   operation: FenceOperation,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
   agents: FenceMetadataCache,
   signal?: AbortSignal,
 ): Promise<Result<FenceCall, string>> {
@@ -123,7 +123,7 @@ async function callOf(
     case "fence": {
       const bound = operation.timeout * METADATA_SHARE;
       const traits = await agents.traitsOf(agent.name, bound, signal);
-      return fenceAgentCall(agent.name, operation, traits, host);
+      return buildFenceAgentCall(agent.name, operation, traits, host);
     }
     case "stonith":
       return fencePluginCall(agent.name, operation, host);
@@ -143,7 +143,7 @@ async function callOf(
 function commandCall(
   [program, ...args]: readonly string[],
   operation: FenceOperation,
-  host: FenceHost,
+  host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
   if (program === undefined) return refuse("the fence command is empty");
   const { action, device, target } = operation;

@@ -9,14 +9,14 @@ import {
   later,
   type Millis,
   type WatchdogConfig,
-  type WatchdogReport,
+  type WatchdogDeviceStatus,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
 
 export interface WatchdogEvents {
   /** Called whenever the watchdog's state changes. */
-  onState(state: WatchdogReport): void;
+  onState(state: WatchdogDeviceStatus): void;
   /** Reports a limitation of the device when it is armed or disarmed. */
   onWarning(warning: string): void;
 }
@@ -148,7 +148,7 @@ export class Watchdog {
   #emit(problem: string | null): void {
     const requested = this.#config?.timeout ?? 0;
     const timeout = this.#device === null ? requested : this.#timeout;
-    const state: WatchdogReport = {
+    const state: WatchdogDeviceStatus = {
       armed: problem === null,
       timeout,
       problem,

@@ -7,7 +7,10 @@ const WDIOF_CARDRESET = 0x20;
  * Returns a `watchdogReset` event if a watchdog caused the last boot, but only once per boot.
  * `runtime` is a directory that a reboot empties.
  */
-export function takeWatchdogReset(runtime: string, sysfs = "/sys/class/watchdog"): Event | null {
+export function detectWatchdogResetOncePerBoot(
+  runtime: string,
+  sysfs = "/sys/class/watchdog",
+): Event | null {
   const device = resettingDevice(sysfs);
   if (device === null) return null;
   try {

@@ -4,7 +4,7 @@
  * connections are accepted one at a time. So the latest connection is the one with a new cookie.
  */
 import { type Bytes, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
-import { ownSockets, socketOption } from "../../host/net/socket.ts";
+import { listOwnSockets, readSocketOption } from "../../host/net/socket.ts";
 
 export interface AcceptedSocket {
   readonly fd: number;
@@ -22,7 +22,7 @@ export class AcceptedSockets {
    * every accept.
    */
   latest(): AcceptedSocket | null {
-    const all = ownSockets().filter(({ address }) => this.isNamed(address))
+    const all = listOwnSockets().filter(({ address }) => this.isNamed(address))
       .flatMap(({ fd }) => readAccepted(fd) ?? []);
     const fresh = all.filter(({ cookie }) => !this.#known.has(cookie));
     this.#known = new Set(all.map(({ cookie }) => cookie));
@@ -32,13 +32,13 @@ export class AcceptedSockets {
 
 /** Returns the descriptor and SO_COOKIE of an accepted socket, or null for the listening socket. */
 function readAccepted(fd: number): AcceptedSocket | null {
-  if (socketOption(fd, SO_ACCEPTCONN, 4)?.getInt32(0, true) !== 0) return null;
+  if (readSocketOption(fd, SO_ACCEPTCONN, 4)?.getInt32(0, true) !== 0) return null;
   const cookie = cookieOf(fd);
   return cookie === null ? null : { fd, cookie };
 }
 
 const cookieOf = (fd: number): bigint | null =>
-  socketOption(fd, SO_COOKIE, 8)?.getBigUint64(0, true) ?? null;
+  readSocketOption(fd, SO_COOKIE, 8)?.getBigUint64(0, true) ?? null;
 
 const SHUT_RDWR = 2;
 

@@ -9,7 +9,7 @@
  * 9.2.
  */
 import type { Instant, Millis } from "../../model/mod.ts";
-import type { LiveUpdate } from "../../views/status/mod.ts";
+import type { StatusPageUpdate } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 
 const POLL_INTERVAL: Millis = 1000;
@@ -44,7 +44,7 @@ export class LiveStatusFeed {
   #nextEvent = Promise.withResolvers<void>();
 
   constructor(
-    private readonly update: () => LiveUpdate,
+    private readonly update: () => StatusPageUpdate,
     private readonly pollInterval: Millis = POLL_INTERVAL,
     private readonly aliveInterval: Millis = ALIVE_INTERVAL,
   ) {}

@@ -3,7 +3,7 @@
  * (SO_PEERCRED, unix(7)).
  */
 import { AF_UNIX, type Bytes, SO_PEERCRED } from "../../host/system/libc.ts";
-import { socketOption } from "../../host/net/socket.ts";
+import { readSocketOption } from "../../host/net/socket.ts";
 import { AcceptedSockets } from "./accepted_sockets.ts";
 
 export class PeerCredentials {
@@ -22,7 +22,7 @@ export class PeerCredentials {
   uidOfLatest(): number | null {
     const latest = this.#sockets.latest();
     // struct ucred: pid, uid, gid.
-    return latest && (socketOption(latest.fd, SO_PEERCRED, 12)?.getUint32(4, true) ?? null);
+    return latest && (readSocketOption(latest.fd, SO_PEERCRED, 12)?.getUint32(4, true) ?? null);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The status port: a read-only HTTP or HTTPS server. Failing to open it is never fatal. */
-import { isInNetwork, type Network, parseNetwork } from "../../config/mod.ts";
+import { type IpNetwork, isInNetwork, parseNetwork } from "../../config/mod.ts";
 import { printable } from "../../base/mod.ts";
 import type { Millis, StatusConfig } from "../../model/mod.ts";
 import { isAllowedHostHeader } from "../../views/status/mod.ts";
@@ -24,7 +24,7 @@ export class StatusEndpoint {
   #access: StatusAccess | null = null;
   #names: readonly string[] = [];
   /** The networks that may connect, or null for all. */
-  #allowed: readonly Network[] | null = null;
+  #allowed: readonly IpNetwork[] | null = null;
   #listener: Port | null = null;
   #server: HttpServer<Deno.TcpConn | TlsConnection> | null = null;
   #rejectedBefore = 0;
@@ -100,7 +100,7 @@ export class StatusEndpoint {
         bounds: BOUNDS,
         throttle: new Throttle(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
-          peer: connectionPeerOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
+          peer: connectionLimitKeyOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
           asker: UNKNOWN_CALLER,
         }),
       });
@@ -146,10 +146,10 @@ const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? 
  * /64 also count as one, because a single host may own them all.
  * @param allowed the networks that may connect besides this host, or null for all.
  */
-export function connectionPeerOf(
+export function connectionLimitKeyOf(
   remote: string,
   local: string,
-  allowed: readonly Network[] | null,
+  allowed: readonly IpNetwork[] | null,
 ): string | null {
   if (remote === local || LOOPBACK.some((network) => isInNetwork(remote, network))) {
     return "this host";

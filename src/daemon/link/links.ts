@@ -13,7 +13,7 @@ import {
 } from "../../model/mod.ts";
 import type { Datagram } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
-import type { LinkEvents, LinkTransport, MessageKind } from "./transport.ts";
+import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
 import { LinkMonitor } from "./monitor.ts";
@@ -25,9 +25,9 @@ const MAX_KEPT = 1000;
 
 export class Links {
   readonly #monitor: LinkMonitor;
-  #events: LinkEvents | null = null;
+  #events: LinkEventHandlers | null = null;
   /** Datagrams and state changes that arrived before `listen`. */
-  readonly #buffered: ((events: LinkEvents) => void)[] = [];
+  readonly #buffered: ((events: LinkEventHandlers) => void)[] = [];
   #links: ReadonlyMap<LinkName, LinkTransport> = new Map();
   #self: NodeName | null = null;
   #watch: (interfaces: NetworkInterfaces) => void = () => {};
@@ -37,7 +37,7 @@ export class Links {
   }
 
   /** Starts delivering events, beginning with the buffered ones. */
-  listen(events: LinkEvents): void {
+  listen(events: LinkEventHandlers): void {
     this.#events = events;
     for (const deliver of this.#buffered.splice(0)) deliver(events);
   }
@@ -72,7 +72,7 @@ export class Links {
    * Sends on all links. A ucast link sends to `to`, or to all peers if it is null. Other links
    * always reach every peer.
    */
-  send(bytes: Uint8Array, to: NodeName | null, kind: MessageKind): void {
+  send(bytes: Uint8Array, to: NodeName | null, kind: OutgoingMessageKind): void {
     for (const link of this.#links.values()) link.send(bytes, to, kind);
   }
 
@@ -101,7 +101,7 @@ export class Links {
     this.#links = new Map();
   }
 
-  readonly #forwarder: LinkEvents = {
+  readonly #forwarder: LinkEventHandlers = {
     onDatagram: (link, bytes) => {
       if (this.#events !== null) return this.#events.onDatagram(link, bytes);
       if (this.#buffered.length < MAX_KEPT) {
@@ -113,7 +113,7 @@ export class Links {
     onState: (link, state, why) => this.#emit((events) => events.onState(link, state, why)),
   };
 
-  #emit(deliver: (events: LinkEvents) => void): void {
+  #emit(deliver: (events: LinkEventHandlers) => void): void {
     if (this.#events === null) this.#buffered.push(deliver);
     else deliver(this.#events);
   }

@@ -1,6 +1,6 @@
 /** A UDP link on one interface: its socket, its destinations and its state. */
 import {
-  linkInterface,
+  linkInterfaceOnNode,
   LOOPBACK_INTERFACE,
   type NetworkLinkConfig,
   type NodeName,
@@ -15,7 +15,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import { LinkCounters } from "./counters.ts";
 import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
-import type { LinkEvents, LinkTransport } from "./transport.ts";
+import type { LinkEventHandlers, LinkTransport } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 
@@ -48,7 +48,7 @@ export class NetworkLink implements LinkTransport {
   constructor(
     readonly config: NetworkLinkConfig,
     private readonly self: NodeName,
-    private readonly events: LinkEvents,
+    private readonly events: LinkEventHandlers,
   ) {
     const { [self]: _, ...peers } = config.kind === "ucast" ? config.addresses : {};
     this.#guard = new FloodGuard(Object.values(peers));
@@ -142,7 +142,7 @@ export class NetworkLink implements LinkTransport {
     const loopback = interfaces.get(LOOPBACK_INTERFACE);
     const own = this.#ownAddress;
     const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
-    return isRouted ? loopback : interfaces.get(linkInterface(this.config, this.self));
+    return isRouted ? loopback : interfaces.get(linkInterfaceOnNode(this.config, this.self));
   }
 
   get #ownAddress(): string | undefined {
@@ -154,7 +154,9 @@ export class NetworkLink implements LinkTransport {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
     this.close();
     const { config } = this;
-    if (at === undefined) return `interface ${linkInterface(config, this.self)} does not exist`;
+    if (at === undefined) {
+      return `interface ${linkInterfaceOnNode(config, this.self)} does not exist`;
+    }
     const routedFrom = at.name === LOOPBACK_INTERFACE ? this.#ownAddress ?? null : null;
     const opened = LinkSocket.open(
       at,
@@ -172,7 +174,7 @@ export class NetworkLink implements LinkTransport {
 
   /** Returns why peers could not receive from this interface, or an empty string if they can. */
   #interfaceProblem(at: NetworkInterface | undefined): string {
-    if (!at?.up) return `interface ${linkInterface(this.config, this.self)} is down`;
+    if (!at?.up) return `interface ${linkInterfaceOnNode(this.config, this.self)} is down`;
     if (!at.carrier) return `no carrier on ${at.name}`;
     const [first] = at.addresses;
     if (this.#isIpv6 && at.ipv6Addresses.length === 0) return `${at.name} has no IPv6 address`;

@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { isEventTransfer } from "../../engine/wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
-import type { LinkEvents, LinkTransport, MessageKind } from "./transport.ts";
+import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { encodeSerialFrames, SerialFrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 
@@ -60,7 +60,7 @@ export class SerialLink implements LinkTransport {
   constructor(
     readonly config: SerialLinkConfig,
     private readonly self: NodeName,
-    private readonly events: LinkEvents,
+    private readonly events: LinkEventHandlers,
   ) {}
 
   review(): void {
@@ -96,7 +96,7 @@ export class SerialLink implements LinkTransport {
    * Queues a datagram for the peer at the other end of the line. Event history transfers are
    * dropped, because they would delay reports for seconds.
    */
-  send(datagram: Uint8Array, _to: unknown, messageKind: MessageKind): void {
+  send(datagram: Uint8Array, _to: unknown, messageKind: OutgoingMessageKind): void {
     if (isEventTransfer(messageKind)) return;
     if (this.#line === null) return this.counters.notSent("ENODEV");
     const isLong = messageKind === "report" || messageKind === undefined;

@@ -12,7 +12,7 @@ import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts
 import type { NetworkInterface } from "../../host/net/interfaces.ts";
 import { ipv4Bytes, type SocketAddress } from "../../host/net/ip.ts";
 import {
-  attachFilter,
+  attachSocketFilter,
   BPF_ACCEPT_PACKET,
   BPF_DROP_PACKET,
   BPF_IP_HEADER_OFFSET,
@@ -21,10 +21,10 @@ import {
   type BpfInstruction,
 } from "../../host/net/socket_filter.ts";
 import {
-  ownSockets,
+  listOwnSockets,
   readQueuedDatagrams,
+  readSocketOption,
   sendSocketDatagram,
-  socketOption,
 } from "../../host/net/socket.ts";
 import {
   AF_INET,
@@ -122,7 +122,7 @@ export class LinkSocket {
 
   /** Returns the number of datagrams that the kernel dropped (SK_MEMINFO_DROPS). */
   drops(): number {
-    return socketOption(this.fd, SO_MEMINFO, 36)?.getUint32(32, true) ?? 0;
+    return readSocketOption(this.fd, SO_MEMINFO, 36)?.getUint32(32, true) ?? 0;
   }
 
   /** Reads up to `limit` queued datagrams without blocking. */
@@ -140,7 +140,7 @@ export class LinkSocket {
    * @param senders at most 200 addresses of the socket's family, or null to accept all hosts.
    */
   acceptOnlyFrom(senders: readonly string[] | null): SystemError | null {
-    return attachFilter(this.fd, senders === null ? [BPF_ACCEPT_PACKET] : sentBy(senders));
+    return attachSocketFilter(this.fd, senders === null ? [BPF_ACCEPT_PACKET] : sentBy(senders));
   }
 
   async #receive(onDatagram: (bytes: Uint8Array, sender: string) => void): Promise<void> {
@@ -258,11 +258,11 @@ function whyNotListening(error: unknown, port: number): string {
 
 /** This process's UDP sockets on `port`. */
 const udpDescriptors = (port: number): readonly number[] =>
-  ownSockets().filter(({ fd, address }) => {
+  listOwnSockets().filter(({ fd, address }) => {
     const name = new DataView(address.buffer);
     const family = name.getUint16(0, true);
     return (family === AF_INET || family === AF_INET6) && name.getUint16(2) === port &&
-      socketOption(fd, SO_TYPE, 4)?.getInt32(0, true) === SOCK_DGRAM;
+      readSocketOption(fd, SO_TYPE, 4)?.getInt32(0, true) === SOCK_DGRAM;
   }).map(({ fd }) => fd);
 
 /**

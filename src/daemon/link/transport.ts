@@ -4,7 +4,7 @@ import type { WireMessage } from "../../engine/wire/mod.ts";
 import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import type { LinkCounters } from "./counters.ts";
 
-export interface LinkEvents {
+export interface LinkEventHandlers {
   /** Returns true if the datagram has a peer's valid signature. */
   onDatagram(link: LinkName, bytes: Uint8Array): boolean;
   /** Receives a log message when a flood of datagrams from outside the cluster begins or ends. */
@@ -14,7 +14,7 @@ export interface LinkEvents {
 }
 
 /** The kind of an outgoing message. Undefined for a datagram that is relayed for another node. */
-export type MessageKind = WireMessage["kind"] | undefined;
+export type OutgoingMessageKind = WireMessage["kind"] | undefined;
 
 export interface LinkTransport {
   readonly config: LinkConfig;
@@ -25,7 +25,7 @@ export interface LinkTransport {
    * Sends a datagram to `to`, or to all peers if it is null. Errors are counted. A slow link
    * prioritizes by the kind of message.
    */
-  send(datagram: Uint8Array, to: NodeName | null, says: MessageKind): void;
+  send(datagram: Uint8Array, to: NodeName | null, says: OutgoingMessageKind): void;
   /** Datagrams that have arrived and were not delivered yet. */
   waiting(): readonly Uint8Array[];
   /** Updates the drop counters from the kernel. */

@@ -4,17 +4,17 @@
  */
 import { writeAll } from "../../host/file/durable_file.ts";
 
-export interface LineDestination {
+export interface OpenLogDestination {
   write(bytes: Uint8Array): Promise<number>;
   close(): void;
 }
 
-export interface LineTarget {
+export interface LineWriterTarget {
   /**
    * Opens the destination. Called before the first line is written, and again after an error or
    * `reopen`.
    */
-  open(): Promise<LineDestination>;
+  open(): Promise<OpenLogDestination>;
   /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
   /** Called once when lines start being dropped, and with null when writing works again. */
@@ -32,7 +32,7 @@ export const FINAL_FLUSH_WAIT_MS = 250;
 const MAX_WAITING = 10_000;
 
 export class LineWriter {
-  #destination: LineDestination | null = null;
+  #destination: OpenLogDestination | null = null;
   #waiting: string[] = [];
   /** Null if no line is queued or being written. */
   #draining: Promise<void> | null = null;
@@ -42,7 +42,7 @@ export class LineWriter {
   #beforeOpening: (() => Promise<unknown>) | null = null;
   #problem: string | null = null;
 
-  constructor(private readonly target: LineTarget) {}
+  constructor(private readonly target: LineWriterTarget) {}
 
   write(line: string): void {
     if (this.#waiting.length >= MAX_WAITING) return this.#emit("the write queue is full");
@@ -107,7 +107,7 @@ export class LineWriter {
   }
 
   /** Returns null, and reports the problem, if the destination cannot be opened. */
-  async #open(): Promise<LineDestination | null> {
+  async #open(): Promise<OpenLogDestination | null> {
     try {
       if (this.#isStale) {
         this.#close();

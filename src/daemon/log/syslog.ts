@@ -1,5 +1,5 @@
 /** Sends lines to the host's syslog (syslog(3)) without blocking. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import type { WallTime } from "../../model/mod.ts";
 import { joinIntoOneLine, type LogLevel, SYSLOG_SEVERITIES } from "./line.ts";
 import { sendToUnixSocket } from "../../host/net/socket.ts";
@@ -44,7 +44,7 @@ export function sendToSyslog(
   text: string,
   socket = "/dev/log",
 ): string | null {
-  const priority = (getOwn(FACILITIES, facility) ?? 3) * 8 + SYSLOG_SEVERITIES[level];
+  const priority = (getOwnProperty(FACILITIES, facility) ?? 3) * 8 + SYSLOG_SEVERITIES[level];
   const line = `<${priority}>${formatSyslogTime(wall)} hb[${Deno.pid}]: ${joinIntoOneLine(text)}`;
   return sendToUnixSocket(socket, line.slice(0, MAX_TEXT))?.text ?? null;
 }

@@ -24,7 +24,7 @@ import {
 } from "../../host/system/libc.ts";
 import { openSocket, readQueuedDatagrams, sendSocketDatagram } from "../../host/net/socket.ts";
 import {
-  attachFilter,
+  attachSocketFilter,
   BPF_ACCEPT_PACKET,
   BPF_DROP_PACKET,
   BPF_JUMP_IF_EQUAL,
@@ -64,7 +64,7 @@ export class IcmpSocket {
       const ping = openSocket(FAMILY[version], SOCK_DGRAM, PROTOCOL[version]);
       return ping.ok ? ok(new IcmpSocket(version, ping.value, identifier, false)) : raw;
     }
-    const refusal = attachFilter(raw.value, repliesTo(version, identifier));
+    const refusal = attachSocketFilter(raw.value, repliesTo(version, identifier));
     if (refusal === null) return ok(new IcmpSocket(version, raw.value, identifier, true));
     libc().close(raw.value);
     return refuse(refusal);

@@ -1,6 +1,6 @@
 /** Runs exactly the [[run]] programs of the active configuration. */
 import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
-import type { ProgramView } from "../../views/status/mod.ts";
+import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { killLeftoverProgram, type ProgramLog, SupervisedProgram } from "./supervised_program.ts";
@@ -17,7 +17,7 @@ export class ProgramSupervisor {
   /** @param directory a directory in /run for the programs' PID files. */
   constructor(private readonly directory: string, private readonly log: ProgramLog) {}
 
-  get views(): readonly ProgramView[] {
+  get views(): readonly SupervisedProgramStatus[] {
     return this.#running.map(({ view }) => view);
   }
 

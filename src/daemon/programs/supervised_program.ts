@@ -15,12 +15,16 @@ import {
   since,
   type SupervisedProgramConfig,
 } from "../../model/mod.ts";
-import type { ProgramView } from "../../views/status/mod.ts";
+import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { type SpawnedChild, startChild } from "../../host/process/child.ts";
 import { execProblem } from "../../host/process/exec_problem.ts";
-import { killGroup, killMarkedProcesses, RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
+import {
+  killMarkedProcesses,
+  RUN_MARK_VARIABLE,
+  signalProcessGroup,
+} from "../../host/process/kill.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../host/process/as_user.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
@@ -60,7 +64,7 @@ export class SupervisedProgram {
   readonly #over: Promise<void>;
   readonly #secrets: readonly string[];
   #since: Instant = bootNow();
-  #state: ProgramView["state"] = "waits";
+  #state: SupervisedProgramStatus["state"] = "waits";
   #ends = 0;
   #why: string | null = null;
 
@@ -78,7 +82,7 @@ export class SupervisedProgram {
     this.#over = free.then(() => this.#keepRunning());
   }
 
-  get view(): ProgramView {
+  get view(): SupervisedProgramStatus {
     const { name, user } = this.config;
     const age = since(this.#since, bootNow());
     const ends = this.#state === "runs" && age >= STEADY_AFTER ? 0 : this.#ends;
@@ -155,11 +159,11 @@ export class SupervisedProgram {
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
     if (await Promise.race([ended, unwanted]) === null) {
-      killGroup(pid, "SIGTERM");
+      signalProcessGroup(pid, "SIGTERM");
       await awaitWithTimeout(ENDS_WITHIN, ended);
     }
     signal.removeEventListener("abort", stop);
-    killGroup(pid);
+    signalProcessGroup(pid);
     await killMarkedProcesses(this.note);
     const status = await ended;
     removeNote(this.note);
@@ -211,11 +215,11 @@ function removeNote(path: string): void {
 export async function killLeftoverProgram(note: string): Promise<void> {
   const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
   const runs = () => pid !== "" && startTimeOf(Number(pid)) === startedAt;
-  if (runs()) killGroup(Number(pid), "SIGTERM");
+  if (runs()) signalProcessGroup(Number(pid), "SIGTERM");
   for (const begun = bootNow(); runs() && since(begun, bootNow()) < ENDS_WITHIN;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
   }
-  if (runs()) killGroup(Number(pid));
+  if (runs()) signalProcessGroup(Number(pid));
   await killMarkedProcesses(note);
   removeNote(note);
 }

@@ -7,7 +7,7 @@
  * its start exponentially and logs the reason.
  */
 import * as v from "valibot";
-import { type Infer, type Instant, type Millis, narrowSchema, since } from "../../model/mod.ts";
+import { type Infer, type Instant, type Millis, narrowSchemaType, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { notifySystemd } from "../log/systemd.ts";
 
@@ -30,7 +30,7 @@ const MAX_WAIT: Millis = 30_000;
 /** The record that each run of the daemon leaves for the next one. */
 const LAST_RUN_SCHEMA = v.object({
   /** When the run began, after any delay. */
-  begun: narrowSchema<Instant>(v.pipe(v.number(), v.finite())),
+  begun: narrowSchemaType<Instant>(v.pipe(v.number(), v.finite())),
   /** The number of consecutive runs before this one that ended soon after they began. */
   count: v.pipe(v.number(), v.integer()),
   /** Why the run ended, or null if it recorded no reason. */
@@ -38,7 +38,7 @@ const LAST_RUN_SCHEMA = v.object({
 });
 export interface LastDaemonRun extends Infer<typeof LAST_RUN_SCHEMA> {}
 
-export interface StartDelay {
+export interface DaemonStartDelay {
   readonly count: number;
   readonly wait: Millis;
 }
@@ -47,7 +47,7 @@ export interface StartDelay {
  * Returns how long a daemon that starts `now` must wait. Also returns the number of consecutive
  * runs, including `last`, that exited soon after their start.
  */
-export function startDelayAfter(last: LastDaemonRun | null, now: Instant): StartDelay {
+export function daemonStartDelayAfter(last: LastDaemonRun | null, now: Instant): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
   // The recorded start time includes the start delay, so it is in the future if the daemon exited
@@ -88,7 +88,7 @@ export class CrashLoopBackoff {
     if (!this.#isCounting) return null;
     const last = this.#read();
     const now = bootNow();
-    const { count, wait } = startDelayAfter(last, now);
+    const { count, wait } = daemonStartDelayAfter(last, now);
     this.#write({ begun: now + wait as Instant, count, why: null });
     if (wait === 0) return null;
     const why = last?.why ?? "the daemon was killed or exited without reporting a reason";

@@ -13,13 +13,13 @@ import {
   type Infer,
   MAX_EPOCH,
   type NodeName,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 import type { Effect, SavedConfigState } from "../../engine/node/mod.ts";
 
 const SAVED_CONFIG_TEXTS_SCHEMA = v.object({
   format: v.literal(1),
-  number: wholeNumberUpTo(MAX_EPOCH),
+  number: wholeNumberSchemaUpTo(MAX_EPOCH),
   inForce: v.string(),
   next: v.nullable(v.string()),
 });

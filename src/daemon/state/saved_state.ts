@@ -16,7 +16,11 @@
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
-import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE_NUMBER_SCHEMA } from "../../model/mod.ts";
+import {
+  MAX_SAVED_EPOCH,
+  MAX_SAVED_LOGICAL_TIMESTAMP,
+  WHOLE_NUMBER_SCHEMA,
+} from "../../model/mod.ts";
 import { SAVED_STATE_SCHEMA, type SavedState } from "../../engine/node/mod.ts";
 
 export const SAVED_STATE_FORMAT = 1;
@@ -25,12 +29,16 @@ export const SAVED_STATE_FORMAT = 1;
  * Serializes the state. Counters beyond the limits are clamped or dropped, so that `readSavedState`
  * always accepts the result.
  */
-export function printSavedState(state: SavedState): string {
+export function serializeSavedState(state: SavedState): string {
   const bounded: SavedState = {
     ...state,
     epoch: Math.min(state.epoch, MAX_SAVED_EPOCH),
-    settings: entriesUpTo(MAX_SAVED_STAMP, state.settings, ({ stamp }) => stamp.counter),
-    cleaned: entriesUpTo(MAX_SAVED_STAMP, state.cleaned, (counter) => counter),
+    settings: entriesUpTo(
+      MAX_SAVED_LOGICAL_TIMESTAMP,
+      state.settings,
+      ({ stamp }) => stamp.counter,
+    ),
+    cleaned: entriesUpTo(MAX_SAVED_LOGICAL_TIMESTAMP, state.cleaned, (counter) => counter),
   };
   return `${printableJson({ format: SAVED_STATE_FORMAT, ...bounded }, 1)}\n`;
 }

@@ -23,7 +23,7 @@ import type { SavedState } from "../../engine/node/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { NodeEntriesMarker } from "./entries_marker.ts";
 import { GENERATION_FILE, lockDirectory, readGeneration } from "./own_directory.ts";
-import { newerStateFormatOf, printSavedState, readSavedState } from "./saved_state.ts";
+import { newerStateFormatOf, readSavedState, serializeSavedState } from "./saved_state.ts";
 import { parseSavedConfigTexts, type SavedConfigTexts } from "./saved_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 import { statOf } from "../../host/file/stat.ts";
@@ -246,7 +246,7 @@ export class StateStore {
 
   /** Caches the serialized state, which is large with many resources and is written twice. */
   #textOf(state: SavedState): string {
-    if (this.#printed?.state !== state) this.#printed = { state, text: printSavedState(state) };
+    if (this.#printed?.state !== state) this.#printed = { state, text: serializeSavedState(state) };
     return this.#printed.text;
   }
 

@@ -16,12 +16,16 @@ import {
 } from "../../host/net/interfaces.ts";
 import { formatIpv4 } from "../../host/net/ip.ts";
 import type { Bytes, SystemError } from "../../host/system/libc.ts";
-import { arpAnnouncement, arpProbe, ETH_P_ARP } from "./arp.ts";
-import { ETH_P_IPV6, neighbourAnnouncement, neighbourProbe } from "./neighbour_discovery.ts";
+import { buildArpProbe, buildGratuitousArpFrames, ETH_P_ARP } from "./arp.ts";
 import {
+  buildIpv6DuplicateAddressProbe,
+  buildNeighbourAdvertisement,
+  ETH_P_IPV6,
+} from "./neighbour_discovery.ts";
+import {
+  type AddressProbeTiming,
   formatMac,
   probeForDuplicateAddress,
-  type ProbeTiming,
   sendEthernetFrames,
 } from "./packet_socket.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
@@ -39,7 +43,7 @@ export interface VipAddress {
    * replies or the interface has no MAC.
    */
   probeDuplicate(
-    patience: ProbeTiming,
+    patience: AddressProbeTiming,
     signal: AbortSignal,
   ): Promise<Result<string | null, SystemError>>;
   /**
@@ -97,8 +101,8 @@ export function vipAddress(
     probeDuplicate: async (patience, signal) => {
       if (mac === null) return ok(null);
       const question = typeof address === "number"
-        ? arpProbe(address, index, mac)
-        : neighbourProbe(address, index, mac);
+        ? buildArpProbe(address, index, mac)
+        : buildIpv6DuplicateAddressProbe(address, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
       return await probeForDuplicateAddress(question, new Set(own), patience, signal);
     },
@@ -131,8 +135,8 @@ function announce(
   if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
-    ? [ETH_P_ARP, arpAnnouncement(address, mac)]
-    : [ETH_P_IPV6, neighbourAnnouncement(address, mac, isForwarding(name))];
+    ? [ETH_P_ARP, buildGratuitousArpFrames(address, mac)]
+    : [ETH_P_IPV6, buildNeighbourAdvertisement(address, mac, isForwarding(name))];
   return sendEthernetFrames(index, protocol, frames) ?? "sent";
 }
 

@@ -10,16 +10,16 @@
  * earlier.
  */
 import {
-  attributesReadBy,
-  carrierAttribute,
+  carrierAttributeName,
   type ClusterConfig,
   type Connectivity,
   CONNECTIVITY_LEVELS,
   type Instant,
   isAttachedToLink,
   isVirtualIp,
-  linkInterface,
+  linkInterfaceOnNode,
   type Millis,
+  nodeAttributesUsedBy,
   type NodeName,
   type ResourceId,
   since,
@@ -31,7 +31,7 @@ import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, readVipParams, type VipParams } from "./params.ts";
 import type { VipRepairs } from "./repairs.ts";
 
-export interface InterfaceEvents {
+export interface VipInterfaceListener {
   /** Called when the resource's interface is enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
@@ -75,7 +75,7 @@ export class VipInterfaceMonitor {
     private readonly self: NodeName,
     private readonly host: HostAddressTracker,
     private readonly repairs: Pick<VipRepairs, "isTracked">,
-    private readonly events: InterfaceEvents,
+    private readonly events: VipInterfaceListener,
   ) {}
 
   review(interfaces: NetworkInterfaces, config: ClusterConfig): void {
@@ -141,10 +141,12 @@ export class VipInterfaceMonitor {
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
     const isCutOff = config.links.filter((link) => isAttachedToLink(link, this.self))
-      .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
+      .every((link) =>
+        link.kind !== "serial" && dead.includes(linkInterfaceOnNode(link, this.self))
+      );
     return isCutOff &&
       !config.locations.some((location) =>
-        attributesReadBy(location).includes(carrierAttribute(id))
+        nodeAttributesUsedBy(location).includes(carrierAttributeName(id))
       );
   }
 

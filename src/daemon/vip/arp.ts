@@ -15,11 +15,11 @@ const ZERO_MAC = new Uint8Array(6);
  * Builds an ARP probe for the interface with this index and MAC. Its sender address is 0, so that
  * it changes no ARP cache (RFC 5227, 2.1.1).
  */
-export const arpProbe = (address: number, index: number, mac: Bytes): AddressProbe => ({
+export const buildArpProbe = (address: number, index: number, mac: Bytes): AddressProbe => ({
   index,
   protocol: ETH_P_ARP,
   filter: [],
-  probe: arpFrame(REQUEST, mac, 0, ZERO_MAC, address),
+  probe: buildArpFrame(REQUEST, mac, 0, ZERO_MAC, address),
   address: ipv4Bytes(address),
   offset: 28,
   claimantIn: (frame) => arpSenderMac(frame, address),
@@ -28,13 +28,13 @@ export const arpProbe = (address: number, index: number, mac: Bytes): AddressPro
 /**
  * Builds gratuitous ARP as both a request and a reply, because some hosts accept only one of them.
  */
-export const arpAnnouncement = (address: number, mac: Bytes): readonly Bytes[] => [
-  arpFrame(REQUEST, mac, address, ZERO_MAC, address),
-  arpFrame(REPLY, mac, address, BROADCAST_MAC, address),
+export const buildGratuitousArpFrames = (address: number, mac: Bytes): readonly Bytes[] => [
+  buildArpFrame(REQUEST, mac, address, ZERO_MAC, address),
+  buildArpFrame(REPLY, mac, address, BROADCAST_MAC, address),
 ];
 
 /** Builds a broadcast Ethernet frame with an ARP packet. Source: RFC 826. */
-export function arpFrame(
+export function buildArpFrame(
   operation: typeof REQUEST | typeof REPLY,
   mac: Bytes,
   sender: number,

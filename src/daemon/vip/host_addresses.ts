@@ -13,7 +13,7 @@ import {
   type Instant,
   isAttachedToLink,
   type LinkConfig,
-  linkInterface,
+  linkInterfaceOnNode,
   type Millis,
   type NodeName,
   since,
@@ -26,7 +26,7 @@ import type {
 } from "../../host/net/interfaces.ts";
 import { isSameAddress } from "../../host/net/ip.ts";
 import { addressEntriesOn, findVipInterface, type VipParams } from "./params.ts";
-import { type IpAddress, parseIp, sharePrefix } from "../../base/mod.ts";
+import { haveSameNetworkPrefix, type IpAddress, parseIp } from "../../base/mod.ts";
 
 /**
  * Why an interface is not ready. "settling" means that the carrier has just returned, and the
@@ -77,7 +77,9 @@ export class HostAddressTracker {
       const text = link.addresses[self] ?? "";
       const address = parseIp(text);
       const prefix = typeof address === "number" ? 32 : 128;
-      return address === null ? [] : [{ interface: linkInterface(link, self), address, prefix }];
+      return address === null
+        ? []
+        : [{ interface: linkInterfaceOnNode(link, self), address, prefix }];
     });
     this.#hasOtherLinks = own.length > this.#links.length;
   }
@@ -184,7 +186,7 @@ const sharesSubnet = ({ address, prefix }: VipParams, own: HostAddress): boolean
   contains(own, address) || (prefix !== null && contains({ address, prefix }, own.address));
 
 const contains = (subnet: HostAddress, address: IpAddress): boolean =>
-  sharePrefix(address, subnet.address, subnet.prefix);
+  haveSameNetworkPrefix(address, subnet.address, subnet.prefix);
 
 /** True for an address in 169.254.0.0/16 or fe80::/10. */
 const isLinkLocal = ({ address }: HostAddress): boolean =>

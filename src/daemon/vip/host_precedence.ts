@@ -29,7 +29,7 @@ export function vipDisplacesHostAddress(
  * cluster link. The node then sends heartbeats and pings from the virtual IP but receives no
  * heartbeats, so it would neither stop its resources nor let a peer take them over.
  */
-export const vipMasksIsolation = (
+export const doesVipHideNodeIsolation = (
   vip: VipParams,
   place: NetworkInterface,
   host: HostAddressTracker,

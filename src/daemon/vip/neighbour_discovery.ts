@@ -35,7 +35,11 @@ const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 
  * Builds a duplicate address probe for the interface with this index and MAC. It has no source
  * address, so that it changes no neighbour cache (RFC 4862, 5.4.2).
  */
-export const neighbourProbe = (address: Bytes, index: number, mac: Bytes): AddressProbe => ({
+export const buildIpv6DuplicateAddressProbe = (
+  address: Bytes,
+  index: number,
+  mac: Bytes,
+): AddressProbe => ({
   index,
   protocol: ETH_P_IPV6,
   filter: [
@@ -51,11 +55,11 @@ export const neighbourProbe = (address: Bytes, index: number, mac: Bytes): Addre
   probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
   address,
   offset: ICMP + 8,
-  claimantIn: (received) => neighbourAdvertiserMac(received, address),
+  claimantIn: (received) => macFromNeighbourAdvertisement(received, address),
 });
 
 /** Builds an unsolicited neighbour advertisement to all nodes. Source: RFC 4861, 7.2.6. */
-export function neighbourAnnouncement(
+export function buildNeighbourAdvertisement(
   address: Bytes,
   mac: Bytes,
   isRouter: boolean,
@@ -66,7 +70,7 @@ export function neighbourAnnouncement(
 }
 
 /** Returns the sender's MAC if this is a neighbour advertisement for `address`, or else null. */
-export function neighbourAdvertiserMac(received: Bytes, address: Bytes): string | null {
+export function macFromNeighbourAdvertisement(received: Bytes, address: Bytes): string | null {
   if (received.length < ICMP + 24 || received[ETHERNET + 6] !== ICMPV6) return null;
   if (received[ICMP] !== ADVERTISEMENT) return null;
   const target = received.subarray(ICMP + 8, ICMP + 24);

@@ -15,13 +15,13 @@ import {
 import {
   openSocket,
   readQueuedDatagrams,
+  readSocketOption,
   sendSocketDatagram,
-  socketOption,
 } from "../../host/net/socket.ts";
-import { attachFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
+import { attachSocketFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
 
 /** The number of duplicate address probes, and how long to wait for a reply to each. */
-export interface ProbeTiming {
+export interface AddressProbeTiming {
   readonly probes: number;
   readonly wait: Millis;
 }
@@ -70,7 +70,7 @@ export interface AddressProbe {
 export async function probeForDuplicateAddress(
   probe: AddressProbe,
   own: ReadonlySet<string>,
-  { probes, wait }: ProbeTiming,
+  { probes, wait }: AddressProbeTiming,
   signal: AbortSignal,
 ): Promise<Result<string | null, SystemError>> {
   const receiver = Receiver.for(probe);
@@ -128,7 +128,7 @@ class Receiver {
     clearTimeout(this.#closing);
     // Drain the queued frames, because their sender may no longer have the address. Reading
     // SO_ERROR first clears a pending ENETDOWN, which would stop the draining early.
-    socketOption(this.socket, SO_ERROR, 4);
+    readSocketOption(this.socket, SO_ERROR, 4);
     this.deliver();
     const key = String(address);
     const listeners = this.#listeners.get(key) ?? new Set<Listener>();
@@ -192,7 +192,7 @@ function open(
   const socket = opened.value;
   libc().setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, cInt(BUFFER_BYTES), 4);
   const address = linkAddress(index, protocol);
-  const unfiltered = filter.length === 0 ? null : attachFilter(socket, filter);
+  const unfiltered = filter.length === 0 ? null : attachSocketFilter(socket, filter);
   if (unfiltered === null && libc().bind(socket, address, address.length) === 0) return opened;
   const refusal = unfiltered ?? lastSystemError();
   close(socket);

@@ -8,12 +8,12 @@ import {
 } from "../../config/mod.ts";
 import {
   broadcastAddressOf,
+  haveSameNetworkPrefix,
   type IpAddress,
   ok,
   parseCidr,
   refuse,
   type Result,
-  sharePrefix,
 } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import type {
@@ -194,7 +194,7 @@ function networkPrefix({ address: wanted }: VipParams, place: NetworkInterface):
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {
     if (prefix <= longest || isSameAddress(address, wanted)) continue;
-    if (sharePrefix(wanted, address, prefix)) longest = prefix;
+    if (haveSameNetworkPrefix(wanted, address, prefix)) longest = prefix;
   }
   return longest < 0 ? null : longest;
 }

@@ -12,7 +12,7 @@
  */
 import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { LogSubject } from "../log/mass_events.ts";
+import type { LogSummaryKey } from "../log/mass_events.ts";
 import {
   type NetworkInterface,
   type NetworkInterfaces,
@@ -25,9 +25,9 @@ import {
   type InterfaceNotReadyReason,
 } from "./host_addresses.ts";
 import {
+  doesVipHideNodeIsolation,
   makeVipSecondary,
   vipDisplacesHostAddress,
-  vipMasksIsolation,
   withdrawVip,
 } from "./host_precedence.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
@@ -45,7 +45,7 @@ export interface VipRepairSupervisor {
   hasOnlinePeer(): boolean;
   /** Called if an address is missing and will not be restored. */
   onLost(resource: ResourceId): void;
-  log(text: string, subject: LogSubject): void;
+  log(text: string, subject: LogSummaryKey): void;
 }
 
 /**
@@ -155,7 +155,9 @@ export class VipRepairs {
       if (place === null) void this.#begin(tracked);
       else if (vipDisplacesHostAddress(vip, place, host)) {
         if (supervisor.mayClaim(resource)) this.#reorder(tracked, place, interfaces);
-      } else if (vipMasksIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())) {
+      } else if (
+        doesVipHideNodeIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())
+      ) {
         if (supervisor.mayClaim(resource) && withdrawVip(vip, place)) tracked.absence = "withdrawn";
       }
     }

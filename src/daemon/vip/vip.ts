@@ -4,7 +4,7 @@
  * Each action reads the kernel's state first, and start and stop are idempotent. The exit codes are
  * OCF's (Resource Agent API 1.1, 4.3), so the engine treats it like any other agent.
  */
-import type { Operation, Outcome } from "../../engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../engine/executor/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import {
   type AgentAction,
@@ -30,7 +30,7 @@ import {
 import { setDefaultRouteSource } from "../../host/net/routes.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { isResourceExhaustion, type SystemError } from "../../host/system/libc.ts";
-import type { ProbeTiming } from "./packet_socket.ts";
+import type { AddressProbeTiming } from "./packet_socket.ts";
 import { VipRepairs } from "./repairs.ts";
 import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
 import {
@@ -54,7 +54,7 @@ const OCF_NOT_RUNNING = 7;
  * The timing of duplicate address probes. RFC 5227 waits for seconds, but a live host that is not
  * busy replies within a millisecond.
  */
-const PROBE_TIMING: ProbeTiming = { probes: 5, wait: 30 };
+const PROBE_TIMING: AddressProbeTiming = { probes: 5, wait: 30 };
 
 /**
  * If a duplicate address probe takes longer than this, the daemon must have been paused. Another
@@ -70,7 +70,7 @@ interface ActionContext {
   readonly signal: AbortSignal;
 }
 
-type Exited = Extract<Outcome, { kind: "exited" }>;
+type Exited = Extract<AgentOutcome, { kind: "exited" }>;
 
 /**
  * Shared by the whole process, because a stop must cancel the announcements of an earlier start.
@@ -83,7 +83,7 @@ const announcer = new GratuitousArpSender();
  */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
-export const hostAddresses: HostAddressTracker = new HostAddressTracker();
+export const hostAddressTracker: HostAddressTracker = new HostAddressTracker();
 
 export const vipRepairs: VipRepairs = new VipRepairs({
   async checkConflict(address) {
@@ -100,7 +100,7 @@ export const vipRepairs: VipRepairs = new VipRepairs({
     if (vip.conflict === "warn") probeInBackground(context);
     return output;
   },
-}, hostAddresses);
+}, hostAddressTracker);
 
 const mayClaim = (resource: ResourceId): boolean =>
   vipRepairs.supervisor?.mayClaim(resource) ?? false;
@@ -115,13 +115,13 @@ const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
  * Updates address tracking, gratuitous ARP and virtual IP repairs. Call it whenever the network
  * interfaces may have changed.
  */
-export function reviewVirtualIps(interfaces: NetworkInterfaces): void {
-  hostAddresses.observe(interfaces);
+export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): void {
+  hostAddressTracker.observe(interfaces);
   announcer.review(interfaces);
   vipRepairs.review(interfaces);
 }
 
-const batch = new AddressBatch(vipRepairs, hostAddresses);
+const batch = new AddressBatch(vipRepairs, hostAddressTracker);
 
 /**
  * Adds the addresses of a starting or stopping resource to a batch, so that one system call can add
@@ -147,7 +147,7 @@ export async function runVipAction(
   operation: Operation,
   signal: AbortSignal,
   node: NodeName,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
@@ -156,7 +156,7 @@ export async function runVipAction(
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
-        const begin = (): Promise<Outcome> => runOne(action, vip, signal, id);
+        const begin = (): Promise<AgentOutcome> => runOne(action, vip, signal, id);
         const outcome = index === 0 ? begin() : workQueue.run(priorityOf(action), begin, signal);
         return await outcome ?? exited(OCF_ERR_GENERIC, "cancelled");
       })),
@@ -207,7 +207,7 @@ function removeObsoleteRoutes(
  * Combines the outcomes of a resource's addresses. Any failure fails the resource, and so does a
  * mix of present and missing addresses.
  */
-function combineOutcomes(outcomes: readonly Outcome[]): Outcome {
+function combineOutcomes(outcomes: readonly AgentOutcome[]): AgentOutcome {
   const exits = outcomes.filter((outcome) => outcome.kind === "exited");
   const isPlain = ({ status }: Exited) => status === OCF_SUCCESS || status === OCF_NOT_RUNNING;
   const failed = outcomes.find((outcome) => outcome.kind !== "exited" || !isPlain(outcome));
@@ -229,10 +229,10 @@ async function runOne(
   vip: VipParams,
   signal: AbortSignal,
   resource: ResourceId,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   // Register the address as a virtual IP. It may not be known from the configuration, because a
   // removed resource still gets a probe or a stop.
-  hostAddresses.noteVirtual(vip.address);
+  hostAddressTracker.noteVirtual(vip.address);
   if (action === "stop") vipRepairs.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
   if (!interfaces.ok) {
@@ -249,7 +249,7 @@ async function runOne(
     if (obstacle !== null) return exited(OCF_SUCCESS);
     return await runOne(action, vip, signal, resource);
   }
-  const place = hostAddresses.placeOf(vip, interfaces.value);
+  const place = hostAddressTracker.placeOf(vip, interfaces.value);
   if (place === undefined) return outcomeWithoutInterface(action, vip);
   const address = vipAddress(vip, place, interfaces.value);
   return await act(action, { address, vip, resource, signal });
@@ -268,7 +268,7 @@ function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemErro
   return readInterfaces();
 }
 
-async function act(action: AgentAction, context: ActionContext): Promise<Outcome> {
+async function act(action: AgentAction, context: ActionContext): Promise<AgentOutcome> {
   switch (action) {
     case "probe":
     case "monitor":
@@ -324,7 +324,7 @@ function monitor(context: ActionContext): Exited {
   return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
 
-async function start(context: ActionContext): Promise<Outcome> {
+async function start(context: ActionContext): Promise<AgentOutcome> {
   const { address: { name, place, held, adding }, vip: { conflict }, signal } = context;
   const cannot = `Cannot start ${name}`;
   if (!place.up) {
@@ -332,7 +332,7 @@ async function start(context: ActionContext): Promise<Outcome> {
     return exited(OCF_ERR_GENERIC, `${cannot}: interface ${place.name} is down; ${advice}`);
   }
   if (held.length > 0) return announceAndProbe(context);
-  const obstacle = hostAddresses.obstacle(context.vip, place);
+  const obstacle = hostAddressTracker.obstacle(context.vip, place);
   if (obstacle !== null) return deferStart(context, obstacle);
   if (conflict === "refuse") {
     const other = await probeWithoutStall(context);
@@ -343,7 +343,7 @@ async function start(context: ActionContext): Promise<Outcome> {
     if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
     const latest = readInterfaces();
     const now = latest.ok ? latest.value.get(place.name) : undefined;
-    const arisen = hostAddresses.obstacle(context.vip, now ?? place);
+    const arisen = hostAddressTracker.obstacle(context.vip, now ?? place);
     if (arisen !== null) return deferStart(context, arisen);
   }
   const added = adding.make();
@@ -413,7 +413,7 @@ const inUse = (mac: string): string =>
 const describeProbeError = ({ text }: SystemError): string =>
   `cannot check for a duplicate address: ${text}`;
 
-async function stop(context: ActionContext): Promise<Outcome> {
+async function stop(context: ActionContext): Promise<AgentOutcome> {
   const { address } = context;
   announcer.stop(address);
   // Remove the routes before the address. If the daemon dies in between, the next probe finds the
@@ -504,7 +504,7 @@ const COMMAND_WITHIN: Millis = 60_000;
  * Converts a system error to an outcome. Resource exhaustion is transient: nothing was done, and
  * the address's state is unknown.
  */
-const refusedBy = (refusal: SystemError, why: string): Outcome =>
+const refusedBy = (refusal: SystemError, why: string): AgentOutcome =>
   isResourceExhaustion(refusal.name)
     ? { kind: "notSpawned", why, transient: true }
     : exited(statusOf(refusal), why);

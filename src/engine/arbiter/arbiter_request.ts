@@ -1,5 +1,5 @@
 /** The requests and responses that every kind of consensus store supports. */
-import type { OneOf } from "../../base/mod.ts";
+import type { UnionByKind } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 
 /**
@@ -8,7 +8,7 @@ import type { Millis, NodeName } from "../../model/mod.ts";
  */
 export type ArbiterRecord =
   & { readonly revision: string }
-  & OneOf<{
+  & UnionByKind<{
     /** The last owner has released the vote. */
     free: null;
     /** Node `by` has the vote. `lease` is the ID of its lease in the store. */
@@ -21,7 +21,7 @@ export type ArbiterRecord =
 
 export type ArbiterRequest =
   & { readonly id: number }
-  & OneOf<{
+  & UnionByKind<{
     look: null;
     /**
      * Acquires the vote for the node `by`, if the record's revision still equals `after`. The new

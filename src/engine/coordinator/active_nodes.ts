@@ -9,14 +9,14 @@ import {
   configPartsByName,
   effectiveMeta,
   type Event,
+  findResourceStopEvidence,
   type Instant,
-  isFullyActive,
   isMember,
+  isUnitFullyActive,
   type NodeName,
   type Overrides,
   type ResourceId,
   since,
-  stopEvidence,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -86,7 +86,7 @@ export class LastActiveNodes {
         if (active && isMember(node)) this.#lastNodes.set(id, node.name);
         else if (seenOn.has(node.name)) {
           const isDemoted = isMember(node) && report?.state === "started";
-          if (isDemoted || stopEvidence(node, id) !== null) seenOn.delete(node.name);
+          if (isDemoted || findResourceStopEvidence(node, id) !== null) seenOn.delete(node.name);
           else unconfirmed.push(node.name);
         }
       }
@@ -180,7 +180,7 @@ export class UnitLocationTracker {
       const promoted = clone?.meta.promotable === true;
       if (clone !== null && !promoted) return [];
       const holds = ({ resources }: ClusterNodeState) =>
-        isFullyActive(members.map(({ id }) => resources?.[id]), promoted);
+        isUnitFullyActive(members.map(({ id }) => resources?.[id]), promoted);
       const known = this.#known.get(name);
       const last = nodes.find((node) => node.name === known?.node);
       if (known?.holds === true && last !== undefined && holds(last)) return [];
@@ -208,7 +208,7 @@ interface Resolution extends SplitBrainWinner {
   readonly wasCloned: boolean;
 }
 
-export interface SplitBrainView {
+export interface SplitBrainInput {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly units: readonly Unit[];
@@ -243,7 +243,7 @@ export class SplitBrainResolver {
    * ended.
    */
   resolve(
-    view: SplitBrainView,
+    view: SplitBrainInput,
     nodes: readonly ClusterNodeState[],
     now: Instant,
   ): readonly Event[] {
@@ -297,7 +297,7 @@ export class SplitBrainResolver {
 function activeCopyOn(
   name: NodeName,
   nodes: readonly ClusterNodeState[],
-  { cutOffFor }: SplitBrainView,
+  { cutOffFor }: SplitBrainInput,
 ): SplitBrainCandidate {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";

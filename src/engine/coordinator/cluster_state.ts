@@ -6,13 +6,13 @@ import type {
   ClusterConfig,
   ClusterNodeState,
   ClusterState,
+  DispatchedActionName,
   NodeName,
-  OrderAction,
   ResourceId,
   Settings,
   UnitName,
 } from "../../model/mod.ts";
-import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
+import { bansIn, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
 
 /**
  * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
@@ -62,7 +62,7 @@ export const buildClusterState = (
   hadQuorum,
   now: wallSeconds,
   definitions,
-  wishes: overridesIn(settings),
+  wishes: runtimeOverridesIn(settings),
   bans: bansIn(settings, config),
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
@@ -73,6 +73,6 @@ export const buildClusterState = (
 
 export const withOutstandingOrders = (
   nodes: readonly ObservedNodeState[],
-  ordered: (node: NodeName) => ReadonlyMap<ResourceId, OrderAction>,
+  ordered: (node: NodeName) => ReadonlyMap<ResourceId, DispatchedActionName>,
 ): readonly (ObservedNodeState & ClusterNodeState)[] =>
   nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

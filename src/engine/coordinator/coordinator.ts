@@ -15,13 +15,13 @@ import {
   type Instant,
   isMember,
   type Millis,
+  mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
   type Reason,
   reasonText,
   type Settings,
   since,
-  stopsWithoutQuorum,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -29,11 +29,11 @@ import {
   type BlockedUnit,
   configuredInstancesOf,
   nextScheduleInput,
+  nodeReadinessComparisonKey,
   type Placement,
   type PlannedAction,
-  readinessKey,
 } from "../scheduler/mod.ts";
-import { leaseExemptionOf, overridesIn } from "../settings/mod.ts";
+import { leaseExemptionOf, runtimeOverridesIn } from "../settings/mod.ts";
 import { type ActionLimits, CloneNotifications, InFlightActions } from "../transition/mod.ts";
 import type { DispatchedAction } from "../wire/mod.ts";
 import { LastActiveNodes, SplitBrainResolver, UnitLocationTracker } from "./active_nodes.ts";
@@ -53,7 +53,7 @@ import {
 import { FailbackDelay } from "./failback_delay.ts";
 import {
   endImpossibleMoves,
-  endRestartStopPhases,
+  finishRestartsOnceStopped,
   updatePendingMoves,
 } from "./moves_and_restarts.ts";
 import { type PlanCacheKey, Planner, type PlanWithInput } from "./planner.ts";
@@ -62,7 +62,7 @@ import { delayActionsForRenamedResources } from "./renamed_resources.ts";
 import { ResourceChangeTracker } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
-export interface CoordinatorView
+export interface CoordinatorInput
   extends ClusterStateSources, CleanupWaitInput, Omit<CoordinatorFencingView, "fencing"> {
   readonly units: readonly Unit[];
   readonly nodes: readonly ObservedNodeState[];
@@ -170,9 +170,9 @@ export class Coordinator {
    * Plans from the current cluster state, and dispatches the actions that have no pending
    * prerequisites.
    */
-  decide(view: CoordinatorView, now: Instant): CoordinatorDecision {
+  decide(view: CoordinatorInput, now: Instant): CoordinatorDecision {
     assert(
-      view.quorum || !stopsWithoutQuorum(view.config),
+      view.quorum || !mustStopWithoutQuorum(view.config),
       "a coordinator without a quorum gives orders only where no_quorum permits that",
     );
     const nodes = withOutstandingOrders(view.nodes, (name) => this.#orders.underWay(name));
@@ -191,7 +191,7 @@ export class Coordinator {
       nodes,
       now,
     );
-    const asked = endRestartStopPhases(endImpossibleMoves(current, view, nodes), view, nodes);
+    const asked = finishRestartsOnceStopped(endImpossibleMoves(current, view, nodes), view, nodes);
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
     const cacheKey = this.#cacheKeyOf(known);
@@ -242,7 +242,7 @@ export class Coordinator {
   }
 
   #cacheKeyOf(
-    { config, definitions, nodes, quorum, settings, wallSeconds }: CoordinatorView,
+    { config, definitions, nodes, quorum, settings, wallSeconds }: CoordinatorInput,
   ): PlanCacheKey {
     return [
       config,
@@ -263,7 +263,7 @@ export class Coordinator {
         node.fenceProblem,
         node.reach,
         node.unfencing,
-        readinessKey(node),
+        nodeReadinessComparisonKey(node),
         node.sameConfig,
         node.resources === null,
         JSON.stringify(node.attributes),
@@ -288,7 +288,7 @@ export class Coordinator {
    * another DC may then start resources.
    */
   #updateLastActiveNodes(
-    { config, quorum, settings }: CoordinatorView,
+    { config, quorum, settings }: CoordinatorInput,
     nodes: readonly ClusterNodeState[],
   ): void {
     if (!quorum) return this.#lastActiveNodes.clear();
@@ -300,7 +300,12 @@ export class Coordinator {
     }));
     this.#lastActiveNodes.observe(nodes, config, exempt);
     if (exempt.size > 0) {
-      this.#lastActiveNodes.forgetMovedManually(exempt, nodes, config, overridesIn(settings));
+      this.#lastActiveNodes.forgetMovedManually(
+        exempt,
+        nodes,
+        config,
+        runtimeOverridesIn(settings),
+      );
     }
   }
 

@@ -15,7 +15,7 @@ import {
   isStorageFencing,
   NEVER,
   type NodeName,
-  powerDevicesOf,
+  powerFenceDevicesOf,
   type Reason,
   reasonText,
   type Settings,
@@ -57,7 +57,7 @@ export interface EndedGeneration {
   readonly mayBeRunning?: boolean;
 }
 
-export interface FencingDecision {
+export interface CompletedFencingResults {
   /** The runtime settings, with completed fence requests removed. */
   readonly settings: Settings;
   readonly ended: readonly EndedGeneration[];
@@ -82,7 +82,7 @@ export class CoordinatorFencing {
   }
 
   /** Collects the results of fence devices and `hb fence confirm`. It runs before each plan. */
-  conclude(view: CoordinatorFencingView, now: Instant): FencingDecision {
+  conclude(view: CoordinatorFencingView, now: Instant): CompletedFencingResults {
     const confirmed = this.#applyConfirmations(view);
     for (const [node, report] of view.fencingReports) this.#fencer.confirm(node, report);
     this.pursue(this.#needs, view, now);
@@ -92,7 +92,7 @@ export class CoordinatorFencing {
       const { target: node } = result;
       if (result.kind === "fenced") {
         const mayBeRunning = result.by.length === 0 ||
-          !powerDevicesOf(view.config.fencing, node).some(({ name }) =>
+          !powerFenceDevicesOf(view.config.fencing, node).some(({ name }) =>
             result.devices.includes(name)
           );
         over.push({ node, generation: result.generation, mayBeRunning });
@@ -138,7 +138,7 @@ export class CoordinatorFencing {
    */
   #applyConfirmations(
     { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingView,
-  ): FencingDecision {
+  ): CompletedFencingResults {
     const asked = quorum
       ? fenceConfirmationsIn(settings, isGenerationAlive).filter(({ node }) =>
         isReachable(node) || isAbsent(node)

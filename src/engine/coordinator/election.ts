@@ -4,12 +4,12 @@
  */
 import { assert } from "../../base/mod.ts";
 import { compareEpochs, type Epoch, type NoDcReason, type NodeName } from "../../model/mod.ts";
-import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
+import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
 
-export interface ElectionView {
+export interface ElectionInput {
   readonly self: NodeName;
   readonly generation: number;
-  readonly phase: SenderPhase;
+  readonly phase: SenderLifecyclePhase;
   /** The latest epoch that this generation has accepted. */
   readonly accepted: Epoch | null;
   /** The highest epoch counter that this node has ever seen. */
@@ -59,7 +59,7 @@ export type ElectionResult =
  * broken link does not unseat a working DC. A node without enough votes never leads, so no node
  * waits for it.
  */
-export function electCoordinator(view: ElectionView): ElectionResult {
+export function electCoordinator(view: ElectionInput): ElectionResult {
   const result = electIgnoringVotes(view);
   const isLater = !("epoch" in result) || compareEpochs(result.epoch, view.accepted) >= 0;
   assert(isLater, "a generation never returns to an earlier epoch");
@@ -67,7 +67,7 @@ export function electCoordinator(view: ElectionView): ElectionResult {
   return leads && !view.able ? { kind: "unable" } : result;
 }
 
-function electIgnoringVotes(view: ElectionView): ElectionResult {
+function electIgnoringVotes(view: ElectionInput): ElectionResult {
   const { accepted, leading, peers } = view;
   const claims = peers.flatMap(({ name, keepalive: { leads, epoch } }) =>
     leads !== null && epoch?.node === name ? [{ name, epoch, hasQuorum: leads.quorum }] : []
@@ -114,7 +114,7 @@ function electIgnoringVotes(view: ElectionView): ElectionResult {
  * Such a DC does not resign on its own, because it could be elected again, and because the other
  * nodes may be unable to plan too.
  */
-function shouldReplace(dc: NodeName, view: ElectionView): boolean {
+function shouldReplace(dc: NodeName, view: ElectionInput): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
   const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
   const { missingReports = [], leads, lent } = heartbeat ?? {};
@@ -127,7 +127,7 @@ function shouldReplace(dc: NodeName, view: ElectionView): boolean {
     );
 }
 
-function electWithoutClaims(view: ElectionView): ElectionResult {
+function electWithoutClaims(view: ElectionInput): ElectionResult {
   const { self, phase, order, hasVote, lacksRevision, hears, peers } = view;
   if (phase === "starting") return { kind: "apart", because: { kind: "starting" } };
   if (phase === "releasing") {
@@ -155,7 +155,7 @@ function electWithoutClaims(view: ElectionView): ElectionResult {
 }
 
 /** The peers that follow a third node as DC. */
-const followersOfOthers = ({ self, peers }: ElectionView) =>
+const followersOfOthers = ({ self, peers }: ElectionInput) =>
   peers.flatMap(({ name: follower, keepalive: { coordinator, epoch } }) =>
     coordinator === null || coordinator === self || coordinator === follower
       ? []
@@ -163,13 +163,13 @@ const followersOfOthers = ({ self, peers }: ElectionView) =>
   );
 
 /** Whether a peer has seen a later epoch than the one that this node accepted. */
-function isOutdated({ accepted, peers }: ElectionView): boolean {
+function isOutdated({ accepted, peers }: ElectionInput): boolean {
   return peers.some(({ keepalive }) =>
     keepalive.highest > (accepted?.counter ?? 0) || compareEpochs(keepalive.epoch, accepted) > 0
   );
 }
 
-function claim({ self, generation, highest, peers }: ElectionView): ElectionResult {
+function claim({ self, generation, highest, peers }: ElectionInput): ElectionResult {
   const seen = Math.max(highest, ...peers.map(({ keepalive }) => keepalive.highest));
   return { kind: "claim", epoch: { counter: seen + 1, node: self, generation } };
 }

@@ -6,15 +6,15 @@
  * timer.
  */
 import {
-  attributesReadBy,
   type ClusterConfig,
   type ClusterNodeState,
   type Instant,
   isConnectivityAttribute,
   later,
   NEVER,
+  nodeAttributesUsedBy,
 } from "../../model/mod.ts";
-import { readinessKey } from "../scheduler/mod.ts";
+import { nodeReadinessComparisonKey } from "../scheduler/mod.ts";
 
 export class FailbackDelay {
   #conditions = "";
@@ -45,11 +45,11 @@ export class FailbackDelay {
  * that affect no placement, because agents may update them at every monitor.
  */
 function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
-  const read = new Set(locations.flatMap(attributesReadBy));
+  const read = new Set(locations.flatMap(nodeAttributesUsedBy));
   return JSON.stringify(nodes.map((node) => [
     node.standing,
     node.reach,
-    readinessKey(node),
+    nodeReadinessComparisonKey(node),
     Object.entries(node.attributes).filter(([name]) =>
       read.has(name) || isConnectivityAttribute(name)
     ),

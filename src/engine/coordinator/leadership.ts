@@ -17,17 +17,22 @@ import {
   compareEpochs,
   type Epoch,
   type Event,
-  type FencePending,
   type FollowedDc,
   type Instant,
+  mustStopWithoutQuorum,
   type NodeName,
+  type PendingFencing,
   type Reason,
   type Settings,
   since,
-  stopsWithoutQuorum,
 } from "../../model/mod.ts";
 import { fenceConfirmationsIn } from "../settings/mod.ts";
-import type { Heartbeat, LeaderStatus, NodeGeneration, SenderPhase } from "../wire/mod.ts";
+import type {
+  DcPartitionStatus,
+  Heartbeat,
+  NodeGeneration,
+  SenderLifecyclePhase,
+} from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
 import { electCoordinator, type ElectionResult } from "./election.ts";
 import { MissingReportDetector } from "./missing_reports.ts";
@@ -93,7 +98,7 @@ export class Leadership {
     return this.coordinator === null ? [] : this.#members;
   }
 
-  get leads(): LeaderStatus | null {
+  get leads(): DcPartitionStatus | null {
     return this.coordinating === null ? null : { members: this.#members, quorum: this.quorum.held };
   }
 
@@ -126,13 +131,13 @@ export class Leadership {
     if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
     const lacksVotes = result.kind === "unable" ||
       (this.coordinating !== null && !this.quorum.held);
-    return lacksVotes && stopsWithoutQuorum(config)
+    return lacksVotes && mustStopWithoutQuorum(config)
       ? { kind: "noQuorum", policy: config.noQuorum }
       : null;
   }
 
   /** Runs the election on the current membership, and updates the quorum. */
-  settle(phase: SenderPhase, config: ClusterConfig, now: Instant): readonly Event[] {
+  settle(phase: SenderLifecyclePhase, config: ClusterConfig, now: Instant): readonly Event[] {
     const { self, generation, accepted, highest } = this;
     const order = config.nodes.map(({ name }) => name);
     const peers = this.mutualPeers();
@@ -140,7 +145,7 @@ export class Leadership {
     const counting = this.#voters(now);
     const votes = this.membership.votes(counting, now);
     const enough = hasQuorum(votes) || this.membership.hasQuorumLease(now);
-    const able = enough || !stopsWithoutQuorum(config);
+    const able = enough || !mustStopWithoutQuorum(config);
     const hasVote = this.membership.hasArbiter(now) &&
       !hasQuorum(this.membership.votes(counting, now, false));
     const hears = this.membership.onlinePeers.length;
@@ -177,7 +182,7 @@ export class Leadership {
   }
 
   /** Asserts the invariants in this file's header. */
-  #check(phase: SenderPhase): void {
+  #check(phase: SenderLifecyclePhase): void {
     if (this.coordinating === null) return;
     const { node, generation } = this.coordinating.epoch;
     const isOwn = node === this.self && generation === this.generation;
@@ -331,7 +336,7 @@ export class Leadership {
   }
 
   /** The nodes that await fencing, according to the DC. */
-  get pendingFences(): readonly FencePending[] {
+  get pendingFences(): readonly PendingFencing[] {
     if (this.coordinating !== null) return this.coordinating.fencing.progress;
     return this.coordinator === null ? [] : this.reports.pendingBy(this.coordinator);
   }

@@ -16,10 +16,10 @@ export {
   type ObservedNodeState,
   withOutstandingOrders,
 } from "./cluster_state.ts";
-export { Coordinator, type CoordinatorDecision, type CoordinatorView } from "./coordinator.ts";
+export { Coordinator, type CoordinatorDecision, type CoordinatorInput } from "./coordinator.ts";
 export { type CoordinatorFencingView, type EndedGeneration } from "./coordinator_fencing.ts";
-export { electCoordinator, type ElectionView } from "./election.ts";
+export { electCoordinator, type ElectionInput } from "./election.ts";
 export { followsCoordinator, Leadership } from "./leadership.ts";
-export { PingScores } from "./ping_scores.ts";
+export { DampenedPingCounts } from "./ping_scores.ts";
 export { PeerReports } from "./reports.ts";
 export { chooseSplitBrainWinner, type SplitBrainCandidate } from "./split_brain.ts";

@@ -8,28 +8,28 @@ import {
   type ClusterConfig,
   type ClusterNodeState,
   configPartsByName,
-  isFullyActive,
+  isUnitFullyActive,
   type NodeName,
   type ResourceId,
   type Settings,
   type Unit,
 } from "../../model/mod.ts";
 import {
-  colocationClosureOf,
   type Placement,
   type PlannedAction,
   type Transition,
+  withColocatedResources,
 } from "../scheduler/mod.ts";
 import {
   clearMove,
-  overridesIn,
+  nodeToRestartOn,
   pendingMoves,
   requestMove,
-  restartNodeOf,
-  setOverride,
+  runtimeOverridesIn,
+  setRuntimeOverride,
 } from "../settings/mod.ts";
 
-export interface OperatorRequestView {
+export interface MoveAndRestartContext {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
@@ -38,7 +38,7 @@ export interface OperatorRequestView {
 /** Removes the moves whose unit no longer exists or whose target is not online. */
 export const endImpossibleMoves = (
   settings: Settings,
-  { units, self }: OperatorRequestView,
+  { units, self }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
@@ -49,7 +49,10 @@ export const endImpossibleMoves = (
   }, settings);
 
 const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefined): boolean =>
-  isFullyActive(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
+  isUnitFullyActive(
+    members.map(({ id }) => target?.resources?.[id]),
+    clone?.meta.promotable === true,
+  );
 
 /** Whether the plan promotes an instance on a node that does not have the promoted role now. */
 const gainsPromotedRole = (
@@ -73,7 +76,7 @@ const gainsPromotedRole = (
 export const updatePendingMoves = (
   settings: Settings,
   { placements, actions }: Transition,
-  { units, self, config }: OperatorRequestView,
+  { units, self, config }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
@@ -91,7 +94,7 @@ export const updatePendingMoves = (
       .map(({ node }) => node);
     const target = nodes.find((node) => node.name === to);
     if (destinations.length === 0 || unit === undefined || hasArrived(unit, target)) {
-      const tied = colocationClosureOf(config, [name]);
+      const tied = withColocatedResources(config, [name]);
       const isTied = (id: string) => tied.has(baseResourceId(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
@@ -108,19 +111,19 @@ export const updatePendingMoves = (
  * requests a move back to their previous node. A restart also ends if its resources are no longer
  * configured.
  */
-export function endRestartStopPhases(
+export function finishRestartsOnceStopped(
   settings: Settings,
-  { self, config, units }: OperatorRequestView,
+  { self, config, units }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
 ): Settings {
-  const { restarting } = overridesIn(settings);
+  const { restarting } = runtimeOverridesIn(settings);
   if (restarting.length === 0) return settings;
   const parts = configPartsByName(config);
   return restarting.reduce((all, name) => {
     const resources = new Set(parts.get(name)?.resources);
     if (nodes.some((node) => isActiveOn(node, resources))) return all;
-    const ended = setOverride(all, { kind: "restart", name, value: null }, self, 0);
-    const previousNode = restartNodeOf(all, name);
+    const ended = setRuntimeOverride(all, { kind: "restart", name, value: null }, self, 0);
+    const previousNode = nodeToRestartOn(all, name);
     const unit = units.find(({ members }) => members.some(({ id }) => resources.has(id)));
     return previousNode === null || !canReturn(unit, previousNode, nodes)
       ? ended

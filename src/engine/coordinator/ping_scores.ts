@@ -17,7 +17,7 @@ import {
 type Pings = NodeReport["pings"];
 type Config = Pick<ClusterConfig, "pings" | "deadtime">;
 
-export class PingScores {
+export class DampenedPingCounts {
   readonly #reported = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
   /**

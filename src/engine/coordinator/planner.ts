@@ -4,13 +4,13 @@
  */
 import { type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
+  computePlan,
+  computePlanInStages,
   cycleRetryDelay,
   hasExternalChange,
   inputForCycleRetry,
   isPausedByCycle,
-  schedule,
   type ScheduleInput,
-  scheduleInStages,
   type Transition,
 } from "../scheduler/mod.ts";
 
@@ -134,9 +134,9 @@ export class Planner {
     this.#attempts += 1;
     const known = isRetry ? inputForCycleRetry(input()) : input();
     if (sizeOf(known) < MIN_STAGED_SIZE || this.#attempts > MAX_STAGED_ATTEMPTS) {
-      return this.#finish(cacheKey, known, schedule(known), now);
+      return this.#finish(cacheKey, known, computePlan(known), now);
     }
-    this.#planning = { cacheKey, input: known, stages: scheduleInStages(known), made: null };
+    this.#planning = { cacheKey, input: known, stages: computePlanInStages(known), made: null };
     return null;
   }
 

@@ -6,7 +6,7 @@
  * order. It also clears their runtime settings, which would otherwise apply to a new resource of
  * that name.
  */
-import { baseResourceId, stopOrder } from "../executor/mod.ts";
+import { baseResourceId, localStopOrder } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
@@ -43,7 +43,7 @@ export class RemovedResourceTracker {
     this.#removed = this.#removed.union(removed).difference(configured);
     for (const { id } of config.resources) this.#dependents.delete(id);
     if (before === null || removed.size === 0) return;
-    for (const step of stopOrder(before)) {
+    for (const step of localStopOrder(before)) {
       if (step.action !== "stop" || !removed.has(step.resource)) continue;
       const earlier = new Set(step.after);
       for (const { after } of earlier) for (const each of after) earlier.add(each);

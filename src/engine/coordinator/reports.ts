@@ -2,9 +2,9 @@
 import type { Peer } from "../membership/mod.ts";
 import {
   EMPTY_FENCING_REPORT,
-  type FencePending,
   type NodeName,
   type NodeReport,
+  type PendingFencing,
   type ResourceId,
   type Settings,
 } from "../../model/mod.ts";
@@ -14,7 +14,7 @@ interface StoredReport {
   readonly report: NodeReport;
   readonly settings: Settings;
   readonly blocked: readonly BlockedUnit[];
-  readonly pending: readonly FencePending[];
+  readonly pending: readonly PendingFencing[];
 }
 
 /**
@@ -115,7 +115,7 @@ export class PeerReports {
     return this.#known.get(node)?.settings ?? {};
   }
 
-  pendingBy(node: NodeName): readonly FencePending[] {
+  pendingBy(node: NodeName): readonly PendingFencing[] {
     return this.#known.get(node)?.pending ?? [];
   }
 

@@ -2,7 +2,12 @@
  * Decides whether a changed report requires a new plan. A report that only shows that an ordered
  * action has begun does not, because the last plan already accounts for that action.
  */
-import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../../model/mod.ts";
+import type {
+  DispatchedActionName,
+  NodeName,
+  ResourceId,
+  ResourceReport,
+} from "../../model/mod.ts";
 import type { ObservedNodeState } from "./cluster_state.ts";
 
 interface Known extends Pick<ObservedNodeState, "version" | "resources"> {
@@ -17,7 +22,7 @@ export class ResourceChangeTracker {
    */
   revisionOf(
     { name, version, resources }: ObservedNodeState,
-    ordered: ReadonlyMap<ResourceId, OrderAction>,
+    ordered: ReadonlyMap<ResourceId, DispatchedActionName>,
   ): number {
     const known = this.#known.get(name);
     if (known?.version === version && (known.resources === null) === (resources === null)) {
@@ -36,7 +41,7 @@ type Resources = Readonly<Record<ResourceId, ResourceReport>>;
 function hasRelevantChange(
   before: Resources,
   now: Resources,
-  ordered: ReadonlyMap<ResourceId, OrderAction>,
+  ordered: ReadonlyMap<ResourceId, DispatchedActionName>,
 ): boolean {
   const ids = Object.keys(now) as ResourceId[];
   return ids.length !== Object.keys(before).length || ids.some((id) => {

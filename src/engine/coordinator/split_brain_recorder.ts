@@ -8,7 +8,7 @@
 import {
   type ClusterNodeState,
   type Instant,
-  isKnownToRun,
+  isKnownToHaveRun,
   isMember,
   later,
   type Millis,
@@ -101,7 +101,7 @@ export class SplitBrainRecorder {
 }
 
 const hasRun = (report: ResourceReport | undefined): boolean =>
-  report !== undefined && isKnownToRun(report);
+  report !== undefined && isKnownToHaveRun(report);
 
 function startedTwice(
   { members }: Unit,

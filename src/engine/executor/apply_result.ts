@@ -13,8 +13,13 @@ import {
   truncate,
   type WallTime,
 } from "../../model/mod.ts";
-import { noteCheckStatus } from "./monitoring/check_status.ts";
-import { configuredOnFail, failCountEvent, failcountOf, noteFailure } from "./failure/failures.ts";
+import { recordHealthCheckStatus } from "./monitoring/check_status.ts";
+import {
+  configuredOnFail,
+  failCountEvent,
+  failcountOf,
+  recordFailure,
+} from "./failure/failures.ts";
 import {
   type InterpretedAgentResult,
   interpretOutcome,
@@ -27,8 +32,8 @@ import {
   rescheduleMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
-import type { Operation, Outcome } from "./operation.ts";
-import { crashedAtStart, exitReasonOf } from "./agent/output.ts";
+import type { AgentOutcome, Operation } from "./operation.ts";
+import { didSystemdUnitCrashAtStart, exitReasonOf } from "./agent/output.ts";
 import {
   addToHistory,
   isPromotable,
@@ -83,7 +88,7 @@ const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
 export function applyOperationResult(
   record: ResourceRecord,
   operation: Operation,
-  outcome: Outcome,
+  outcome: AgentOutcome,
   ended: OperationContext,
 ): ResourceUpdate {
   const { action, interval, role } = operation;
@@ -120,7 +125,7 @@ export function applyOperationResult(
   const answers = recordAddressConflicts(record, outcome);
   const { check } = record;
   const checked = outcome.kind === "exited" && outcome.checkStatus !== undefined
-    ? noteCheckStatus(record, outcome.checkStatus)
+    ? recordHealthCheckStatus(record, outcome.checkStatus)
     : [];
   return {
     events: [
@@ -143,7 +148,7 @@ export function applyOperationResult(
 function missingResultReason(
   { startedAt }: ResourceRecord,
   { action, resource }: Operation,
-  outcome: Outcome,
+  outcome: AgentOutcome,
 ): string | null {
   if (outcome.kind === "notSpawned") {
     const keepsState = outcome.transient || action === "monitor" || startedAt !== null;
@@ -184,13 +189,13 @@ function applyMissingResult(
 function checkCrash(
   record: ResourceRecord,
   { action, resource }: Operation,
-  outcome: Outcome,
+  outcome: AgentOutcome,
   meaning: InterpretedAgentResult,
   { startFailureIsFatal, now }: OperationContext,
 ): InterpretedAgentResult {
   const crashed = action === "monitor" && resource.agent.class === "systemd" &&
     outcome.kind === "exited" && meaning.verdict !== "running" &&
-    (crashedAtStart(outcome.output) || isCrashLoop(record, now));
+    (didSystemdUnitCrashAtStart(outcome.output) || isCrashLoop(record, now));
   return crashed && startFailureIsFatal
     ? {
       ...meaning,
@@ -211,8 +216,8 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
 
 /**
  * Whether the resource has failed repeatedly and has again exited soon after its start. Any exit
- * counts, including SIGKILL and a clean exit, which `crashedAtStart` ignores. The fail count does
- * not include the current failure yet, so the code adds 1.
+ * counts, including SIGKILL and a clean exit, which `didSystemdUnitCrashAtStart` ignores. The fail
+ * count does not include the current failure yet, so the code adds 1.
  */
 const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
@@ -291,12 +296,12 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       noteStopped(record);
       // A hard failure of a probe means that the software is not installed on this node. Count the
       // failure now, so that the resource is not moved here later only to fail.
-      if (isHardFailure(meaning)) noteFailure(record, entry, true, now);
+      if (isHardFailure(meaning)) recordFailure(record, entry, true, now);
       return [];
     case "failed":
       record.state = "failed";
       record.runningAs ??= record.config;
-      noteFailure(record, entry, isHardFailure(meaning), now);
+      recordFailure(record, entry, isHardFailure(meaning), now);
       return [];
   }
 }
@@ -312,7 +317,7 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
   }
   record.state = "failed";
   if (meaning.promoted && isPromotable(record)) record.promoted = true;
-  if (!repeated) noteFailure(record, entry, isHardFailure(meaning), now);
+  if (!repeated) recordFailure(record, entry, isHardFailure(meaning), now);
 }
 
 /**
@@ -336,12 +341,12 @@ function applyStart(record: ResourceRecord, result: Result): void {
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);
-    return noteFailure(record, entry, isHardFailure(meaning), now);
+    return recordFailure(record, entry, isHardFailure(meaning), now);
   }
   record.state = "failed";
   record.startedAt = null;
   const fatal = operation.action === "start" && startFailureIsFatal && !notBegun;
-  noteFailure(record, entry, fatal || isHardFailure(meaning), now);
+  recordFailure(record, entry, fatal || isHardFailure(meaning), now);
 }
 
 function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): void {
@@ -349,7 +354,7 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
   if (meaning.verdict !== "done") {
     record.state = "stopFailed";
     record.promoted ||= meaning.promoted && isPromotable(record);
-    return noteFailure(record, entry, true, ended.now);
+    return recordFailure(record, entry, true, ended.now);
   }
   noteStopped(record);
   record.addressConflicts.clear();
@@ -368,7 +373,7 @@ function applyDemote(record: ResourceRecord, result: Result): void {
     record.promoted = configuredOnFail(record, entry) === "block";
     record.state = "failed";
     clearMonitors(record);
-    return noteFailure(record, entry, isHardFailure(meaning), now);
+    return recordFailure(record, entry, isHardFailure(meaning), now);
   }
   record.promoted = false;
   const failure = record.state === "failed" ? record.lastFailure : null;
@@ -385,7 +390,7 @@ function applyRole(record: ResourceRecord, now: Instant): void {
 
 function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result): void {
   record.state = "failed";
-  noteFailure(record, entry, isHardFailure(meaning), ended.now);
+  recordFailure(record, entry, isHardFailure(meaning), ended.now);
 }
 
 /**
@@ -403,7 +408,7 @@ function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result)
   return [{ kind: "operation", ...fields, failure }];
 }
 
-function recordAddressConflicts(record: ResourceRecord, outcome: Outcome): readonly Event[] {
+function recordAddressConflicts(record: ResourceRecord, outcome: AgentOutcome): readonly Event[] {
   if (outcome.kind !== "exited") return [];
   return outcome.notes.map(({ address, mac }) => {
     if (mac === null) record.addressConflicts.delete(address);

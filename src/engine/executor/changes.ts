@@ -11,7 +11,7 @@ interface Changed {
   readonly gone: readonly ResourceId[];
 }
 
-export class ResourceChanges {
+export class LocalResourceChangeTracker {
   /** The change counter. It starts at 1, because `since(0)` requests the full report. */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();

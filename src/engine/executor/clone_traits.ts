@@ -10,7 +10,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 
-export interface CloneTraits {
+export interface CloneSettings {
   readonly max: number;
   readonly nodeMax: number;
   /** True for a globally unique clone, whose instances have their own names: `web:0`, `web:1`, … */
@@ -29,7 +29,7 @@ export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffi
  */
 export function resourceInstancesOf(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
-): readonly (readonly [ResourceConfig, CloneTraits | null])[] {
+): readonly (readonly [ResourceConfig, CloneSettings | null])[] {
   const clones = traitsByResource(config);
   return config.resources.flatMap((resource) => {
     const clone = clones.get(resource.id) ?? null;
@@ -43,7 +43,7 @@ export function resourceInstancesOf(
 
 function traitsByResource(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
-): ReadonlyMap<ResourceId, CloneTraits> {
+): ReadonlyMap<ResourceId, CloneSettings> {
   const runnableNodes = config.nodes.filter(({ witness }) => !witness).length;
   return new Map(
     unitsOf(config).flatMap((unit) => {
@@ -62,7 +62,7 @@ function traitsByResource(
  * Returns a clone's settings, with the defaults from Pacemaker Explained 2.1, "Clones" and
  * "Promotable clones".
  */
-function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): CloneTraits {
+function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): CloneSettings {
   const promoted = { max: all.promotedMax ?? 1, nodeMax: all.promotedNodeMax ?? 1 };
   return {
     max: all.cloneMax ?? nodes,
@@ -79,7 +79,7 @@ function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): Clone
  */
 export function cloneMetaVariables(
   id: ResourceId,
-  clone: CloneTraits,
+  clone: CloneSettings,
 ): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {

@@ -5,41 +5,41 @@
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
+  type DispatchedActionName,
   EffectQueue,
   type Event,
   type FailureClearReason,
   type Instant,
   instant,
   NEVER,
-  type OrderAction,
   type OrderId,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
 } from "../../model/mod.ts";
 import { actionTimeoutOf } from "./agent/agent_traits.ts";
-import { hasOnlyPendingOperations, ResourceChanges } from "./changes.ts";
+import { hasOnlyPendingOperations, LocalResourceChangeTracker } from "./changes.ts";
 import { baseResourceId } from "./clone_traits.ts";
 import { applyCancellation, applyOperationResult, type ResourceUpdate } from "./apply_result.ts";
 import {
   appliesNewDefinition,
-  isCancelledBy,
-  migrationOf,
+  liveMigrationOf,
   persistentMetaVariables,
   type RequestedAction,
+  shouldCancelRunningAction,
   storesMetaVariables,
 } from "./requested_action.ts";
-import { FailureClearing } from "./failure/failure_clearing.ts";
+import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
 import { HealthChecks } from "./monitoring/health_checks.ts";
 import { interpretOutcome } from "./agent/exit_status.ts";
 import {
   clearMonitors,
   dueMonitor,
-  monitorImmediately,
   monitorsDueAt,
+  scheduleImmediateMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
-import type { ExecutorEffect, Operation, OperationEnd } from "./operation.ts";
+import type { ExecutorEffect, FinishedOperation, Operation } from "./operation.ts";
 import { OperationFactory } from "./operation_factory.ts";
 import {
   hasFinishedStopping,
@@ -56,21 +56,21 @@ import {
 import type { ExecutorSettings } from "./executor_rules.ts";
 import {
   resourceReportOf,
-  restoreRecord,
+  restoreSavedResourceState,
   type SavedResource,
   type SavedResources,
   savedResourcesOf,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
 import { nextLocalStopActions } from "./local_stop.ts";
-import { mayShareService, wasRenamedTo } from "./renames.ts";
+import { mayShareServiceWithRemoved, wasRenamedTo } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
 export class Executor {
   readonly #records = new Map<ResourceId, ResourceRecord>();
   readonly #byOperation = new Map<number, ResourceRecord>();
-  readonly #changes = new ResourceChanges();
+  readonly #changes = new LocalResourceChangeTracker();
   readonly #paused = new PausedMonitors();
   readonly #workload = new OperationQueue();
   /** The maximum number of agents that run concurrently. */
@@ -85,7 +85,7 @@ export class Executor {
     changed: (record, events) => this.#noteChange(record, events),
     finish: (record, end, now) => this.#conclude(record, end, now),
   });
-  readonly #failures = new FailureClearing({
+  readonly #failures = new ResourceFailureClearer({
     isRetryEnabled: () => this.#rules.retryFailed,
     changed: (record, events) => this.#noteChange(record, events),
     save: () => this.#saved += 1,
@@ -116,7 +116,7 @@ export class Executor {
       (savedResource.running && newResourceRecord(savedResource.running, null));
     if (!record) return;
     if (!this.#records.has(id)) record.config = null;
-    restoreRecord(record, savedResource);
+    restoreSavedResourceState(record, savedResource);
     this.#records.set(id, record);
   }
 
@@ -163,7 +163,7 @@ export class Executor {
   /** Executes an action that the DC has ordered. Duplicate and outdated orders are ignored. */
   order(
     id: ResourceId,
-    action: OrderAction,
+    action: DispatchedActionName,
     instruction: OrderId,
     meta: Readonly<Record<string, string>> = {},
   ): void {
@@ -306,7 +306,7 @@ export class Executor {
   noteProcessExit(id: ResourceId, now: Instant): void {
     const record = this.#records.get(id);
     if (record === undefined) return;
-    monitorImmediately(record, now);
+    scheduleImmediateMonitor(record, now);
     this.#checks.noteProcessExit(record, now);
   }
 
@@ -337,7 +337,9 @@ export class Executor {
     if (record.running === null) return this.#execute(record, requested);
     record.next = requested;
     this.#changes.note(record);
-    if (isCancelledBy(record.running.operation.action, requested.action)) this.#cancel(record);
+    if (shouldCancelRunningAction(record.running.operation.action, requested.action)) {
+      this.#cancel(record);
+    }
   }
 
   #cancel(record: ResourceRecord): void {
@@ -364,7 +366,7 @@ export class Executor {
       record.addressConflicts.clear();
       this.#saved += 1;
     }
-    record.migration = migrationOf(requested) ?? record.migration;
+    record.migration = liveMigrationOf(requested) ?? record.migration;
     if (action !== "notify" && action !== "announce") {
       clearMonitors(record);
       this.#checks.reset(record);
@@ -386,7 +388,7 @@ export class Executor {
     return operation.id;
   }
 
-  finished(end: OperationEnd, now: Instant): void {
+  finished(end: FinishedOperation, now: Instant): void {
     this.#lastInput = now;
     if (this.#checks.finished(end, now)) return;
     const { operation, outcome } = end;
@@ -419,7 +421,11 @@ export class Executor {
     }
   }
 
-  #conclude(record: ResourceRecord, { outcome, wall, took }: OperationEnd, now: Instant): void {
+  #conclude(
+    record: ResourceRecord,
+    { outcome, wall, took }: FinishedOperation,
+    now: Instant,
+  ): void {
     assert(record.running !== null, "only a running operation can finish");
     const { operation: done, cancelled, needsRecheck } = record.running;
     const { startFailureIsFatal } = this.#rules;
@@ -428,13 +434,15 @@ export class Executor {
       ? applyCancellation(record, done.action)
       : applyOperationResult(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
-    if (needsRecheck) monitorImmediately(record, now);
+    if (needsRecheck) scheduleImmediateMonitor(record, now);
     const isAdopted = isAdoption && record.state === "started";
     const isRemoved = done.action === "stop" && record.config === null;
     if (!isAdopted && !isRemoved) return;
     for (const other of this.#records.values()) {
       if (isAdopted && wasRenamedTo(other, done.resource)) this.#dropFormerName(other, record.id);
-      if (isRemoved && mayShareService(other, done.resource)) monitorImmediately(other, now);
+      if (isRemoved && mayShareServiceWithRemoved(other, done.resource)) {
+        scheduleImmediateMonitor(other, now);
+      }
     }
   }
 

@@ -6,15 +6,15 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { type AgentTraitsMap, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
-import { type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
+import { AGENT_TRAITS_WITHOUT_METADATA, type AgentTraitsMap } from "./agent/agent_traits.ts";
+import { type CloneSettings, resourceInstancesOf } from "./clone_traits.ts";
 
 export interface ExecutorSettings {
   /**
    * Every resource that this node can run, each with the traits of its clone, or null if it is not
    * cloned.
    */
-  readonly instances: readonly (readonly [ResourceConfig, CloneTraits | null])[];
+  readonly instances: readonly (readonly [ResourceConfig, CloneSettings | null])[];
   readonly agents: AgentTraitsMap;
   /** No probe runs until the agents' meta-data is known, because it provides the timeouts. */
   readonly areAgentsKnown: boolean;
@@ -34,7 +34,9 @@ export const deriveExecutorSettings = (
 ): ExecutorSettings => ({
   instances: isWitness(config, self) ? [] : resourceInstancesOf(config),
   agents: agents ??
-    new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
+    new Map(
+      config.resources.map(({ agent }) => [formatAgentRef(agent), AGENT_TRAITS_WITHOUT_METADATA]),
+    ),
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
   retryFailed: config.retryFailed,

@@ -13,7 +13,7 @@ import {
   pendingActionOf,
   type ResourceRecord,
 } from "./resource_record.ts";
-import { stopSequence, type StopStep } from "./stop_order.ts";
+import { reverseOrderStopSteps, type StopStep } from "./stop_order.ts";
 
 type Action = StopStep["action"];
 
@@ -30,7 +30,7 @@ export function nextLocalStopActions(
   const removed = [...instances.keys()].filter((id) => !configured.has(id));
   const ready = new Set(remaining.filter(managesAddress));
   const unfinished = new Set<StopStep>();
-  for (const step of [...order, ...stopSequence(removed)]) {
+  for (const step of [...order, ...reverseOrderStopSteps(removed)]) {
     const due = instances.get(step.resource)?.filter((each) => nextAction(each) === step.action);
     const isBlocked = step.after.some((each) => unfinished.has(each));
     if (isBlocked || due?.length) unfinished.add(step);

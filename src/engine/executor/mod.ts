@@ -23,7 +23,7 @@ export { AgentLog, type AgentLogMessage } from "./agent/agent_log.ts";
 export * from "./agent/agent_traits.ts";
 export { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
-export { baseResourceId, type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
+export { baseResourceId, type CloneSettings, resourceInstancesOf } from "./clone_traits.ts";
 export * from "./agent/invocation.ts";
 export { Executor } from "./executor.ts";
 export { deriveExecutorSettings, type ExecutorSettings } from "./executor_rules.ts";
@@ -32,12 +32,12 @@ export * from "./agent/metadata.ts";
 export * from "./agent/metadata_query.ts";
 export * from "./operation.ts";
 export {
+  MANUAL_CONTROL_UNMONITORED,
   SAVED_RESOURCES_SCHEMA,
   type SavedResource,
   type SavedResources,
-  UNMONITORED_TAG,
 } from "./resource_report.ts";
-export { stopOrder, type StopStep } from "./stop_order.ts";
-export type { CheckAttempt } from "./operation.ts";
-export { exitReasonOf, parseUnitProperties } from "./agent/output.ts";
+export { localStopOrder, type StopStep } from "./stop_order.ts";
+export type { HealthCheckAttempt } from "./operation.ts";
+export { exitReasonOf, parseSystemdUnitProperties } from "./agent/output.ts";
 export { parseTimespan } from "./agent/metadata_query.ts";

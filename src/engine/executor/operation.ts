@@ -1,12 +1,12 @@
 /** The types for one run of a resource agent: the operation and its outcome. */
 import type {
   AgentAction,
-  CheckRequest,
   CheckResult,
   CheckStatus,
+  HealthCheckRequest,
   Millis,
   OperationRole,
-  ReportEffect,
+  PublishEventEffect,
   ResourceConfig,
   WallTime,
 } from "../../model/mod.ts";
@@ -43,7 +43,7 @@ export interface Operation {
    */
   readonly staleBefore?: Millis;
   /** If set, this health check runs instead of the agent. */
-  readonly attempt?: CheckAttempt;
+  readonly attempt?: HealthCheckAttempt;
   /** If set, the service is sent SIGCONT, because it may be frozen and unable to stop. */
   readonly resumesService?: true;
   /** True if the node is stopping its resources without a DC; see `RequestedAction`. */
@@ -52,8 +52,8 @@ export interface Operation {
   readonly timeout: Millis;
 }
 
-export interface CheckAttempt {
-  readonly check: CheckRequest;
+export interface HealthCheckAttempt {
+  readonly check: HealthCheckRequest;
   /** All virtual IPs of the cluster. */
   readonly virtualIps: ReadonlySet<string>;
 }
@@ -69,7 +69,7 @@ export const standaloneOperation = (
 ): Operation => ({ id: 0, resource, action, depth: 0, interval: 0, role: null, meta: {}, timeout });
 
 /** The raw result of an agent run. `interpretOutcome` maps it to a resource state. */
-export type Outcome =
+export type AgentOutcome =
   | {
     readonly kind: "exited";
     readonly status: number;
@@ -104,10 +104,10 @@ export type Outcome =
   };
 
 /** The input that reports a finished operation to the engine. */
-export interface OperationEnd {
+export interface FinishedOperation {
   /** The operation's id. */
   readonly operation: number;
-  readonly outcome: Outcome;
+  readonly outcome: AgentOutcome;
   readonly wall: WallTime;
   readonly took: Millis;
 }
@@ -116,7 +116,7 @@ export interface OperationEnd {
 export type ExecutorEffect =
   | { readonly kind: "runAgent"; readonly operation: Operation }
   | { readonly kind: "cancelAgent"; readonly operation: number }
-  | ReportEffect;
+  | PublishEventEffect;
 
 /** An address conflict: another host replies for a virtual IP that is active on this node. */
 export interface AddressConflictNote {

@@ -1,6 +1,6 @@
 /** Detects renamed resources: a removed resource and a new one that may manage the same service. */
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
-import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
+import { haveSameAgentAndParams, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /**
  * Whether the resource `record` was renamed to `adopted`. That is assumed if `record` was removed
@@ -9,7 +9,7 @@ import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_
 export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
   const busy = pendingActionOf(record);
-  return config === null && runningAs !== null && isSameService(runningAs, adopted) &&
+  return config === null && runningAs !== null && haveSameAgentAndParams(runningAs, adopted) &&
     state !== "stopFailed" && (busy === null || busy === "probe");
 }
 
@@ -17,6 +17,9 @@ export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): b
  * Whether stopping the `removed` resource may also have stopped this resource's service, because
  * both use the same agent. Virtual IPs are excluded, because hb watches their addresses directly.
  */
-export const mayShareService = ({ runningAs }: ResourceRecord, removed: ResourceConfig): boolean =>
+export const mayShareServiceWithRemoved = (
+  { runningAs }: ResourceRecord,
+  removed: ResourceConfig,
+): boolean =>
   runningAs !== null && !isVirtualIp(removed.agent) &&
   formatAgentRef(runningAs.agent) === formatAgentRef(removed.agent);

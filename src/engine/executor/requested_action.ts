@@ -2,10 +2,10 @@
  * An action that the executor must run, and the rules for cancelling the running operation in its
  * favour.
  */
-import type { AgentAction, Migration, NodeName, OrderAction } from "../../model/mod.ts";
+import type { AgentAction, DispatchedActionName, Migration, NodeName } from "../../model/mod.ts";
 
 export interface RequestedAction {
-  readonly action: OrderAction;
+  readonly action: DispatchedActionName;
   /** Additional `CRM_meta` variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
   /**
@@ -21,7 +21,10 @@ export interface RequestedAction {
  * monitor, as in Pacemaker, because some agents make repairs in their monitor, and an interrupted
  * repair is worse than none.
  */
-export function isCancelledBy(running: AgentAction, wanted: OrderAction): boolean {
+export function shouldCancelRunningAction(
+  running: AgentAction,
+  wanted: DispatchedActionName,
+): boolean {
   const urgent = wanted === "stop" || wanted === "demote";
   switch (running) {
     case "probe":
@@ -64,7 +67,7 @@ export const persistentMetaVariables = (meta: RequestedAction["meta"]): Requeste
  * Returns the direction and the peer of a live migration, from Pacemaker's `migrate_source` and
  * `migrate_target` variables.
  */
-export function migrationOf({ action, meta }: RequestedAction): Migration | null {
+export function liveMigrationOf({ action, meta }: RequestedAction): Migration | null {
   const { migrate_target: target, migrate_source: source } = meta;
   if (action === "migrate_to" && target !== undefined) {
     return { kind: "to", node: target as NodeName };

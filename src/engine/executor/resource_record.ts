@@ -19,7 +19,7 @@ import {
   type RetryStatus,
 } from "../../model/mod.ts";
 import type { Backoff } from "./failure/backoff.ts";
-import type { CloneTraits } from "./clone_traits.ts";
+import type { CloneSettings } from "./clone_traits.ts";
 import { appliesNewDefinition, type RequestedAction } from "./requested_action.ts";
 import type { Operation } from "./operation.ts";
 
@@ -32,7 +32,7 @@ export interface ResourceRecord {
    */
   config: ResourceConfig | null;
   /** The traits of the resource's clone. Null if it is not cloned. */
-  clone: CloneTraits | null;
+  clone: CloneSettings | null;
   /** The definition with which the resource was started. Null if it is not running. */
   runningAs: ResourceConfig | null;
   state: ResourceState;
@@ -98,7 +98,8 @@ export interface ResourceRecord {
   /** The last result of each monitor, keyed by `monitorKeyOf`. */
   readonly lastMonitorResults: Map<string, string>;
   /**
-   * The value of the change counter (`ResourceChanges.version`) when this resource last changed.
+   * The value of the change counter (`LocalResourceChangeTracker.version`) when this resource last
+   * changed.
    */
   changedIn: number;
 }
@@ -126,7 +127,7 @@ const HISTORY_LIMIT = 8;
 
 export function newResourceRecord(
   config: ResourceConfig,
-  clone: CloneTraits | null,
+  clone: CloneSettings | null,
 ): ResourceRecord {
   return {
     id: config.id,
@@ -187,7 +188,7 @@ export function keepDefinitionOfRemovedResource(
  * Whether two resource definitions have the same agent and parameters. The resource names may
  * differ.
  */
-export const isSameService = (one: ResourceConfig, other: ResourceConfig): boolean =>
+export const haveSameAgentAndParams = (one: ResourceConfig, other: ResourceConfig): boolean =>
   formatAgentRef(one.agent) === formatAgentRef(other.agent) &&
   sortedEntries(one.params) === sortedEntries(other.params);
 

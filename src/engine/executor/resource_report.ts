@@ -11,9 +11,9 @@ import {
   MAX_REASON_LENGTH,
   migrationSchema,
   nameSchema,
-  narrowSchema,
+  narrowSchemaType,
   operationFailuresSchema,
-  recordByName,
+  recordByNameSchema,
   RESOURCE_CONFIG_SCHEMA,
   type ResourceConfig,
   type ResourceId,
@@ -28,7 +28,7 @@ import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
 import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /** The value of `ResourceReport.manualControl` for a started resource whose monitors are paused. */
-export const UNMONITORED_TAG = "unmonitored";
+export const MANUAL_CONTROL_UNMONITORED = "unmonitored";
 
 export function resourceReportOf(
   record: ResourceRecord,
@@ -56,14 +56,14 @@ export function resourceReportOf(
     ...record.check === null ? {} : { check: record.check },
     ...record.retry === null ? {} : { retry: record.retry },
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
-    ...record.isUnmonitored ? { manualControl: UNMONITORED_TAG } : {},
+    ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},
     remark: monitorProblem === null
       ? addressConflictRemark(addressConflicts) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,
   };
 }
 
-const moment = narrowSchema<Instant>(SAVED_FIELD_SCHEMAS.number);
+const moment = narrowSchemaType<Instant>(SAVED_FIELD_SCHEMAS.number);
 
 /** The state of one resource that survives a daemon restart. */
 const SAVED_RESOURCE = v.object({
@@ -89,11 +89,11 @@ const SAVED_RESOURCE = v.object({
   promoted: v.optional(v.boolean(), false),
   migration: SAVED_FIELD_SCHEMAS.addedLater(migrationSchema(SAVED_FIELD_SCHEMAS)),
   /** The additional `CRM_meta` variables that the agent received at the start. */
-  meta: v.optional(recordByName(v.string()), {}),
+  meta: v.optional(recordByNameSchema(v.string()), {}),
 });
 export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}
 
-export const SAVED_RESOURCES_SCHEMA = recordByName(SAVED_RESOURCE, nameSchema<ResourceId>());
+export const SAVED_RESOURCES_SCHEMA = recordByNameSchema(SAVED_RESOURCE, nameSchema<ResourceId>());
 export type SavedResources = Infer<typeof SAVED_RESOURCES_SCHEMA>;
 
 /** Returns the state to save for the resources that run on this node or have failures. */
@@ -117,7 +117,10 @@ const savedRecord = (record: ResourceRecord): SavedResource => {
   };
 };
 
-export function restoreRecord(record: ResourceRecord, { running, ...rest }: SavedResource): void {
+export function restoreSavedResourceState(
+  record: ResourceRecord,
+  { running, ...rest }: SavedResource,
+): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
   // Earlier hb versions did not save `failedAs` and `backoff`, so derive them for a resource that
   // has failed.

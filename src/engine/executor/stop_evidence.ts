@@ -11,13 +11,13 @@ import {
   isAgentUnavailable,
   isHardFailure,
 } from "./agent/exit_status.ts";
-import type { Outcome } from "./operation.ts";
+import type { AgentOutcome } from "./operation.ts";
 import type { ResourceRecord } from "./resource_record.ts";
 
 export function adjustResultOfUnavailableAgent(
   record: ResourceRecord,
   action: AgentAction,
-  outcome: Outcome,
+  outcome: AgentOutcome,
   meaning: InterpretedAgentResult,
 ): InterpretedAgentResult {
   const isUnchecked = isHardFailure(meaning) &&

@@ -8,7 +8,7 @@ import {
   type ClusterConfig,
   type OrderConstraint,
   type OrderedAction,
-  type OrderSets,
+  type OrderSetConstraint,
   type ResourceId,
   unitsOf,
 } from "../../model/mod.ts";
@@ -40,7 +40,7 @@ const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "prom
  * predecessors. The caller skips the demotion of a resource that is not promoted, and stops virtual
  * IPs immediately.
  */
-export function stopOrder(config: Configured): readonly StopStep[] {
+export function localStopOrder(config: Configured): readonly StopStep[] {
   const named = stepsByName(config);
   const stepsOf = (name: string, action: OrderedAction): readonly Step[] =>
     action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];
@@ -59,7 +59,7 @@ export function stopOrder(config: Configured): readonly StopStep[] {
 }
 
 /** The steps that demote and then stop these resources, starting with the last resource. */
-export function stopSequence(resources: readonly ResourceId[]): readonly Step[] {
+export function reverseOrderStopSteps(resources: readonly ResourceId[]): readonly Step[] {
   const steps: Step[] = [];
   for (const action of ["demote", "stop"] as const) {
     for (const resource of resources.toReversed()) {
@@ -76,7 +76,7 @@ function stepsByName(config: Configured): ReadonlyMap<string, Steps> {
     named.set(name, { demote, stop });
   };
   for (const { name, clone, members } of unitsOf(config)) {
-    const steps = stopSequence(members.map(({ id }) => id));
+    const steps = reverseOrderStopSteps(members.map(({ id }) => id));
     add(name, steps);
     if (clone !== null) add(clone.of, steps);
     for (const [id, own] of Map.groupBy(steps, ({ resource }) => resource)) add(id, own);
@@ -88,7 +88,7 @@ function stepsByName(config: Configured): ReadonlyMap<string, Steps> {
  * Expands a constraint on resource sets into pairwise order constraints. `require_all = false` is
  * ignored, because it relaxes only the start order.
  */
-function ordersInSets({ sets, kind, symmetrical }: OrderSets): readonly Order[] {
+function ordersInSets({ sets, kind, symmetrical }: OrderSetConstraint): readonly Order[] {
   return sets.flatMap((set, index) =>
     set.resources.flatMap((first, at) => {
       const before = (names: readonly string[], action: OrderedAction | null): Order[] =>

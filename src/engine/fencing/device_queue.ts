@@ -36,7 +36,7 @@ interface Call {
   readonly givenUpAt: Instant;
 }
 
-export interface DeviceQueue {
+export interface FenceDeviceQueue {
   device: FenceDeviceConfig;
   /** The device was removed from the configuration. Its queue stays until the running call ends. */
   isRemoved: boolean;
@@ -47,11 +47,11 @@ export interface DeviceQueue {
   why: string;
 }
 
-export const newDeviceQueue = (
+export const newFenceDeviceQueue = (
   device: FenceDeviceConfig,
   random: Random,
   now: Instant,
-): DeviceQueue => ({
+): FenceDeviceQueue => ({
   device,
   isRemoved: false,
   call: null,
@@ -80,8 +80,8 @@ const firstMonitor = (
  * Applies a new configuration to a device's queue. The device's health is reset only if its
  * definition has changed.
  */
-export function reconfigureDeviceQueue(
-  queue: DeviceQueue,
+export function reconfigureFenceDeviceQueue(
+  queue: FenceDeviceQueue,
   device: FenceDeviceConfig,
   random: Random,
   now: Instant,
@@ -95,8 +95,8 @@ export function reconfigureDeviceQueue(
 }
 
 /** Creates the call for `task`, or a monitor of the device if `task` is null. */
-export function newDeviceCall(
-  { device }: DeviceQueue,
+export function newFenceDeviceCall(
+  { device }: FenceDeviceQueue,
   task: FenceTask | null,
   id: number,
   now: Instant,
@@ -117,8 +117,8 @@ export function newDeviceCall(
  * failed monitor marks it as failed, because a failure to fence may be specific to the target.
  * @returns an event if the health has changed.
  */
-export function updateDeviceHealth(
-  queue: DeviceQueue,
+export function updateFenceDeviceHealth(
+  queue: FenceDeviceQueue,
   isMonitor: boolean,
   { good, why }: FenceCallVerdict,
   now: Instant,
@@ -139,7 +139,9 @@ export function updateDeviceHealth(
 }
 
 /** The time of the running call's timeout, or else of the next monitor. */
-export function deviceQueueDeadline({ call, monitorDueAt, isRemoved }: DeviceQueue): Instant {
+export function fenceDeviceQueueDeadline(
+  { call, monitorDueAt, isRemoved }: FenceDeviceQueue,
+): Instant {
   if (call !== null) return call.givenUpAt;
   return isRemoved ? NEVER : monitorDueAt;
 }

@@ -38,7 +38,7 @@ export interface FenceCallResult {
   readonly problem: string | null;
 }
 
-export class FenceCalls {
+export class FenceCallTracker {
   readonly #underWay = new Map<number, FenceCall>();
   /**
    * For each node, the fence devices that it is still calling on the orders of another epoch's DC.

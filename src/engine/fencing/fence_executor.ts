@@ -19,13 +19,13 @@ import {
 } from "../../model/mod.ts";
 import { FenceAttemptHistory, isSameOrder } from "./attempts.ts";
 import {
-  type DeviceQueue,
-  deviceQueueDeadline,
+  type FenceDeviceQueue,
+  fenceDeviceQueueDeadline,
   type FenceTask,
-  newDeviceCall,
-  newDeviceQueue,
-  reconfigureDeviceQueue,
-  updateDeviceHealth,
+  newFenceDeviceCall,
+  newFenceDeviceQueue,
+  reconfigureFenceDeviceQueue,
+  updateFenceDeviceHealth,
 } from "./device_queue.ts";
 import { hasFenceAgent } from "./fence_level.ts";
 import {
@@ -40,7 +40,7 @@ import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
 const MAX_WAITING = MAX_NODES;
 
 export class FenceExecutor {
-  readonly #queues = new Map<FenceDeviceName, DeviceQueue>();
+  readonly #queues = new Map<FenceDeviceName, FenceDeviceQueue>();
   readonly #attempts: FenceAttemptHistory;
   readonly #effects = new EffectQueue<FenceExecutorEffect>();
   readonly unfencer: Unfencer;
@@ -82,13 +82,13 @@ export class FenceExecutor {
     for (const device of usable) {
       const line = this.#queues.get(device.name);
       if (line === undefined) {
-        this.#queues.set(device.name, newDeviceQueue(device, this.random, now));
-      } else reconfigureDeviceQueue(line, device, this.random, now);
+        this.#queues.set(device.name, newFenceDeviceQueue(device, this.random, now));
+      } else reconfigureFenceDeviceQueue(line, device, this.random, now);
     }
     this.#report = null;
   }
 
-  #remove(queue: DeviceQueue): void {
+  #remove(queue: FenceDeviceQueue): void {
     queue.isRemoved = true;
     queue.waiting = [];
     if (queue.call === null) this.#queues.delete(queue.device.name);
@@ -194,7 +194,7 @@ export class FenceExecutor {
     this.#ended(queue, evaluateFenceOutcome(queue.call.operation.action, outcome), took, now);
   }
 
-  #ended(queue: DeviceQueue, judgement: FenceCallVerdict, took: Millis, now: Instant): void {
+  #ended(queue: FenceDeviceQueue, judgement: FenceCallVerdict, took: Millis, now: Instant): void {
     const task = queue.call?.task ?? null;
     queue.call = null;
     if (task !== null && queue.device.unfencing) {
@@ -202,7 +202,7 @@ export class FenceExecutor {
       this.unfencer.check(now);
     } else if (task !== null) this.#end(task.id, judgement, took);
     if (queue.isRemoved) return this.#remove(queue);
-    const event = updateDeviceHealth(queue, task === null, judgement, now);
+    const event = updateFenceDeviceHealth(queue, task === null, judgement, now);
     if (event !== null) this.#effects.emit(event);
     this.#report = null;
     this.#startNext(queue, now);
@@ -220,7 +220,7 @@ export class FenceExecutor {
   deadline(): Instant {
     return earliest(
       this.unfencer.deadline(),
-      ...[...this.#queues.values()].map(deviceQueueDeadline),
+      ...[...this.#queues.values()].map(fenceDeviceQueueDeadline),
     );
   }
 
@@ -229,7 +229,7 @@ export class FenceExecutor {
     return this.#effects.drain();
   }
 
-  #startNext(queue: DeviceQueue, now: Instant): void {
+  #startNext(queue: FenceDeviceQueue, now: Instant): void {
     if (queue.call !== null) return;
     const [task = null, ...waiting] = queue.waiting;
     if (task === null && now < queue.monitorDueAt) return;
@@ -241,7 +241,7 @@ export class FenceExecutor {
       return;
     }
     queue.waiting = waiting;
-    queue.call = newDeviceCall(queue, task, ++this.#operations, now);
+    queue.call = newFenceDeviceCall(queue, task, ++this.#operations, now);
     if (task !== null) this.#begin(task, now);
     this.#effects.push({ kind: "runFence", operation: queue.call.operation });
   }

@@ -8,7 +8,7 @@ import {
   type FenceDeviceConfig,
   type FencingConfig,
   type NodeName,
-  powerDevicesOf,
+  powerFenceDevicesOf,
 } from "../../model/mod.ts";
 
 export interface FenceStep {
@@ -46,7 +46,7 @@ export function fenceLevelsOf(
  * as storage fencing.
  */
 export function withOnlyPowerOffLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
-  const levels = powerDevicesOf(fencing, target).map(({ level }) => level);
+  const levels = powerFenceDevicesOf(fencing, target).map(({ level }) => level);
   return { ...fencing, devices: fencing.devices.filter(({ level }) => levels.includes(level)) };
 }
 

@@ -4,7 +4,7 @@ import type {
   FenceDeviceConfig,
   Millis,
   NodeName,
-  ReportEffect,
+  PublishEventEffect,
 } from "../../model/mod.ts";
 
 export interface FenceOperation {
@@ -19,7 +19,7 @@ export interface FenceOperation {
 
 export type FenceExecutorEffect =
   | { readonly kind: "runFence"; readonly operation: FenceOperation }
-  | ReportEffect;
+  | PublishEventEffect;
 
 /** The result of a fence agent. `why` is one truncated line of its output. */
 export type FenceOutcome =

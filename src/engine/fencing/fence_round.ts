@@ -49,7 +49,7 @@ const NO_LEVEL: FenceLevel = { proving: [], after: [] };
  * Records which generation of the target node is being fenced, unless an earlier device call has
  * already recorded it.
  */
-export const withTargetGeneration = (round: FenceRound, generation: number): FenceRound => ({
+export const withFenceTargetGeneration = (round: FenceRound, generation: number): FenceRound => ({
   ...round,
   generation: round.generation ?? generation,
 });
@@ -58,7 +58,7 @@ export const withTargetGeneration = (round: FenceRound, generation: number): Fen
  * Advances the fencing round after a successful device call or `status` check. `by` is the calling
  * node, or null if no agent was called.
  */
-export function roundAfterStepSuccess(round: FenceRound, by: NodeName | null): FenceRound {
+export function advanceFenceRoundOnSuccess(round: FenceRound, by: NodeName | null): FenceRound {
   const current = nextFenceStep(round);
   if (current === null) return round;
   if (current.verify && !round.verifying) {
@@ -83,7 +83,7 @@ const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeN
  * Advances the fencing round after a device call that failed or has an unknown result. The device's
  * action is repeated until its retries are used up, and then the next level begins.
  */
-export function roundAfterStepFailure(
+export function advanceFenceRoundOnFailure(
   round: FenceRound,
   by: NodeName | null,
   why: string,
@@ -96,7 +96,7 @@ export function roundAfterStepFailure(
 }
 
 /** Gives up the current device without a retry, because a retry would not help. */
-export const roundAfterStepRefusal = (round: FenceRound, why: string): FenceRound =>
+export const advanceFenceRoundOnRefusal = (round: FenceRound, why: string): FenceRound =>
   abandonDevice(note(round, null, why));
 
 function note(round: FenceRound, by: NodeName | null, why: string): FenceRound {

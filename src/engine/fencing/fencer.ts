@@ -8,23 +8,23 @@ import {
   type Epoch,
   type Event,
   type FenceOrder,
-  type FencePending,
   type FencingReport,
   type Instant,
   type NodeName,
+  type PendingFencing,
 } from "../../model/mod.ts";
-import { type FenceCallResult, FenceCalls } from "./fence_call.ts";
+import { type FenceCallResult, FenceCallTracker } from "./fence_call.ts";
 import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
 import { TargetFencing } from "./target_fencing.ts";
 
 export class Fencer {
-  readonly #calls: FenceCalls;
+  readonly #calls: FenceCallTracker;
   readonly #targets = new Map<NodeName, TargetFencing>();
   readonly #results: FenceResult[] = [];
   readonly #events: Event[] = [];
 
   constructor(epoch: Epoch, private readonly random: Random) {
-    this.#calls = new FenceCalls(epoch);
+    this.#calls = new FenceCallTracker(epoch);
   }
 
   /**
@@ -85,7 +85,7 @@ export class Fencer {
     return this.#events.splice(0);
   }
 
-  get progress(): readonly FencePending[] {
+  get progress(): readonly PendingFencing[] {
     return [...this.#targets.values()].filter(({ isWanted }) => isWanted)
       .map(({ progress }) => progress);
   }

@@ -2,7 +2,6 @@
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type Event,
-  type FencePending,
   type FencingConfig,
   type Instant,
   later,
@@ -10,21 +9,22 @@ import {
   type Millis,
   NEVER,
   type NodeName,
+  type PendingFencing,
   reasonToRefuseFencing,
   sbdProblem,
   truncate,
 } from "../../model/mod.ts";
-import type { FenceCallResult, FenceCalls } from "./fence_call.ts";
+import type { FenceCallResult, FenceCallTracker } from "./fence_call.ts";
 import { fenceLevelsOf, type FenceStep, withOnlyPowerOffLevels } from "./fence_level.ts";
 import {
+  advanceFenceRoundOnFailure,
+  advanceFenceRoundOnRefusal,
+  advanceFenceRoundOnSuccess,
   beginFenceRound,
   describeRoundFailure,
   type FenceRound,
   nextFenceStep,
-  roundAfterStepFailure,
-  roundAfterStepRefusal,
-  roundAfterStepSuccess,
-  withTargetGeneration,
+  withFenceTargetGeneration,
 } from "./fence_round.ts";
 import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
 
@@ -40,7 +40,7 @@ const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 /** The inputs for advancing the fencing of one node. */
 interface StepContext {
   readonly view: FencerView;
-  readonly calls: FenceCalls;
+  readonly calls: FenceCallTracker;
   readonly now: Instant;
 }
 
@@ -100,11 +100,11 @@ export class TargetFencing {
   }
 
   /** Whether fencing is no longer needed and no call is running or still required. */
-  isOver(calls: FenceCalls): boolean {
+  isOver(calls: FenceCallTracker): boolean {
     return !this.#isWanted && calls.of(this.target) === null && !this.#needsPowerOn;
   }
 
-  get progress(): FencePending {
+  get progress(): PendingFencing {
     const { node, action, because } = this.#need;
     return { node, action, because, problem: this.#problem };
   }
@@ -118,7 +118,7 @@ export class TargetFencing {
     return this.#round?.passed === true && nextFenceStep(this.#round) !== null;
   }
 
-  deadline(calls: FenceCalls): Instant {
+  deadline(calls: FenceCallTracker): Instant {
     if (calls.of(this.target) !== null) return NEVER;
     if (this.#round !== null) return this.#resetAt;
     return this.#isWanted ? this.#nextRoundAt : NEVER;
@@ -133,8 +133,8 @@ export class TargetFencing {
     if (this.#round === null) return;
     this.#setRound(
       problem === null
-        ? roundAfterStepSuccess(this.#round, call.by)
-        : roundAfterStepFailure(this.#round, call.by, problem),
+        ? advanceFenceRoundOnSuccess(this.#round, call.by)
+        : advanceFenceRoundOnFailure(this.#round, call.by, problem),
     );
   }
 
@@ -213,17 +213,19 @@ export class TargetFencing {
   #beginStep(round: FenceRound, step: FenceStep, context: StepContext): boolean {
     const refusal = reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
-      this.#setRound(roundAfterStepRefusal(round, refusal));
+      this.#setRound(advanceFenceRoundOnRefusal(round, refusal));
       return true;
     }
     const problem = sbdProblem(step.device, this.target, context.view.sbdOf(this.target));
     if (problem !== null && step.action !== "on") {
-      this.#setRound(roundAfterStepRefusal(round, `SBD not ready on ${this.target}: ${problem}`));
+      this.#setRound(
+        advanceFenceRoundOnRefusal(round, `SBD not ready on ${this.target}: ${problem}`),
+      );
       return true;
     }
     switch (step.device.agent.kind) {
       case "manual":
-        this.#setRound(roundAfterStepRefusal(round, "waiting for manual confirmation"));
+        this.#setRound(advanceFenceRoundOnRefusal(round, "waiting for manual confirmation"));
         return true;
       case "watchdog":
         return this.#awaitReset(round, context);
@@ -236,14 +238,14 @@ export class TargetFencing {
 
   #awaitReset(round: FenceRound, { view, now }: StepContext): boolean {
     const { unreachableFor, watchdogOf, generationOf } = view;
-    const begun = withTargetGeneration(round, generationOf(this.target));
+    const begun = withFenceTargetGeneration(round, generationOf(this.target));
     const reset = selfReset(unreachableFor(this.target), watchdogOf(this.target));
     switch (reset.kind) {
       case "done":
-        this.#setRound(roundAfterStepSuccess(begun, null));
+        this.#setRound(advanceFenceRoundOnSuccess(begun, null));
         return true;
       case "never":
-        this.#setRound(roundAfterStepRefusal(begun, reset.why));
+        this.#setRound(advanceFenceRoundOnRefusal(begun, reset.why));
         return true;
       case "waits":
         this.#round = begun;
@@ -257,11 +259,11 @@ export class TargetFencing {
     const nodes = this.#executors(device, context);
     const by = nodes[round.tries % nodes.length];
     if (by === undefined) {
-      this.#setRound(roundAfterStepRefusal(round, "no online node may use the device"));
+      this.#setRound(advanceFenceRoundOnRefusal(round, "no online node may use the device"));
       return true;
     }
     if (calls.isBusy(device.name)) return false;
-    const begun = withTargetGeneration(round, view.generationOf(this.target));
+    const begun = withFenceTargetGeneration(round, view.generationOf(this.target));
     this.#round = begun;
     calls.give(
       by,

@@ -71,7 +71,7 @@ export const peerReachabilitySummary = (peers: Peers, config: Config, now: Insta
   );
 
 /** The generation and highest sequence number received from each live peer. */
-export const lastReceivedByPeer = (
+export const lastMessageFromEachPeer = (
   peers: ReadonlyMap<NodeName, Peer>,
 ): Readonly<Record<NodeName, LastReceivedMessage>> =>
   Object.fromEntries(
@@ -85,7 +85,7 @@ export const lastReceivedByPeer = (
  * consider the sender's generation alive, and must not have received a later message from the
  * sender.
  */
-export const isVouchedForByPeer = (
+export const isConfirmedFreshByPeer = (
   { from, generation, seq }: ReceivedDatagram,
   peers: Peers,
   maxAge: Millis,

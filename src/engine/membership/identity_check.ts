@@ -15,7 +15,7 @@
 import { assert } from "../../base/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
-import { isVouchedForByPeer } from "./echoes.ts";
+import { isConfirmedFreshByPeer } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
 import { SentDatagramLog } from "./sent_log.ts";
 import { UnverifiedGenerations } from "./unverified_generations.ts";
@@ -81,7 +81,7 @@ export class IdentityCheck {
     const isSuccessor = known.kind !== "unseen" && message.succeeds === known.generation;
     const isCurrent = isSuccessor || this.#isCurrent(from, message, maxAge, now) ||
       (from !== this.self && known.kind !== "alive" &&
-        isVouchedForByPeer(received, peers, maxAge, now));
+        isConfirmedFreshByPeer(received, peers, maxAge, now));
     if (!isCurrent) return NOT_YET;
     if (from === this.self) {
       this.#duplicateAt = now;

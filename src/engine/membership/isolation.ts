@@ -21,12 +21,11 @@
  */
 import {
   type ClusterConfig,
-  detectsIsolation,
   earliest,
   type Event,
   type InheritedLease,
   type Instant,
-  isSurvivorLease,
+  isTwoNodeSurvivorLease,
   later,
   type Millis,
   NEVER,
@@ -35,6 +34,7 @@ import {
   type PingConfig,
   type PingName,
   since,
+  usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
 import { isPeerOffline, type Peer } from "./peer.ts";
 
@@ -93,7 +93,7 @@ export class IsolationDetector {
     inherited: InheritedLease | null,
     private startedAt: Instant,
   ) {
-    this.#isSurvivor = isSurvivorLease(inherited);
+    this.#isSurvivor = isTwoNodeSurvivorLease(inherited);
   }
 
   /** The `isolated` flag in this node's heartbeats. */
@@ -139,7 +139,7 @@ export class IsolationDetector {
     pingsOf: (node: NodeName) => NodeReport["pings"],
     now: Instant,
   ): readonly Event[] {
-    this.#config = detectsIsolation(config) ? config : null;
+    this.#config = usesPingsToDetectIsolation(config) ? config : null;
     this.#endWait(now);
     this.#updateSurvivor();
     const pair = this.#pair;

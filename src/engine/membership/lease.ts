@@ -9,7 +9,7 @@ import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
  * A node that has the arbiter's vote can let its peers count that vote too. They may count it for
  * only this fraction of the node's remaining arbiter lease, because clock rates may differ by 10%.
  */
-export const ARBITER_LOAN_FRACTION = 0.88;
+export const ARBITER_VOTE_SHARING_FRACTION = 0.88;
 
 export interface LeaseParams {
   /**

@@ -16,12 +16,12 @@ import {
   type Instant,
   isSameArbiter,
   isTwoNodeCluster,
+  isVoteValidForQuorumConfig,
   later,
   type Millis,
   NEVER,
   type NodeName,
   type QuorumConfig,
-  voteCountsUnder,
 } from "../../model/mod.ts";
 import {
   isolationLeaseEnd,
@@ -32,14 +32,14 @@ import {
   takeoverTimerStart,
   type VoteGrant,
 } from "./lease.ts";
-import { lastReceivedByPeer } from "./echoes.ts";
+import { lastMessageFromEachPeer } from "./echoes.ts";
 import type { IsolationDetector } from "./isolation.ts";
 import { isPeerOffline, lastHeartbeat, type Peer } from "./peer.ts";
 import { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
 import type { QuorumOverride } from "./quorum_override.ts";
 import { WaitForAll } from "./wait_for_all.ts";
 
-export type MajorityConfig =
+export type MajorityLeaseConfig =
   & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
   & {
     /**
@@ -61,8 +61,8 @@ type InheritedGrants = Pick<
   "peers" | "arbiter" | "lent" | "proxyFor" | "isPeerFailing"
 >;
 
-export interface MajorityInit {
-  readonly config: MajorityConfig;
+export interface MajorityLeaseOptions {
+  readonly config: MajorityLeaseConfig;
   readonly self: NodeName;
   /** The peer map that `Membership` owns and updates. */
   readonly peers: ReadonlyMap<NodeName, Peer>;
@@ -91,14 +91,15 @@ export class MajorityLease {
    */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #inherited: InheritedGrants | null;
-  #config: MajorityConfig;
+  #config: MajorityLeaseConfig;
   #quorumConfigs: VoteTables;
   #startedAt: Instant;
   /** The time until which this node itself has the arbiter's vote. Null if it does not have it. */
   #arbiterUntil: Instant | null = null;
 
   constructor(
-    { config, self, peers, isolation, override, left: inherited, leaseFraction, now }: MajorityInit,
+    { config, self, peers, isolation, override, left: inherited, leaseFraction, now }:
+      MajorityLeaseOptions,
   ) {
     this.#self = self;
     this.#peers = peers;
@@ -119,7 +120,7 @@ export class MajorityLease {
     );
   }
 
-  configure(config: MajorityConfig): void {
+  configure(config: MajorityLeaseConfig): void {
     if (!isSameArbiter(config.arbiter, this.#config.arbiter)) this.#loseArbiter();
     this.#config = config;
     this.#quorumConfigs = voteTablesOf(config);
@@ -326,7 +327,7 @@ export class MajorityLease {
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
       .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
-    return { ...Object.fromEntries(inherited), ...lastReceivedByPeer(this.#peers) };
+    return { ...Object.fromEntries(inherited), ...lastMessageFromEachPeer(this.#peers) };
   }
 
   /** True if no peer is running, as far as this daemon process or the previous one knows. */
@@ -537,7 +538,7 @@ const latest = (one: Instant | null, other: Instant | null): Instant =>
   Math.max(one ?? DISTANT_PAST, other ?? DISTANT_PAST) as Instant;
 
 function voteTablesOf(
-  { quorumConfigs: joint, nodes, arbiter, deadtime }: MajorityConfig,
+  { quorumConfigs: joint, nodes, arbiter, deadtime }: MajorityLeaseConfig,
 ): VoteTables {
   const asConfigured = { digest: null, nodes, arbiter, deadtime };
   const [first = asConfigured, ...others] = joint ?? [];
@@ -557,7 +558,10 @@ const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(no
  * valid.
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
-  voteCountsUnder(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, quorumConfig);
+  isVoteValidForQuorumConfig(
+    peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null,
+    quorumConfig,
+  );
 
 /** Whether the first vote count is further from a majority than the second. */
 const isLess = (one: VoteCount, other: VoteCount): boolean =>

@@ -20,8 +20,8 @@ import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { IdentityCheck, type IdentityCheckResult } from "./identity_check.ts";
 import { isDirectlyReachable, peerEchoesOf, peerReachabilitySummary } from "./echoes.ts";
 import { IsolationDetector } from "./isolation.ts";
-import { TakeoverHold } from "./takeover_hold.ts";
-import { type MajorityConfig, MajorityLease } from "./majority.ts";
+import { UnverifiedPeerTakeoverDelay } from "./takeover_hold.ts";
+import { MajorityLease, type MajorityLeaseConfig } from "./majority.ts";
 import {
   type AlivePeer,
   applyPeerTimeouts,
@@ -42,7 +42,7 @@ import { QuorumOverride } from "./quorum_override.ts";
 import { estimateMessageAge, isSignOfLife, type MessageAge } from "./message_age.ts";
 
 type Config =
-  & MajorityConfig
+  & MajorityLeaseConfig
   & Pick<ClusterConfig, "nodes" | "links" | "keepalive" | "warntime" | "deadtime" | "initdead">;
 
 export class Membership {
@@ -53,7 +53,7 @@ export class Membership {
   /** Checks that messages from a peer's new generation are not replays. */
   readonly identity: IdentityCheck;
   readonly isolation: IsolationDetector;
-  readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
+  readonly takeoverHold: UnverifiedPeerTakeoverDelay = new UnverifiedPeerTakeoverDelay(this.#peers);
   readonly #override: QuorumOverride;
   readonly #majority: MajorityLease;
   #config: Config;

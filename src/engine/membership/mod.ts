@@ -10,7 +10,7 @@
  * dead. `AbsentNodeTracker` is the DC's side of the same rule. See `docs/internals/safety.md`.
  *
  * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and
- * `TakeoverHold` handle a node of such a cluster that receives no packets.
+ * `UnverifiedPeerTakeoverDelay` handle a node of such a cluster that receives no packets.
  *
  * Invariants
  * - A peer's generation counts only after `IdentityCheck` has verified it.
@@ -21,7 +21,7 @@
  */
 export { type AbsenceEvidence, AbsentNodeTracker } from "./absences.ts";
 export type { IdentityCheckResult } from "./identity_check.ts";
-export { ARBITER_LOAN_FRACTION } from "./lease.ts";
+export { ARBITER_VOTE_SHARING_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";
 export { Membership } from "./membership.ts";
 export {

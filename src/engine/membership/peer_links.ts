@@ -12,14 +12,14 @@ import {
   type NodeName,
   serialTransmitTime,
 } from "../../model/mod.ts";
-import { RecentGaps } from "./recent_gaps.ts";
+import { RecentHeartbeatGaps } from "./recent_gaps.ts";
 
 interface LinkRecord {
   heardAt: Instant | null;
   up: boolean;
   /** The peer shut down cleanly, so missing heartbeats do not indicate a link problem. */
   isLeft: boolean;
-  readonly gaps: RecentGaps;
+  readonly gaps: RecentHeartbeatGaps;
 }
 
 /** A link to a peer, as the status shows it. */
@@ -52,7 +52,8 @@ export class PeerLinks {
     for (const name of names) {
       const known = this.#links.get(name);
       const record = (link: LinkName): LinkRecord =>
-        known?.get(link) ?? { heardAt: null, up: false, isLeft: false, gaps: new RecentGaps() };
+        known?.get(link) ??
+          { heardAt: null, up: false, isLeft: false, gaps: new RecentHeartbeatGaps() };
       const joining = links.filter((link) =>
         isAttachedToLink(link, self) && isAttachedToLink(link, name)
       );

@@ -10,7 +10,7 @@ const MINUTES_KEPT = 60;
  * spans, with the length that it had reached by then. Recording allocates nothing, because every
  * heartbeat does it.
  */
-export class RecentGaps {
+export class RecentHeartbeatGaps {
   /**
    * A ring buffer, indexed by the minute of the boot clock modulo 60. 0 means that nothing was
    * recorded.

@@ -41,7 +41,7 @@ const MAX_STREAMS = 256;
 /** A healthy peer acknowledges this node's messages within this fraction of deadtime. */
 const HANDSHAKE_FRACTION = 0.25;
 
-export class TakeoverHold {
+export class UnverifiedPeerTakeoverDelay {
   #streams: readonly Stream[] = [];
   #config: ClusterConfig | null = null;
   #nodes: readonly NodeName[] = [];

@@ -9,7 +9,7 @@ import {
   Coordinator,
   type CoordinatorDecision,
   type CoordinatorFencingView,
-  type CoordinatorView,
+  type CoordinatorInput,
   EMPTY_COORDINATOR_MEMORY,
   type ObservedNodeState,
   withOutstandingOrders,
@@ -23,13 +23,13 @@ import {
   isWitness,
   later,
   type Millis,
+  mustStopWithoutQuorum,
   type NodeName,
   since,
-  stopsWithoutQuorum,
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import type { FailoverInput } from "./failover/hypothetical_states.ts";
+import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
@@ -77,7 +77,7 @@ export class Coordination {
     return this.#buildClusterState(deriveNodeStates(this.parts, view, now), view, now);
   }
 
-  failoverInput(view: ClusterView, now: Instant): FailoverInput {
+  failoverInput(view: ClusterView, now: Instant): FailoverPredictionInput {
     const seen = deriveNodeStates(this.parts, view, now);
     return {
       view,
@@ -129,7 +129,7 @@ export class Coordination {
     if (isNew && this.#isWaitingForJoins(nodes, config)) return null;
     // A DC without quorum does not plan, because it could stop resources that nodes are allowed to
     // keep running. Each node stops its own resources when its lease expires.
-    if (stopsWithoutQuorum(config) && !leadership.quorum.held) return null;
+    if (mustStopWithoutQuorum(config) && !leadership.quorum.held) return null;
     // A plan from a superseded configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
     return coordinating.decide(this.#coordinatorView(view, nodes, now), now);
@@ -158,7 +158,7 @@ export class Coordination {
     view: ClusterView,
     nodes: readonly ObservedNodeState[],
     now: Instant,
-  ): CoordinatorView {
+  ): CoordinatorInput {
     const { self, reports, lifecycle: { phase } } = this.parts;
     return {
       ...this.#common(view, now),

@@ -4,7 +4,7 @@ import { earliest, type Instant, NEVER } from "../../model/mod.ts";
 /** Maps each component's name to a function that returns its next deadline. */
 export type DeadlineSources = Readonly<Record<string, () => Instant>>;
 
-export class Deadlines {
+export class ComponentDeadlines {
   constructor(private readonly parts: DeadlineSources) {}
 
   /** The earliest deadline of any component. */

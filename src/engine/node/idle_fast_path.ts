@@ -14,7 +14,7 @@ import {
   isEventTransfer,
   type ReceivedDatagram,
 } from "../wire/mod.ts";
-import type { Deadlines } from "./deadlines.ts";
+import type { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -119,7 +119,7 @@ export class IdleFastPath {
    *
    * @param effects the effects of the full update, or null if the fast path skipped it.
    */
-  end(effects: readonly Effect[] | null, deadlines: Deadlines, now: Instant): Instant {
+  end(effects: readonly Effect[] | null, deadlines: ComponentDeadlines, now: Instant): Instant {
     if (effects !== null) {
       this.#others = deadlines.except([...ROUTINE, ...PEER_TIMEOUTS]);
       const isQuiet = this.#wasDue && effects.every(isHeartbeatEffect) &&

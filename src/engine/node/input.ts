@@ -1,5 +1,5 @@
 /** The inputs that a driver passes to `Node.step`. */
-import type { AgentTraitsMap, OperationEnd } from "../executor/mod.ts";
+import type { AgentTraitsMap, FinishedOperation } from "../executor/mod.ts";
 import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
@@ -12,10 +12,10 @@ import type {
   PingName,
   ResourceId,
   SbdReport,
-  Stray,
+  StrayResource,
   UnitName,
   WallTime,
-  WatchdogReport,
+  WatchdogDeviceStatus,
 } from "../../model/mod.ts";
 import type { ConfigFileRequest, ConfigInput } from "../reconfiguration/mod.ts";
 import type { EventTransfer } from "../wire/mod.ts";
@@ -38,7 +38,7 @@ export type Input =
    * resource.
    */
   | { readonly kind: "batch"; readonly inputs: readonly Input[] }
-  | { readonly kind: "agentFinished" } & OperationEnd
+  | { readonly kind: "agentFinished" } & FinishedOperation
   /** A process of a locally running resource has exited unexpectedly. */
   | { readonly kind: "processEnded"; readonly resource: ResourceId }
   /** The interface of a virtual IP that runs or could run on this node has gone down or come up. */
@@ -60,7 +60,7 @@ export type Input =
   /** Another host has replied to `pingVirtualIps`. */
   | { readonly kind: "virtualIpAnswered"; readonly address: string }
   /** The state of the watchdog device, whenever it changes. */
-  | { readonly kind: "watchdog"; readonly state: WatchdogReport }
+  | { readonly kind: "watchdog"; readonly state: WatchdogDeviceStatus }
   /** The result of each check of this host's sbd daemon. */
   | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
   /** This node's external health checks have new results. */
@@ -69,7 +69,7 @@ export type Input =
    * The systemd units that are active or enabled on this host, and the virtual IPs that the host
    * has. The list includes those that hb runs.
    */
-  | { readonly kind: "hostScanned"; readonly findings: readonly Stray[] }
+  | { readonly kind: "hostScanned"; readonly findings: readonly StrayResource[] }
   /**
    * Asks the engine to verify that this host could start its resources. The engine runs no such
    * verification before the first input of this kind.
@@ -146,9 +146,9 @@ export type Request =
      */
     readonly delay?: Millis | undefined;
   } & FromAgent
-  | OverrideRequest
+  | RuntimeSettingRequest
   | BanRequest
-  | ClearRequest
+  | ClearBanRequest
   /** Clears the record of a split brain; of all split brains if `unit` is null. */
   | { readonly kind: "acknowledge"; readonly unit: string | null }
   /** Changes nothing, and succeeds if a quorum is reachable. */
@@ -174,7 +174,7 @@ export type Request =
  * A request for a runtime setting that lasts until it is undone. `name` is a resource, group or
  * clone.
  */
-export type OverrideRequest =
+export type RuntimeSettingRequest =
   | { readonly kind: "target"; readonly name: string; readonly role: "started" | "stopped" }
   /** With `on: false`, hb neither starts nor stops the resource, but still monitors it. */
   | { readonly kind: "manage"; readonly name: string; readonly on: boolean }
@@ -222,7 +222,7 @@ export interface BanRequest extends BanScope, Expiring, Forced {
 }
 
 /** Lifts bans and cancels a pending move. */
-export interface ClearRequest {
+export interface ClearBanRequest {
   readonly kind: "clear";
   readonly name: string;
   /** The node whose bans are lifted. Null selects all nodes. */

@@ -5,20 +5,20 @@
  * Invariants (Lease, in docs/internals/safety.md): a node without leases from a majority stops all
  * resources that are not exempt. During that local stop it is not DC and starts nothing.
  */
-import { baseResourceId, type Executor, stopOrder, type StopStep } from "../executor/mod.ts";
+import { baseResourceId, type Executor, localStopOrder, type StopStep } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
 import { isTwoNodeCluster, LEASE_FRACTION, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
   type Instant,
+  mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
   since,
-  stopsWithoutQuorum,
   type Unit,
 } from "../../model/mod.ts";
-import type { SenderPhase } from "../wire/mod.ts";
+import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { LeaseExemption } from "./safeguards/lease_exemption.ts";
 import { resourcesToLeaveRunning } from "./resources/left_running.ts";
@@ -45,8 +45,8 @@ interface LocalStopState {
 
 type ResourcePredicate = (id: ResourceId) => boolean;
 
-export class Lifecycle {
-  #phase: Exclude<SenderPhase, "releasing"> = "starting";
+export class NodeLifecycle {
+  #phase: Exclude<SenderLifecyclePhase, "releasing"> = "starting";
   #localStop: LocalStopState | null = null;
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
@@ -77,7 +77,7 @@ export class Lifecycle {
   }
 
   /** The phase that this node's heartbeats advertise. */
-  get phase(): SenderPhase {
+  get phase(): SenderLifecyclePhase {
     return this.#localStop === null ? this.#phase : "releasing";
   }
 
@@ -169,7 +169,7 @@ export class Lifecycle {
    * risk.
    */
   hasLeaseOrNeedsNone(config: ClusterConfig, now: Instant): boolean {
-    return !stopsWithoutQuorum(config) || this.membership.hasQuorumLease(now);
+    return !mustStopWithoutQuorum(config) || this.membership.hasQuorumLease(now);
   }
 
   /**
@@ -258,7 +258,9 @@ export class Lifecycle {
   }
 
   #stopSteps(config: ClusterConfig): readonly StopStep[] {
-    if (this.#stopOrder?.config !== config) this.#stopOrder = { config, steps: stopOrder(config) };
+    if (this.#stopOrder?.config !== config) {
+      this.#stopOrder = { config, steps: localStopOrder(config) };
+    }
     return this.#stopOrder.steps;
   }
 

@@ -14,7 +14,7 @@ import {
   RecentMaximum,
   since,
 } from "../../model/mod.ts";
-import type { SenderPhase } from "../wire/mod.ts";
+import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { LoadThrottleView } from "./snapshot/snapshot.ts";
 
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
@@ -57,7 +57,7 @@ export class LoadThrottle {
     return [{ kind: "heldUp", by }];
   }
 
-  view(phase: SenderPhase, config: Config, now: Instant): LoadThrottleView {
+  view(phase: SenderLifecyclePhase, config: Config, now: Instant): LoadThrottleView {
     const agentsAtOnce = this.agentsAtOnce(phase, config, now);
     return { worstLateness: this.#worst.at(now), agentsAtOnce };
   }
@@ -67,7 +67,7 @@ export class LoadThrottle {
    * reduced while the engine runs late. There is no limit while the node stops its resources on its
    * own, as after a loss of quorum.
    */
-  agentsAtOnce(phase: SenderPhase, { deadtime, options }: Config, now: Instant): number {
+  agentsAtOnce(phase: SenderLifecyclePhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;
     const limit = options.nodeActionLimit > 0 ? options.nodeActionLimit : 2 * this.processors;
     this.#halves = Math.min(this.#halves, Math.ceil(Math.log2(limit)));

@@ -32,33 +32,33 @@
 export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
-export type { FailoverInput } from "./failover/hypothetical_states.ts";
+export type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 export { cannotFailOver, describeFailoverObstacles, FailoverTracker } from "./failover/tracker.ts";
 export type { FailoverView, UnitFailover } from "./failover/view.ts";
 export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
-export { Deadlines } from "./deadlines.ts";
+export { ComponentDeadlines } from "./deadlines.ts";
 export { RejectedDatagramLog } from "./messaging/limited_events.ts";
-export { LocalStop } from "./resources/local_stop.ts";
+export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeInit } from "./node_init.ts";
 export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts";
 export type { ReadinessEntry } from "./readiness/view.ts";
 export {
-  type CheckTrial,
-  type CheckTrialResult,
   type ConfigChangeRequest,
   type ConfigChangeStatus,
   type ConfigFileResult,
   type ConfigFileTask,
-  describeCheckTrial,
-  isCheckTrialRejected,
+  describeProposedHealthCheckResult,
+  isProposedHealthCheckRejected,
   type NodeCheckTrials,
   outdatedTwoNodePeerWarning,
+  type ProposedHealthCheck,
+  type ProposedHealthCheckResult,
   resumeConfig,
   type SavedConfigState,
 } from "../reconfiguration/mod.ts";
-export { OwnLinks } from "./messaging/own_links.ts";
+export { LocalLinkStates } from "./messaging/own_links.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
 export { buildUnitViews } from "./snapshot/unit_view.ts";

@@ -17,24 +17,24 @@ import {
 import {
   type ActiveConfig,
   type ClusterView,
-  ConfigMismatches,
+  ConfigMismatchTracker,
   isConfigFileRequest,
 } from "../reconfiguration/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination } from "./coordination.ts";
-import { Deadlines } from "./deadlines.ts";
+import { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import type { FailoverInput } from "./failover/hypothetical_states.ts";
+import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 import { handleHostEvent } from "./resources/host_events.ts";
 import type { Input } from "./input.ts";
 import { ActionDispatch } from "./messaging/action_dispatch.ts";
 import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeParts, type NodeParts } from "./node_parts.ts";
-import { storeAttribute } from "./requests/operation_attribute.ts";
-import { handleDaemonPause, stopAndRejoin } from "./safeguards/own_pause.ts";
-import { type OwnState, ownStateOf } from "./messaging/own_state.ts";
+import { storeAttributeFromOperation } from "./requests/operation_attribute.ts";
+import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
+import { ownStateOf, type PublishedNodeState } from "./messaging/own_state.ts";
 import { excludedResources } from "./readiness/exclusions.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
 import { isPlannedMove, reasonToRefuseMove } from "./readiness/planned_move.ts";
@@ -42,7 +42,7 @@ import { acceptRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { deriveNodeStates, hasLeftCleanly } from "./node_states.ts";
 import type { Snapshot } from "./snapshot/snapshot.ts";
-import { StorageAccess } from "./safeguards/storage_access.ts";
+import { StorageFencingTracker } from "./safeguards/storage_access.ts";
 import { takeSnapshot } from "./snapshot/take_snapshot.ts";
 
 export class Node {
@@ -56,10 +56,10 @@ export class Node {
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
   readonly #dispatch: ActionDispatch;
-  readonly #mismatches = new ConfigMismatches();
-  readonly #deadlines: Deadlines;
+  readonly #mismatches = new ConfigMismatchTracker();
+  readonly #deadlines: ComponentDeadlines;
   readonly #fastPath: IdleFastPath;
-  readonly #storage: StorageAccess;
+  readonly #storage: StorageFencingTracker;
   /**
    * When `step` should next be called. A later call reveals that the process was delayed or paused.
    */
@@ -79,11 +79,11 @@ export class Node {
     this.#coordination = new Coordination(this.#parts);
     this.#dispatch = new ActionDispatch(this.#parts);
     this.#fastPath = new IdleFastPath(this.#parts);
-    this.#storage = new StorageAccess(this.#parts);
+    this.#storage = new StorageFencingTracker(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
     const { settingExpiry, membership, outbox, safeguards, runtimeSettings } = this.#parts;
-    this.#deadlines = new Deadlines({
+    this.#deadlines = new ComponentDeadlines({
       keepalive: () => outbox.deadline,
       report: () => outbox.reportDeadline,
       configuration: () => change.deadline,
@@ -153,7 +153,7 @@ export class Node {
     return this.#coordination.clusterState(this.#view(now), now);
   }
 
-  failoverInput(now: Instant): FailoverInput {
+  failoverInput(now: Instant): FailoverPredictionInput {
     return this.#coordination.failoverInput(this.#view(now), now);
   }
 
@@ -203,7 +203,10 @@ export class Node {
         return input.inputs.forEach((each) => this.#handleInput(each, now));
       case "agentFinished": {
         wall.note(input.wall, now);
-        executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
+        executor.finished(
+          storeAttributeFromOperation(input, this.#parts.attributes, this.#parts.self),
+          now,
+        );
         // Emit the agent's result before the events that it causes.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
@@ -307,7 +310,7 @@ export class Node {
     this.#parts.entries.discardEndings();
     this.#emit(
       { kind: "putBack" },
-      ...stopAndRejoin("a snapshot rollback or cloned VM was detected", this.#parts, now),
+      ...stopResourcesAndRejoin("a snapshot rollback or cloned VM was detected", this.#parts, now),
     );
   }
 
@@ -590,7 +593,7 @@ export class Node {
     if (work.ended.length > 0) this.#coordinate(now);
   }
 
-  #ownState(now: Instant): OwnState {
+  #ownState(now: Instant): PublishedNodeState {
     const { self, attributes, change, leadership, lifecycle, links, safeguards, runtimeSettings } =
       this.#parts;
     const { config, configDigest } = this.#activeConfig;

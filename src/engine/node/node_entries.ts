@@ -9,7 +9,7 @@
  *
  * 1. This node or a member has known it without a gap in its lease, or
  * 2. the nodes that testify to it could not all have missed the node's return
- *    (`isTestimonySufficient`).
+ *    (`wouldNoticeAbsentNodeReturn`).
  *
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
  * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md
@@ -20,20 +20,20 @@ import { type Membership, totalVotesOf } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
+  GENERATION_END_REASON_SCHEMA,
+  type GenerationEndReason,
   type Instant,
   isFencingEnabled,
   later,
   type Millis,
-  NODE_ENDING_SCHEMA,
-  type NodeEnding,
-  type NodeEntry,
   type NodeName,
   type NodeReport,
+  type PeerGenerationRecord,
   since,
   survivesFencing,
 } from "../../model/mod.ts";
 
-export type SavedNodeEntries = Readonly<Record<NodeName, NodeEntry>>;
+export type SavedNodeEntries = Readonly<Record<NodeName, PeerGenerationRecord>>;
 type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
 
 export interface NodeEntriesDependencies {
@@ -136,7 +136,7 @@ export class NodeEntries {
    * Returns how the node's last generation ended, such as by shutdown or fencing. Returns null if
    * that is unknown or the node may have returned since.
    */
-  endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): NodeEnding | null {
+  endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): GenerationEndReason | null {
     const entry = this.#entries[node];
     if (entry === undefined || !this.#valid.has(node)) return null;
     if (this.parts.leadership.generationOf(node) > entry.generation) return null;
@@ -164,7 +164,7 @@ export class NodeEntries {
    * Returns the peers whose last generation is recorded as having ended in this way, even if they
    * may have returned since.
    */
-  endedAs(ending: NodeEnding): readonly NodeName[] {
+  endedAs(ending: GenerationEndReason): readonly NodeName[] {
     return entriesOf(this.#entries).flatMap(([node, entry]) => entry.ending === ending ? node : []);
   }
 
@@ -175,7 +175,9 @@ export class NodeEntries {
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
-    if (!isFencingEnabled(config.fencing) || !isTestimonySufficient([self], config)) return [];
+    if (!isFencingEnabled(config.fencing) || !wouldNoticeAbsentNodeReturn([self], config)) {
+      return [];
+    }
     return membership.names.filter((node) =>
       membership.peer(node).kind === "unseen" && this.#entries[node]?.ending !== undefined
     );
@@ -284,8 +286,8 @@ export class NodeEntries {
         ending: endings?.[node],
       })),
     ].filter((one) => one.generation === generation && one.ending !== undefined);
-    if (!isTestimonySufficient(testimony.map(({ by }) => by), config)) return;
-    const ending = NODE_ENDING_SCHEMA.options.find((one) =>
+    if (!wouldNoticeAbsentNodeReturn(testimony.map(({ by }) => by), config)) return;
+    const ending = GENERATION_END_REASON_SCHEMA.options.find((one) =>
       testimony.some(({ ending }) => ending === one)
     );
     this.#validate(node, { generation, ending }, now);
@@ -311,7 +313,7 @@ export class NodeEntries {
       (fencedAt === undefined || peer.lastHeartbeatAt > later(fencedAt, grace));
   }
 
-  #validate(node: NodeName, entry: NodeEntry, now: Instant): void {
+  #validate(node: NodeName, entry: PeerGenerationRecord, now: Instant): void {
     const known = this.#entries[node];
     const isSame = known?.generation === entry.generation;
     if (isFencing(entry.ending) && !(isSame && isFencing(known.ending))) {
@@ -321,7 +323,7 @@ export class NodeEntries {
     this.#valid.add(node);
   }
 
-  #set(node: NodeName, entry: NodeEntry | undefined): void {
+  #set(node: NodeName, entry: PeerGenerationRecord | undefined): void {
     const { [node]: known, ...others } = this.#entries;
     this.#valid.delete(node);
     if (known?.generation === entry?.generation && known?.ending === entry?.ending) return;
@@ -349,7 +351,10 @@ export class NodeEntries {
  * True if at least one of `nodes` would have noticed an absent node that returned and ran
  * resources. If so, their records of that node's shutdown or fencing can be trusted.
  */
-export function isTestimonySufficient(nodes: readonly NodeName[], config: ClusterConfig): boolean {
+export function wouldNoticeAbsentNodeReturn(
+  nodes: readonly NodeName[],
+  config: ClusterConfig,
+): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
   // In a two-node cluster, the absent node can run resources alone only after it has fenced its
   // peer. The peer then reboots and discards its records (`noteInterruption`). This argument fails
@@ -362,16 +367,18 @@ export function isTestimonySufficient(nodes: readonly NodeName[], config: Cluste
   return config.noQuorum !== "ignore" && 2 * votes >= totalVotesOf(config);
 }
 
-const isFencing = (ending: NodeEnding | null | undefined): boolean =>
+const isFencing = (ending: GenerationEndReason | null | undefined): boolean =>
   ending === "fenced" || ending === "off";
 
-const strengthOf = ({ ending }: NodeEntry): number =>
-  ending === undefined ? -1 : NODE_ENDING_SCHEMA.options.indexOf(ending);
+const strengthOf = ({ ending }: PeerGenerationRecord): number =>
+  ending === undefined ? -1 : GENERATION_END_REASON_SCHEMA.options.indexOf(ending);
 
-const entriesOf = (entries: SavedNodeEntries): readonly (readonly [NodeName, NodeEntry])[] =>
-  Object.entries(entries) as [NodeName, NodeEntry][];
+const entriesOf = (
+  entries: SavedNodeEntries,
+): readonly (readonly [NodeName, PeerGenerationRecord])[] =>
+  Object.entries(entries) as [NodeName, PeerGenerationRecord][];
 
 const generationsOf = (
-  entries: readonly (readonly [NodeName, NodeEntry])[],
+  entries: readonly (readonly [NodeName, PeerGenerationRecord])[],
 ): Readonly<Record<NodeName, number>> =>
   Object.fromEntries(entries.map(([node, { generation }]) => [node, generation]));

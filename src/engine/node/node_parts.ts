@@ -10,13 +10,13 @@ import { TransientAttributes } from "./requests/attributes.ts";
 import { ExternalCheckResults } from "./resources/external_results.ts";
 import { Inbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./safeguards/lease_exemption.ts";
-import { Lifecycle } from "./lifecycle.ts";
-import { SettingExpiry } from "./requests/setting_expiry.ts";
-import { ManualControl } from "./resources/manual_control.ts";
+import { NodeLifecycle } from "./lifecycle.ts";
+import { RuntimeSettingExpirer } from "./requests/setting_expiry.ts";
+import { ManualChangeDetector } from "./resources/manual_control.ts";
 import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
-import { OwnLinks } from "./messaging/own_links.ts";
+import { LocalLinkStates } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
@@ -73,8 +73,8 @@ export function createNodeParts(init: NodeInit) {
     external: new ExternalCheckResults(self),
     inbox: new Inbox(self, codec, membership),
     leadership,
-    settingExpiry: new SettingExpiry(self, runtimeSettings, leadership, wall),
-    lifecycle: new Lifecycle(
+    settingExpiry: new RuntimeSettingExpirer(self, runtimeSettings, leadership, wall),
+    lifecycle: new NodeLifecycle(
       membership,
       executor,
       leadership,
@@ -82,8 +82,8 @@ export function createNodeParts(init: NodeInit) {
       exemption,
       shutdown,
     ),
-    links: new OwnLinks(self, config.links),
-    manualControl: new ManualControl(self, executor, reports, runtimeSettings),
+    links: new LocalLinkStates(self, config.links),
+    manualControl: new ManualChangeDetector(self, executor, reports, runtimeSettings),
     membership,
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),

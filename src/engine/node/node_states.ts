@@ -21,6 +21,7 @@ import {
   type Instant,
   isFencingEnabled,
   isWitness,
+  mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
   type NodeState,
@@ -29,7 +30,6 @@ import {
   sameDigest,
   since,
   type StopEvidence,
-  stopsWithoutQuorum,
   type UncleanReason,
   unfencingDevicesOf,
 } from "../../model/mod.ts";
@@ -40,7 +40,7 @@ import {
   leaseExemptionOf,
   permanentNodeValues,
 } from "../settings/mod.ts";
-import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
+import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /** This node's components, the cluster view and the current time. */
@@ -161,7 +161,8 @@ function peerResources(name: NodeName, sources: Sources): SeenResources {
     case "silent":
       if (peer.cause === "left") {
         if (hasFinalReport(name, peer, sources)) {
-          const isGone = isSure || absence.isShutdownFinal || !stopsWithoutQuorum(sources.config);
+          const isGone = isSure || absence.isShutdownFinal ||
+            !mustStopWithoutQuorum(sources.config);
           return isGone
             ? stateAfterShutdown(name, leftBehind(report), sources)
             : unknown(name, sources);
@@ -313,7 +314,7 @@ function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidenc
 }
 
 function stateForPhase(
-  phase: SenderPhase,
+  phase: SenderLifecyclePhase,
   name: NodeName,
   { settings, config, rejoining }: Sources,
 ): NodeState {
@@ -376,7 +377,7 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
   const { config } = sources;
   return absent(
     name,
-    stopsWithoutQuorum(config) && !isTwoNodeCluster(config) ? "leaseExpired" : "assumed",
+    mustStopWithoutQuorum(config) && !isTwoNodeCluster(config) ? "leaseExpired" : "assumed",
     sources,
   );
 }

@@ -13,7 +13,7 @@ import {
   type NodeName,
   type Settings,
   truncate,
-  type UnsavedRecord,
+  type UnsavedStateReport,
 } from "../../model/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
@@ -47,8 +47,9 @@ export class Persistence {
   written: { readonly settings: Settings; readonly problem: string | null } | null = null;
   /** The runtime settings that are on the disk. Null until this daemon has saved them. */
   savedSettings: Settings | null = null;
-  #unsaved: { readonly of: readonly unknown[]; readonly value: UnsavedRecord | undefined } | null =
-    null;
+  #unsaved:
+    | { readonly of: readonly unknown[]; readonly value: UnsavedStateReport | undefined }
+    | null = null;
 
   /** @param savedEntries the records of peers' shutdowns and fencings that are on the disk. */
   constructor(private readonly boot: string, private savedEntries: SavedNodeEntries) {}
@@ -87,7 +88,7 @@ export class Persistence {
    * report. Returns undefined if everything is saved. The result is the same object until its
    * content changes.
    */
-  unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedRecord | undefined {
+  unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedStateReport | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
     // Report a write error only if the failed write had the current settings. If the settings have

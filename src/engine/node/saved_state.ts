@@ -9,19 +9,19 @@ import {
   GENERATION_SCHEMA,
   type Infer,
   MAX_SAVED_EPOCH,
-  MAX_SAVED_STAMP,
+  MAX_SAVED_LOGICAL_TIMESTAMP,
   nameSchema,
-  NODE_ENTRY_SCHEMA,
   type NodeName,
-  recordByName,
+  PEER_GENERATION_RECORD_SCHEMA,
+  recordByNameSchema,
   type ResourceId,
   SAVED_FIELD_SCHEMAS,
   settingSchema,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 import { SAVED_REVISION_SCHEMA } from "../reconfiguration/mod.ts";
 
-const stamp = wholeNumberUpTo(MAX_SAVED_STAMP);
+const stamp = wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP);
 
 export const SAVED_STATE_SCHEMA = v.object({
   /** The fence device calls that this node has made. */
@@ -29,19 +29,19 @@ export const SAVED_STATE_SCHEMA = v.object({
   /** Digests of the fence devices with which this node was unfenced in the same boot. */
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
-  attributes: v.optional(recordByName(v.string()), {}),
+  attributes: v.optional(recordByNameSchema(v.string()), {}),
   /** The kernel's boot id. Instants from another boot are meaningless. */
   boot: v.string(),
   /** The generation that saved this state. */
   generation: v.optional(GENERATION_SCHEMA, 0),
   /** The highest epoch counter seen. */
-  epoch: wholeNumberUpTo(MAX_SAVED_EPOCH),
-  settings: recordByName(settingSchema(v.string(), v.string(), stamp)),
+  epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
+  settings: recordByNameSchema(settingSchema(v.string(), v.string(), stamp)),
   /**
    * For each runtime setting that triggers a single action, such as a cleanup, the logical
    * timestamp of the last request that this node has executed.
    */
-  cleaned: recordByName(stamp),
+  cleaned: recordByNameSchema(stamp),
   resources: SAVED_RESOURCES_SCHEMA,
   /**
    * The resources that are to keep running if this node loses its lease, but for which the peers
@@ -53,7 +53,7 @@ export const SAVED_STATE_SCHEMA = v.object({
    * Each peer's last generation and how it ended (`NodeEntries`). Absent if an older hb saved the
    * state.
    */
-  nodes: v.optional(recordByName(NODE_ENTRY_SCHEMA, nameSchema<NodeName>())),
+  nodes: v.optional(recordByNameSchema(PEER_GENERATION_RECORD_SCHEMA, nameSchema<NodeName>())),
   /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
   revision: v.optional(SAVED_REVISION_SCHEMA),
 });

@@ -4,17 +4,17 @@
  */
 import { type Instant, MAX_REASON_LENGTH, type Settings, truncate } from "../../model/mod.ts";
 import {
-  checkTrialRejectionReason,
-  type CheckTrialReport,
-  evaluateCheckTrials,
-  planCheckTrials,
+  evaluateProposedHealthChecks,
+  proposedHealthCheckRejectionReason,
+  type ProposedHealthChecksReport,
+  selectTestableHealthChecks,
 } from "./check_trials.ts";
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
   ACCEPTED_REVISION_REGISTER,
-  ballotName,
   decryptRevisionContent,
+  formatBallot,
   PROPOSAL_REGISTER,
   type RevisionEntry,
   type TransactionVote,
@@ -40,10 +40,10 @@ interface Checked {
   /** The id of the proposed revision (`RevisionEntry`) that this node has validated. */
   readonly id: string;
   readonly problem: string | null;
-  readonly trials?: CheckTrialReport;
+  readonly trials?: ProposedHealthChecksReport;
 }
 
-export class Acceptor {
+export class ConfigPaxosAcceptor {
   #checked: Checked | null = null;
   /** The id of the proposed revision whose temporary copy of cluster.toml may exist on disk. */
   #staged: string | null;
@@ -70,7 +70,7 @@ export class Acceptor {
       const trials = entry === null ? undefined : this.#checked?.trials;
       this.replica.publish(
         voteRegisterOf(self),
-        { ballot: ballotName(ballot), state, why, trials },
+        { ballot: formatBallot(ballot), state, why, trials },
         now,
       );
     };
@@ -101,14 +101,18 @@ export class Acceptor {
       this.loaded.saved = { ...this.loaded.saved, staged: { id, over: this.loaded.saved.hash } };
       return conclude(null);
     }
-    const planned = planCheckTrials(text, this.replica.parts, now);
+    const planned = selectTestableHealthChecks(text, this.replica.parts, now);
     const task = { action: "stage", text, replaces: expects, trials: planned } as const;
     this.tasks.start(task, ({ problem, found, checks = [] }) => {
       conclude(problem);
       if (problem !== null || found === null) return;
       if (planned.length > 0) {
-        const trials = evaluateCheckTrials(planned, checks, forceChecks || expects === null);
-        this.#checked = { id, problem: checkTrialRejectionReason(trials), trials };
+        const trials = evaluateProposedHealthChecks(
+          planned,
+          checks,
+          forceChecks || expects === null,
+        );
+        this.#checked = { id, problem: proposedHealthCheckRejectionReason(trials), trials };
       }
       this.loaded.saved = { ...this.loaded.saved, staged: { id, over: found } };
     });

@@ -4,9 +4,9 @@
  */
 import {
   hashOfText,
-  liveChangeProblem,
   MAX_DISTRIBUTED_FILE_LENGTH,
   parseConfig,
+  reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
 import { type ClusterConfig, type Instant, MAX_NAME_LENGTH, truncate } from "../../model/mod.ts";
 import type { RevisionInstaller } from "./installer.ts";
@@ -57,7 +57,7 @@ export interface ConfigChangeOutcome extends Omit<PaxosRoundResult, "state"> {
 
 const OUTCOMES_KEPT = 32;
 
-export class ConfigChangeRequests {
+export class ConfigChangeRequestHandler {
   /** The outcomes by request id, oldest first. */
   readonly outcomes = new Map<string, ConfigChangeOutcome>();
 
@@ -137,7 +137,7 @@ export class ConfigChangeRequests {
     }
     const { config } = parseConfig(text, "the file");
     if (config === null) return "the file has errors; run: hb check";
-    const problem = liveChangeProblem(change.active.config, config);
+    const problem = reasonToRefuseLiveConfigChange(change.active.config, config);
     if (problem !== null) return problem;
     const old = this.replica.onlinePeersLacking("transactions");
     if (old.length > 0) {

@@ -28,9 +28,9 @@ import {
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import type { ConfigChange } from "./config_change.ts";
-import type { CheckTrial } from "./config_io.ts";
+import type { ProposedHealthCheck } from "./config_io.ts";
 
-const CHECK_TRIAL_RESULT_SCHEMA = v.object({
+const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   name: v.string(),
   verdict: v.picklist(["passed", "failed", "unknown"]),
@@ -43,31 +43,34 @@ const CHECK_TRIAL_RESULT_SCHEMA = v.object({
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
   ),
 });
-export interface CheckTrialResult extends Infer<typeof CHECK_TRIAL_RESULT_SCHEMA> {}
+export interface ProposedHealthCheckResult
+  extends Infer<typeof PROPOSED_HEALTH_CHECK_RESULT_SCHEMA> {}
 
 /**
  * The results of one node's trial runs of changed health checks, the worst first. The list is
  * truncated, because a change to a template can affect thousands of checks.
  */
-export const CHECK_TRIAL_REPORT_SCHEMA = v.object({
-  results: v.array(CHECK_TRIAL_RESULT_SCHEMA),
+export const PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA = v.object({
+  results: v.array(PROPOSED_HEALTH_CHECK_RESULT_SCHEMA),
   omitted: WHOLE_NUMBER_SCHEMA,
 });
-export interface CheckTrialReport extends Infer<typeof CHECK_TRIAL_REPORT_SCHEMA> {}
+export interface ProposedHealthChecksReport
+  extends Infer<typeof PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA> {}
 
 const MAX_RESULTS = 8;
 const MAX_TEXT = 200;
 
-export const isCheckTrialRejected = ({ verdict, excuse }: CheckTrialResult): boolean =>
-  verdict !== "passed" && excuse === null;
+export const isProposedHealthCheckRejected = (
+  { verdict, excuse }: ProposedHealthCheckResult,
+): boolean => verdict !== "passed" && excuse === null;
 
-export interface CheckTrialDependencies {
+export interface ProposedHealthCheckDependencies {
   readonly change: ConfigChange;
   readonly executor: Executor;
   readonly runtimeSettings: { readonly unmanaged: { here(id: ResourceId): boolean } };
 }
 
-interface PlannedTrial extends CheckTrial, ChangedHealthCheck {
+interface PlannedTrial extends ProposedHealthCheck, ChangedHealthCheck {
   /** The state of the resource's current check. Null if it has none. */
   readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
   readonly isUnmanaged: boolean;
@@ -77,9 +80,9 @@ interface PlannedTrial extends CheckTrial, ChangedHealthCheck {
  * Returns the new or changed health checks in the proposed cluster.toml `text` that this node can
  * try: those whose resource runs here in the check's role.
  */
-export function planCheckTrials(
+export function selectTestableHealthChecks(
   text: string,
-  { change, executor, runtimeSettings }: CheckTrialDependencies,
+  { change, executor, runtimeSettings }: ProposedHealthCheckDependencies,
   now: Instant,
 ): readonly PlannedTrial[] {
   const running = Object.entries(executor.changesSince(0, now).resources)
@@ -126,12 +129,12 @@ const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
  * this node's report.
  * @param results in the order of `trials`.
  */
-export function evaluateCheckTrials(
+export function evaluateProposedHealthChecks(
   trials: readonly PlannedTrial[],
   results: readonly CheckResult[],
   isForced: boolean,
-): CheckTrialReport {
-  const judged = trials.map((trial, index): CheckTrialResult => {
+): ProposedHealthChecksReport {
+  const judged = trials.map((trial, index): ProposedHealthCheckResult => {
     const result = results[index] ?? NOT_RUN;
     return {
       resource: trial.resource,
@@ -143,8 +146,8 @@ export function evaluateCheckTrials(
         : excuseFor(trial, result) ?? (isForced ? "forced" : null),
     };
   });
-  const rank = (one: CheckTrialResult): number =>
-    isCheckTrialRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
+  const rank = (one: ProposedHealthCheckResult): number =>
+    isProposedHealthCheckRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
   return {
     results: judged.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_RESULTS),
     omitted: Math.max(0, judged.length - MAX_RESULTS),
@@ -156,7 +159,7 @@ const NOT_RUN: CheckResult = { verdict: "unknown", cause: "cancelled", detail: "
 function excuseFor(
   { altersService, isUnmanaged, current }: PlannedTrial,
   { verdict, cause }: CheckResult,
-): CheckTrialResult["excuse"] {
+): ProposedHealthCheckResult["excuse"] {
   if (cause === "exhausted" || cause === "cancelled") return "inconclusive";
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
@@ -167,7 +170,9 @@ function excuseFor(
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }
 
-export const describeCheckTrial = ({ resource, name, verdict, detail }: CheckTrialResult): string =>
+export const describeProposedHealthCheckResult = (
+  { resource, name, verdict, detail }: ProposedHealthCheckResult,
+): string =>
   `the new health check of ${resource} (${name}) ` +
   `${verdict === "unknown" ? "has no result" : verdict}: ${detail}`;
 
@@ -175,11 +180,13 @@ export const describeCheckTrial = ({ resource, name, verdict, detail }: CheckTri
  * Returns the reason for rejecting the configuration if a new health check has failed its trial
  * run, or null.
  */
-export function checkTrialRejectionReason({ results }: CheckTrialReport): string | null {
-  const [first, ...others] = results.filter(isCheckTrialRejected);
+export function proposedHealthCheckRejectionReason(
+  { results }: ProposedHealthChecksReport,
+): string | null {
+  const [first, ...others] = results.filter(isProposedHealthCheckRejected);
   if (first === undefined) return null;
   const more = others.map(({ resource }) => resource).join(", ");
-  return `${describeCheckTrial(first)}${
+  return `${describeProposedHealthCheckResult(first)}${
     more && ` (also rejected: ${more})`
   }. Correct the check, or ` +
     "add --force";

@@ -191,7 +191,7 @@ export const advertisedQuorumConfigs = (
   membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
 
 /** Returns the key fingerprints that the reachable peers advertise. */
-export const advertisedKeys = (membership: Membership): AdvertisedKeys =>
+export const peerKeyFingerprintsOf = (membership: Membership): AdvertisedKeys =>
   membership.names.flatMap((name) => {
     const advertised = lastHeartbeat(membership.peer(name));
     return advertised === null ? [] : [[name, advertised.keys] as const];
@@ -203,13 +203,13 @@ export const advertisedKeys = (membership: Membership): AdvertisedKeys =>
  * - other: only keys that do not affect quorum differ.
  * - terms: the quorum configurations differ, so the nodes count votes differently.
  */
-export type ConfigMatch = "same" | "other" | "terms";
+export type PeerConfigComparison = "same" | "other" | "terms";
 
 /** Emits an event whenever a peer's configuration begins or ceases to differ from this node's. */
-export class ConfigMismatches {
-  readonly #nodes = new Map<NodeName, ConfigMatch>();
+export class ConfigMismatchTracker {
+  readonly #nodes = new Map<NodeName, PeerConfigComparison>();
 
-  note(node: NodeName, now: ConfigMatch): readonly Event[] {
+  note(node: NodeName, now: PeerConfigComparison): readonly Event[] {
     const before = this.#nodes.get(node) ?? "same";
     if (before === now) return [];
     this.#nodes.set(node, now);

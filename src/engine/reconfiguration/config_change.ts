@@ -27,7 +27,7 @@ import {
   changedQuorumKeys,
   ConfigDigests,
   digestOfQuorumConfig,
-  liveChangeProblem,
+  reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
 import { assert } from "../../base/mod.ts";
 import {
@@ -36,24 +36,24 @@ import {
   type ClusterKeys,
   type Event,
   type Instant,
+  isVoteValidForQuorumConfig,
   later,
   type Millis,
   NEVER,
   type NodeName,
   sameDigest,
   since,
-  voteCountsUnder,
 } from "../../model/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import { type ActiveConfig, deriveActiveConfig } from "./active_config.ts";
 import {
-  advertisedKeys,
   advertisedQuorumConfigs,
   type ConfigChangeBlocker,
   configChangeBlockersOf,
   type ConfigChangeContext,
-  type ConfigMatch,
   delayBeforeShorterTimeouts,
+  type PeerConfigComparison,
+  peerKeyFingerprintsOf,
 } from "./config_agreement.ts";
 import type { ConfigEffect, ConfigInput } from "./config_io.ts";
 import { KeyRotation } from "./key_rotation.ts";
@@ -214,11 +214,15 @@ export class ConfigChange {
    * Compares the sender's configuration with this node's. They count as the same if one node has
    * activated the configuration that the other is changing to.
    */
-  compareWith({ terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">): ConfigMatch {
+  compareWith(
+    { terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">,
+  ): PeerConfigComparison {
     if (terms !== null && (this.#isNext(terms.inForce) || this.#isChangingToActive(terms))) {
       return "same";
     }
-    if (!voteCountsUnder(terms, { digest: this.#advertisedQuorumConfig.inForce })) return "terms";
+    if (!isVoteValidForQuorumConfig(terms, { digest: this.#advertisedQuorumConfig.inForce })) {
+      return "terms";
+    }
     return sameDigest(configDigest, this.#active.configDigest) ? "same" : "other";
   }
 
@@ -255,7 +259,7 @@ export class ConfigChange {
 
   #consider(loaded: Loaded): readonly Event[] {
     const { config } = loaded;
-    const problem = liveChangeProblem(this.#loaded.config, config);
+    const problem = reasonToRefuseLiveConfigChange(this.#loaded.config, config);
     if (problem !== null) return [{ kind: "configRefused", why: problem }];
     this.#active = this.#derive();
     if (this.#isJoint) {
@@ -300,7 +304,7 @@ export class ConfigChange {
 
   #settleKeys({ membership }: ConfigChangeContext, now: Instant): readonly Event[] {
     if (!this.#keys.isChanging) return [];
-    const news = this.#keys.settle(advertisedKeys(membership), membership.deadtime, now);
+    const news = this.#keys.settle(peerKeyFingerprintsOf(membership), membership.deadtime, now);
     if (news !== null) this.#enter(this.#stage);
     return news ?? [];
   }

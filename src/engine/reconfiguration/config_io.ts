@@ -1,5 +1,5 @@
 /** The engine's inputs and effects that concern configuration files. */
-import type { AgentTraitsMap, CheckAttempt } from "../executor/mod.ts";
+import type { AgentTraitsMap, HealthCheckAttempt } from "../executor/mod.ts";
 import type {
   CheckResult,
   ClusterConfig,
@@ -15,7 +15,7 @@ interface FileChange {
 }
 
 /** A changed health check, to be run against this node's instance of the service. */
-export interface CheckTrial extends CheckAttempt {
+export interface ProposedHealthCheck extends HealthCheckAttempt {
   readonly check: HealthCheck;
 }
 
@@ -24,7 +24,7 @@ export type ConfigFileTask =
    * Validates the text for this host and writes it durably beside cluster.toml. Then tries out the
    * changed health checks that `trials` lists.
    */
-  | { readonly action: "stage"; readonly trials?: readonly CheckTrial[] } & FileChange
+  | { readonly action: "stage"; readonly trials?: readonly ProposedHealthCheck[] } & FileChange
   /**
    * Writes `text` to a temporary file, backs up cluster.toml with the suffix `backup`, replaces
    * cluster.toml and reloads it.

@@ -9,7 +9,7 @@ import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   decryptRevisionContent,
-  installRegisterOf,
+  installResultRegisterOf,
   type RevisionContent,
   type RevisionEntry,
 } from "./records.ts";
@@ -90,7 +90,7 @@ export class RevisionInstaller {
     const { settings, parts: { self, leadership, change } } = this.replica;
     const nodesThat = (state: string) =>
       change.active.order.filter((node) => {
-        const install = installRegisterOf(node).read(settings);
+        const install = installResultRegisterOf(node).read(settings);
         return install?.id === id && install.state === state;
       });
     return nodesThat("replaced").length > 0 &&
@@ -131,7 +131,7 @@ export class RevisionInstaller {
     const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
     if (head === null) return;
     const { id, revision: { number } } = head;
-    const register = installRegisterOf(replica.parts.self);
+    const register = installResultRegisterOf(replica.parts.self);
     if (this.due === null) {
       const state = passed?.id === id && passed.hash === hash ? "installed" : "replaced";
       replica.publish(register, { id, number, state, why: "" }, now);

@@ -14,7 +14,7 @@ import {
 } from "../../model/mod.ts";
 import {
   COMMITTED_REVISION_REGISTER,
-  installRegisterOf,
+  installResultRegisterOf,
   keyedDigestOfConfigText,
   REVISION_ANCESTOR_SCHEMA,
   type RevisionEntry,
@@ -153,7 +153,7 @@ export class LoadedRevision {
     const { settings, parts: { self } } = this.replica;
     const [head, own] = [
       COMMITTED_REVISION_REGISTER.read(settings),
-      installRegisterOf(self).read(settings),
+      installResultRegisterOf(self).read(settings),
     ];
     const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
     const passed = this.ancestorOf(installed);

@@ -4,14 +4,14 @@ import {
   jsonBytes,
   MAX_SETTINGS_BYTES,
   type Revision,
-  type SettingStamp,
+  type SettingLogicalTimestamp,
 } from "../../model/mod.ts";
 import { type LoadedRevision, MAX_REMEMBERED_REVISIONS } from "./loaded_revision.ts";
 import {
-  ballotName,
   COMMITTED_REVISION_REGISTER,
   committedRevisionId,
   encryptRevisionContent,
+  formatBallot,
   PROPOSAL_REGISTER,
   type RevisionContent,
   type RevisionEntry,
@@ -31,7 +31,7 @@ export function buildRevisionProposal(
   content: NewRevisionContent,
   revision: Revision,
   now: Instant,
-): { readonly ballot: SettingStamp; readonly entry: RevisionEntry } | null {
+): { readonly ballot: SettingLogicalTimestamp; readonly entry: RevisionEntry } | null {
   const { settings, parts: { change } } = replica;
   const sealed = encryptRevisionContent(
     { ...content, ...ancestryOf(replica, loaded) },
@@ -43,7 +43,7 @@ export function buildRevisionProposal(
   const ballot = replica.nextStamp(PROPOSAL_REGISTER, now);
   return {
     ballot,
-    entry: { id: ballotName(ballot), after: committedRevisionId(settings), revision, sealed },
+    entry: { id: formatBallot(ballot), after: committedRevisionId(settings), revision, sealed },
   };
 }
 

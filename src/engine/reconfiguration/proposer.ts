@@ -13,13 +13,13 @@ import {
   later,
   type Millis,
   type NodeName,
-  type SettingStamp,
+  type SettingLogicalTimestamp,
 } from "../../model/mod.ts";
 import {
   ACCEPTED_REVISION_REGISTER,
-  ballotName,
   COMMITTED_REVISION_REGISTER,
   committedRevisionId,
+  formatBallot,
   makeSettingStamp,
   PROPOSAL_REGISTER,
   type RevisionEntry,
@@ -54,7 +54,7 @@ export interface PaxosRoundResult {
 }
 
 export interface PaxosRound {
-  readonly ballot: SettingStamp;
+  readonly ballot: SettingLogicalTimestamp;
   /**
    * The proposed revision. Null if this round only completes a revision that an earlier round
    * accepted but did not commit.
@@ -182,7 +182,7 @@ export class Proposer {
     const { settings, parts: { self, membership } } = this.replica;
     return [self, ...membership.names].flatMap((node) => {
       const vote = voteRegisterOf(node).read(settings);
-      return vote?.ballot === ballotName(ballot) ? [{ ...vote, node }] : [];
+      return vote?.ballot === formatBallot(ballot) ? [{ ...vote, node }] : [];
     });
   }
 

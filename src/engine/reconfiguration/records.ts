@@ -12,12 +12,12 @@ import {
   nameSchema,
   type NodeName,
   REVISION_SCHEMA,
+  type SettingLogicalTimestamp,
   type Settings,
-  type SettingStamp,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import { CHECK_TRIAL_REPORT_SCHEMA } from "./check_trials.ts";
-import { SettingsRegister } from "./register.ts";
+import { PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA } from "./check_trials.ts";
+import { ReplicatedJsonRegister } from "./register.ts";
 
 const REVISION_ENTRY_SCHEMA = v.object({
   /** The Paxos ballot that first proposed this revision. */
@@ -75,12 +75,12 @@ export interface RevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {
  * The current Paxos proposal, stamped with its ballot. `entry` is null if the round only completes
  * a revision that was already accepted.
  */
-export const PROPOSAL_REGISTER = new SettingsRegister(
+export const PROPOSAL_REGISTER = new ReplicatedJsonRegister(
   "proposal",
   v.object({ node: nameSchema<NodeName>(), entry: v.nullable(REVISION_ENTRY_SCHEMA) }),
 );
 /** The revision that was accepted in Paxos phase 2, stamped with its ballot. */
-export const ACCEPTED_REVISION_REGISTER = new SettingsRegister<RevisionEntry>(
+export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEntry>(
   "accepted",
   REVISION_ENTRY_SCHEMA,
 );
@@ -88,7 +88,7 @@ export const ACCEPTED_REVISION_REGISTER = new SettingsRegister<RevisionEntry>(
  * The latest committed revision, stamped with its number and id. The id breaks the tie if two
  * partitions commit the same number.
  */
-export const COMMITTED_REVISION_REGISTER = new SettingsRegister<RevisionEntry>(
+export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEntry>(
   "committed",
   REVISION_ENTRY_SCHEMA,
 );
@@ -98,7 +98,7 @@ const VOTE_SCHEMA = v.object({
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
   /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
-  trials: v.optional(CHECK_TRIAL_REPORT_SCHEMA),
+  trials: v.optional(PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA),
 });
 export interface TransactionVote extends Infer<typeof VOTE_SCHEMA> {}
 
@@ -129,10 +129,10 @@ export interface LoadedRevisionRecord extends Infer<typeof LOADED_RECORD_SCHEMA>
 function perNode<Value>(
   name: string,
   schema: v.GenericSchema<unknown, Value>,
-): (node: NodeName) => SettingsRegister<Value> {
-  const registers = new Map<NodeName, SettingsRegister<Value>>();
+): (node: NodeName) => ReplicatedJsonRegister<Value> {
+  const registers = new Map<NodeName, ReplicatedJsonRegister<Value>>();
   return (node) => {
-    const register = registers.get(node) ?? new SettingsRegister(`${name}/${node}`, schema);
+    const register = registers.get(node) ?? new ReplicatedJsonRegister(`${name}/${node}`, schema);
     registers.set(node, register);
     return register;
   };
@@ -143,15 +143,22 @@ function perNode<Value>(
  * node writes only its own.
  */
 export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE_SCHEMA);
-export const installRegisterOf = perNode<RevisionInstallRecord>("install", INSTALL_RECORD_SCHEMA);
-export const loadedRegisterOf = perNode<LoadedRevisionRecord>("loaded", LOADED_RECORD_SCHEMA);
+export const installResultRegisterOf = perNode<RevisionInstallRecord>(
+  "install",
+  INSTALL_RECORD_SCHEMA,
+);
+export const loadedRevisionRegisterOf = perNode<LoadedRevisionRecord>(
+  "loaded",
+  LOADED_RECORD_SCHEMA,
+);
 
-export const makeSettingStamp = (counter: number, tieBreak: string): SettingStamp => ({
+export const makeSettingStamp = (counter: number, tieBreak: string): SettingLogicalTimestamp => ({
   counter,
   by: tieBreak as NodeName,
 });
 
-export const ballotName = ({ counter, by }: SettingStamp): string => `${counter} ${by}`;
+export const formatBallot = ({ counter, by }: SettingLogicalTimestamp): string =>
+  `${counter} ${by}`;
 
 export const committedRevisionId = (settings: Settings): string | null =>
   COMMITTED_REVISION_REGISTER.read(settings)?.id ?? null;

@@ -7,11 +7,11 @@ import * as v from "valibot";
 import {
   MAX_TEXT_LENGTH,
   mergeSettings,
+  type SettingLogicalTimestamp,
   type Settings,
-  type SettingStamp,
 } from "../../model/mod.ts";
 
-export class SettingsRegister<Value> {
+export class ReplicatedJsonRegister<Value> {
   /**
    * A cache of parsed values, keyed by the setting object that holds the first piece of the value.
    * Every write replaces that object, so the cache never returns an outdated value.
@@ -33,7 +33,7 @@ export class SettingsRegister<Value> {
     return this.#parsed.get(first) ?? null;
   }
 
-  stamp(settings: Settings): SettingStamp | null {
+  stamp(settings: Settings): SettingLogicalTimestamp | null {
     return settings[this.#key(0)]?.stamp ?? null;
   }
 
@@ -41,7 +41,7 @@ export class SettingsRegister<Value> {
    * Returns the settings with `value` stored. Has no effect if the register already has this stamp
    * or a higher one.
    */
-  write(settings: Settings, value: Value | null, stamp: SettingStamp): Settings {
+  write(settings: Settings, value: Value | null, stamp: SettingLogicalTimestamp): Settings {
     const json = value === null ? "" : JSON.stringify(value);
     const entries: Record<string, Settings[string]> = {};
     for (let at = 0; at * MAX_TEXT_LENGTH < json.length || this.#key(at) in settings; at++) {
@@ -55,15 +55,15 @@ export class SettingsRegister<Value> {
    * Removes the value that was written with this stamp, by writing null with the next higher stamp.
    * The appended "!" sorts before every character of a name, so any later value still wins.
    */
-  clear(settings: Settings, { counter, by }: SettingStamp): Settings {
-    return this.write(settings, null, { counter, by: `${by}!` as SettingStamp["by"] });
+  clear(settings: Settings, { counter, by }: SettingLogicalTimestamp): Settings {
+    return this.write(settings, null, { counter, by: `${by}!` as SettingLogicalTimestamp["by"] });
   }
 
   #key(piece: number): string {
     return `revision/${this.name}/${piece}`;
   }
 
-  #parse(settings: Settings, stamp: SettingStamp): Value | null {
+  #parse(settings: Settings, stamp: SettingLogicalTimestamp): Value | null {
     let json = "";
     for (let at = 0; isSameStamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
       json += settings[this.#key(at)]?.value ?? "";
@@ -76,5 +76,7 @@ export class SettingsRegister<Value> {
   }
 }
 
-export const isSameStamp = (one: SettingStamp | null, other: SettingStamp): boolean =>
-  one?.counter === other.counter && one.by === other.by;
+export const isSameStamp = (
+  one: SettingLogicalTimestamp | null,
+  other: SettingLogicalTimestamp,
+): boolean => one?.counter === other.counter && one.by === other.by;

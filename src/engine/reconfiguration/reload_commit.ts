@@ -19,8 +19,8 @@ import type { PaxosRoundResult, Proposer } from "./proposer.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   keyedDigestOfConfigText,
-  loadedRegisterOf,
   type LoadedRevisionRecord,
+  loadedRevisionRegisterOf,
   undecidedRevision,
 } from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
@@ -66,7 +66,7 @@ export class ReloadedConfigCommitter {
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
     const { revision } = loaded.saved;
     replica.publish(
-      loadedRegisterOf(self),
+      loadedRevisionRegisterOf(self),
       { revision, digest: this.#currentDigest(), mayPropose },
       now,
     );
@@ -139,7 +139,7 @@ export class ReloadedConfigCommitter {
   }
 
   #recordOf(node: NodeName): LoadedRevisionRecord | null {
-    return loadedRegisterOf(node).read(this.replica.settings);
+    return loadedRevisionRegisterOf(node).read(this.replica.settings);
   }
 
   /**

@@ -8,41 +8,44 @@ import {
   EffectQueue,
   type Event,
   type Instant,
-  MAX_STAMP,
+  MAX_LOGICAL_TIMESTAMP,
   type NodeName,
   nodesLackingFeature,
+  type SettingLogicalTimestamp,
   type Settings,
-  type SettingStamp,
   type WallClock,
 } from "../../model/mod.ts";
-import type { CheckTrialDependencies } from "./check_trials.ts";
+import type { ProposedHealthCheckDependencies } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
 import {
   decryptRevisionContent,
-  loadedRegisterOf,
   type LoadedRevisionRecord,
+  loadedRevisionRegisterOf,
   makeSettingStamp,
   type RevisionContent,
   type RevisionEntry,
 } from "./records.ts";
-import type { SettingsRegister } from "./register.ts";
+import type { ReplicatedJsonRegister } from "./register.ts";
 
-export interface ReplicaDependencies extends CheckTrialDependencies {
+export interface ReplicaDependencies extends ProposedHealthCheckDependencies {
   readonly self: NodeName;
   readonly generation: number;
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly wall: WallClock;
-  readonly runtimeSettings: CheckTrialDependencies["runtimeSettings"] & {
+  readonly runtimeSettings: ProposedHealthCheckDependencies["runtimeSettings"] & {
     readonly settings: Settings;
     adopt(settings: Settings): readonly Event[];
   };
 }
 
-export type TransactionEffect = ConfigEffect | { readonly kind: "report"; readonly event: Event };
+export type ConfigTransactionEffect = ConfigEffect | {
+  readonly kind: "report";
+  readonly event: Event;
+};
 
 export class TransactionReplica {
-  readonly out = new EffectQueue<TransactionEffect>();
+  readonly out = new EffectQueue<ConfigTransactionEffect>();
 
   constructor(readonly parts: ReplicaDependencies) {}
 
@@ -64,7 +67,7 @@ export class TransactionReplica {
   get loadedRecords(): readonly LoadedRevisionRecord[] {
     const { self, membership } = this.parts;
     return [self, ...membership.names].flatMap((node) =>
-      loadedRegisterOf(node).read(this.settings) ?? []
+      loadedRevisionRegisterOf(node).read(this.settings) ?? []
     );
   }
 
@@ -89,10 +92,13 @@ export class TransactionReplica {
    * Returns a stamp higher than the register's current one. It includes this daemon's generation,
    * so that it is unique even if a crash has lost an earlier write.
    */
-  nextStamp(register: SettingsRegister<unknown>, now: Instant): SettingStamp {
+  nextStamp(register: ReplicatedJsonRegister<unknown>, now: Instant): SettingLogicalTimestamp {
     const { self, generation, wall } = this.parts;
     const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
-    const counter = Math.min(MAX_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
+    const counter = Math.min(
+      MAX_LOGICAL_TIMESTAMP,
+      Math.max(above, Math.floor(wall.at(now) / 1000)),
+    );
     return makeSettingStamp(counter, `${self} ${generation}`);
   }
 
@@ -100,7 +106,7 @@ export class TransactionReplica {
    * Writes `value` to a replicated register that only this node writes, unless the register already
    * has that value.
    */
-  publish<Value>(register: SettingsRegister<Value>, value: Value, now: Instant): void {
+  publish<Value>(register: ReplicatedJsonRegister<Value>, value: Value, now: Instant): void {
     if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;
     this.update(register.write(this.settings, value, this.nextStamp(register, now)));
   }

@@ -1,5 +1,5 @@
 /** Chooses the configuration with which a daemon starts. */
-import { digestOfQuorumConfig, liveChangeProblem } from "../../config/mod.ts";
+import { digestOfQuorumConfig, reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
 export interface ResumedConfig {
@@ -42,7 +42,10 @@ export function resumeConfig(
   file: ClusterConfig,
   saved: SavedConfigState | null,
 ): ResumedConfig {
-  if (saved === null || saved.number === 0 || liveChangeProblem(saved.active, file) !== null) {
+  if (
+    saved === null || saved.number === 0 ||
+    reasonToRefuseLiveConfigChange(saved.active, file) !== null
+  ) {
     return { config: file, number: 0, next: null };
   }
   const { active, number, next } = saved;

@@ -12,13 +12,13 @@ import {
   sameDigest,
   since,
 } from "../../model/mod.ts";
-import { Acceptor, type SettingsWriteResult } from "./acceptor.ts";
+import { ConfigPaxosAcceptor, type SettingsWriteResult } from "./acceptor.ts";
 import {
   type ConfigChangeOutcome,
   type ConfigChangeRequest,
-  ConfigChangeRequests,
+  ConfigChangeRequestHandler,
 } from "./change_requests.ts";
-import type { CheckTrialReport } from "./check_trials.ts";
+import type { ProposedHealthChecksReport } from "./check_trials.ts";
 import type { ConfigFileResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
 import { RevisionInstaller } from "./installer.ts";
@@ -27,16 +27,20 @@ import { Proposer } from "./proposer.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   committedRevisionId,
-  installRegisterOf,
+  installResultRegisterOf,
   type RevisionEntry,
   type RevisionInstallRecord,
   undecidedRevision,
 } from "./records.ts";
 import { RevisionReencryptor } from "./reencryption.ts";
 import { ReloadedConfigCommitter } from "./reload_commit.ts";
-import { type ReplicaDependencies, type TransactionEffect, TransactionReplica } from "./replica.ts";
+import {
+  type ConfigTransactionEffect,
+  type ReplicaDependencies,
+  TransactionReplica,
+} from "./replica.ts";
 import { OutdatedTwoNodePeerTracker } from "./two_node_peer.ts";
-import { type DistributedFileView, TwoStepConfigRequests } from "./two_step_requests.ts";
+import { type ConfigValidationView, TwoStepConfigRequests } from "./two_step_requests.ts";
 
 export type ConfigFileRequest =
   | { readonly kind: "changeConfig" } & ConfigChangeRequest
@@ -51,11 +55,11 @@ export const isConfigFileRequest = (
   request: { readonly kind: string },
 ): request is ConfigFileRequest => ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
-export interface NodeCheckTrials extends CheckTrialReport {
+export interface NodeCheckTrials extends ProposedHealthChecksReport {
   readonly node: NodeName;
 }
 
-export interface RevisionsView {
+export interface ConfigRevisionsView {
   readonly loaded: Revision;
   /** The last committed revision that each node has tried to install. */
   readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
@@ -90,9 +94,9 @@ export class ConfigTransactions {
   readonly #loaded: LoadedRevision;
   readonly #tasks: ConfigFileTaskRunner;
   readonly #installer: RevisionInstaller;
-  readonly #acceptor: Acceptor;
+  readonly #acceptor: ConfigPaxosAcceptor;
   readonly #proposer: Proposer;
-  readonly #requests: ConfigChangeRequests;
+  readonly #requests: ConfigChangeRequestHandler;
   readonly #twoStep: TwoStepConfigRequests;
   readonly #reloadCommit: ReloadedConfigCommitter;
   readonly #twoNodePeer: OutdatedTwoNodePeerTracker;
@@ -105,9 +109,14 @@ export class ConfigTransactions {
     const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
     this.#installer = new RevisionInstaller(replica, loaded, tasks);
-    this.#acceptor = new Acceptor(replica, loaded, tasks);
+    this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
     this.#proposer = new Proposer(replica);
-    this.#requests = new ConfigChangeRequests(replica, loaded, this.#installer, this.#proposer);
+    this.#requests = new ConfigChangeRequestHandler(
+      replica,
+      loaded,
+      this.#installer,
+      this.#proposer,
+    );
     this.#twoStep = new TwoStepConfigRequests(replica, loaded, this.#requests);
     this.#reencryption = new RevisionReencryptor(replica, loaded);
     this.#reloadCommit = new ReloadedConfigCommitter(replica, loaded, this.#proposer);
@@ -179,7 +188,10 @@ export class ConfigTransactions {
    */
   installationOn(node: NodeName): "installing" | "failed" | null {
     const { settings } = this.#replica;
-    const [id, install] = [committedRevisionId(settings), installRegisterOf(node).read(settings)];
+    const [id, install] = [
+      committedRevisionId(settings),
+      installResultRegisterOf(node).read(settings),
+    ];
     if (id === null) return null;
     if (install?.id !== id) return "installing";
     return install.state === "failed" ? "failed" : null;
@@ -211,7 +223,7 @@ export class ConfigTransactions {
    * Runs the installer, acceptor and proposer repeatedly until the replicated settings stop
    * changing, because each reads what the others write.
    */
-  settle(written: SettingsWriteResult | null, now: Instant): readonly TransactionEffect[] {
+  settle(written: SettingsWriteResult | null, now: Instant): readonly ConfigTransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#reencryption.settle();
@@ -226,14 +238,14 @@ export class ConfigTransactions {
     return this.#replica.out.drain();
   }
 
-  distributedFile(now: Instant): DistributedFileView | null {
+  distributedFile(now: Instant): ConfigValidationView | null {
     return this.#twoStep.view(now);
   }
 
-  get view(): RevisionsView {
+  get view(): ConfigRevisionsView {
     const { settings, parts: { change } } = this.#replica;
     const installs = change.active.order.flatMap((node) => {
-      const install = installRegisterOf(node).read(settings);
+      const install = installResultRegisterOf(node).read(settings);
       if (install === null) return [];
       return [{ node, number: install.number, state: install.state, why: install.why }];
     });

@@ -8,10 +8,10 @@
 import * as v from "valibot";
 import { lastHeartbeat } from "../membership/mod.ts";
 import { type Instant, isTwoNodeCluster, nameSchema, type NodeName } from "../../model/mod.ts";
-import { SettingsRegister } from "./register.ts";
+import { ReplicatedJsonRegister } from "./register.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-const TWO_NODE_PEER = new SettingsRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
+const TWO_NODE_PEER = new ReplicatedJsonRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
 
 export const outdatedTwoNodePeerWarning = (peer: NodeName): string =>
   `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +

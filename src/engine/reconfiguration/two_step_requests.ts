@@ -5,13 +5,17 @@
  * changed since the validation.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
-import type { ConfigChangeRequest, ConfigChangeRequests } from "./change_requests.ts";
+import type { ConfigChangeRequest, ConfigChangeRequestHandler } from "./change_requests.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { CONCURRENT_CHANGE_MESSAGE } from "./proposer.ts";
-import { COMMITTED_REVISION_REGISTER, committedRevisionId, installRegisterOf } from "./records.ts";
+import {
+  COMMITTED_REVISION_REGISTER,
+  committedRevisionId,
+  installResultRegisterOf,
+} from "./records.ts";
 import type { TransactionReplica } from "./replica.ts";
 
-export interface DistributedFileView {
+export interface ConfigValidationView {
   readonly digest: string;
   /**
    * Each node's result: "can" if it has validated the file, "cannot" if that failed, and "has" if
@@ -39,7 +43,7 @@ export class TwoStepConfigRequests {
   constructor(
     private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly requests: ConfigChangeRequests,
+    private readonly requests: ConfigChangeRequestHandler,
   ) {}
 
   validate(text: string, by: string | null, now: Instant): string | null {
@@ -75,7 +79,7 @@ export class TwoStepConfigRequests {
       : null;
   }
 
-  view(now: Instant): DistributedFileView | null {
+  view(now: Instant): ConfigValidationView | null {
     const { settings, onlinePeers, parts: { self } } = this.replica;
     const outcome = this.requests.outcomes.get(REQUEST.id);
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
@@ -90,12 +94,12 @@ export class TwoStepConfigRequests {
     return { digest, verdicts };
   }
 
-  #viewCommitted(): DistributedFileView | null {
+  #viewCommitted(): ConfigValidationView | null {
     const { settings, parts: { change } } = this.replica;
     const head = COMMITTED_REVISION_REGISTER.read(settings);
     if (head === null) return null;
-    const verdicts = change.active.order.flatMap((node): DistributedFileView["verdicts"] => {
-      const install = installRegisterOf(node).read(settings);
+    const verdicts = change.active.order.flatMap((node): ConfigValidationView["verdicts"] => {
+      const install = installResultRegisterOf(node).read(settings);
       if (install?.id !== head.id) return [];
       return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
     });

@@ -2,7 +2,7 @@
  * Matches a time against a cron-like date specification, such as `hours="9-16" weekdays="1-5"`, in
  * UTC.
  */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 
 const DAY = 86_400;
 
@@ -13,7 +13,7 @@ const DAY = 86_400;
 export function matchesDateSpec(spec: Readonly<Record<string, string>>, now: number): boolean {
   const fields = fieldsOf(now);
   return Object.entries(spec).every(([unit, range]) => {
-    const field = getOwn(fields, unit);
+    const field = getOwnProperty(fields, unit);
     return field === undefined || isWithin(range, field);
   });
 }

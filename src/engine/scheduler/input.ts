@@ -1,13 +1,13 @@
 /** The scheduler's complete input: the configuration and the cluster state. */
 import type {
   ColocationConstraint,
-  ColocationSets,
+  ColocationSetConstraint,
   LocationConstraint,
   Millis,
   OnFail,
   OperationOptions,
   OrderConstraint,
-  OrderSets,
+  OrderSetConstraint,
   Reason,
   ResourceMeta,
   Role,
@@ -27,7 +27,7 @@ export interface SchedulerInput {
   readonly resources: readonly ResourceInput[];
   /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
   readonly defaultsOf?: (agent: AgentName) => ResourceMeta;
-  readonly constraints: Constraints;
+  readonly constraints: SchedulerConstraints;
   readonly tickets: readonly TicketInput[];
   /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceStateOnNode[];
@@ -45,7 +45,7 @@ export interface SchedulerInput {
   /** Actions that must not begin now, even if they are otherwise runnable. */
   readonly obstacles?: readonly BlockedTask[];
   /** Clone instances that are assigned to a node but will not start there in this plan. */
-  readonly deferredInstances?: readonly DeferredInstance[];
+  readonly deferredInstances?: readonly DeferredCloneInstance[];
   /**
    * Enables extra rules for clones, so that repeated planning reaches a stable placement. Pacemaker
    * 2.1.5 does not always reach one. The rules are:
@@ -65,7 +65,7 @@ export interface SchedulerInput {
    * resource, group, clone or unique instance. If a chosen node is still eligible, it wins even if
    * another node now scores higher.
    */
-  readonly intended?: ReadonlyMap<string, IntendedNodes>;
+  readonly intended?: ReadonlyMap<string, PreviouslyChosenNodes>;
   /**
    * Node ranks by resource id, then by node name. A node with a rank above 0 is a last resort: it
    * runs the resource only if no node of a lower rank can.
@@ -76,7 +76,7 @@ export interface SchedulerInput {
 }
 
 /** The names of the nodes on which a resource should run and should be promoted. */
-export interface IntendedNodes {
+export interface PreviouslyChosenNodes {
   readonly nodes: ReadonlySet<string>;
   readonly promoted: ReadonlySet<string>;
 }
@@ -129,7 +129,7 @@ export interface BlockedTask extends BlockReason {
   readonly node: string | null;
 }
 
-export interface DeferredInstance {
+export interface DeferredCloneInstance {
   /** The scheduler's id of the clone instance. */
   readonly resource: string;
   readonly node: string;
@@ -148,12 +148,12 @@ export interface PlannerLocationConstraint extends LocationConstraint {
   readonly onlyIfEligible?: true;
 }
 
-export interface Constraints {
+export interface SchedulerConstraints {
   readonly locations: readonly PlannerLocationConstraint[];
   readonly colocations: readonly ColocationConstraint[];
-  readonly colocationSets: readonly ColocationSets[];
+  readonly colocationSets: readonly ColocationSetConstraint[];
   readonly orders: readonly OrderConstraint[];
-  readonly orderSets: readonly OrderSets[];
+  readonly orderSets: readonly OrderSetConstraint[];
   readonly tickets: readonly TicketConstraint[];
 }
 

@@ -44,7 +44,8 @@
  */
 export {
   activeNodesOf,
-  colocationClosureOf,
+  computePlan,
+  computePlanInStages,
   type ConfiguredInstance,
   configuredInstancesOf,
   constraintClosureOf,
@@ -57,14 +58,13 @@ export {
   isMultipleActive,
   isPausedByCycle,
   nextScheduleInput,
+  nodeReadinessComparisonKey,
   type PreviousPlan,
   type ProjectedPlan,
   projectPlanInStages,
-  readinessKey,
   resourceStatusOn,
-  schedule,
   type ScheduleInput,
-  scheduleInStages,
+  withColocatedResources,
   withSimulatedEvents,
 } from "./planner/mod.ts";
 export {
@@ -82,7 +82,6 @@ export type {
   AgentName,
   CloneInput,
   ClusterOptions,
-  Constraints,
   FailureInput,
   FailureReaction,
   GroupInput,
@@ -94,12 +93,13 @@ export type {
   RecurringOperationState,
   ResourceInput,
   ResourceStateOnNode,
+  SchedulerConstraints,
   SchedulerInput,
   SimulatedEvent,
   TicketInput,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
-export { allocationScores, hasWorseRankThanAssignedNode, mergeSorted } from "./assign/mod.ts";
+export { allocationScoreLinesOf, hasWorseRankThanAssignedNode, mergeSorted } from "./assign/mod.ts";
 export { unpackWorkingSet } from "./unpack/mod.ts";
 export { inputAfterPlan } from "./outcome.ts";
 export { type HealthScores, healthScores, readScore } from "./score_text.ts";

@@ -1,8 +1,8 @@
 /** A plan: the ordered actions with their reasons, and the units that are blocked. */
 import type {
+  DispatchedActionName,
   Millis,
   NodeName,
-  OrderAction,
   Reason,
   ResourceId,
   Score,
@@ -37,7 +37,7 @@ export interface PlannedFencing {
 /** An action to dispatch to a node, extracted from the scheduler's `GraphAction`s. */
 export interface PlannedAction {
   readonly id: ActionId;
-  readonly kind: OrderAction;
+  readonly kind: DispatchedActionName;
   /** The resource's id as the node knows it. An anonymous clone instance has no `:N` suffix. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -56,7 +56,7 @@ export interface PlannedAction {
 /** An id such as `start vip on node1`, which is unique within a plan. */
 export type ActionId = string;
 
-export const actionId = (
+export const formatActionId = (
   kind: PlannedAction["kind"],
   resource: ResourceId,
   node: NodeName,

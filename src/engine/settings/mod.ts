@@ -35,13 +35,13 @@ export {
   dueCleanups,
   isInMaintenance,
   isStandby,
-  type Override,
-  overridesIn,
+  nodeToRestartOn,
   pendingMoves,
   requestCleanup,
   requestMove,
-  restartNodeOf,
-  setOverride,
+  type RuntimeOverride,
+  runtimeOverridesIn,
+  setRuntimeOverride,
   setStandby,
 } from "./overrides.ts";
 export { clearResourceSettings } from "./resource_settings.ts";
@@ -53,10 +53,10 @@ export {
   splitBrainsIn,
 } from "./split_brains.ts";
 export {
-  expireOverride,
-  maintenanceKey,
-  setTimeLimit,
-  standbyKey,
-  type TimedOverride,
-  timedOverrides,
+  expireSetting,
+  maintenanceSettingKey,
+  setSettingTimeLimit,
+  standbySettingKey,
+  type TimeLimitedSetting,
+  timeLimitedSettingsIn,
 } from "./time_limits.ts";

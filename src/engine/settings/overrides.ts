@@ -7,8 +7,8 @@ import {
   type NodeName,
   type Overrides,
   type ResourceId,
+  type SettingLogicalTimestamp,
   type Settings,
-  type SettingStamp,
   type UnitName,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
@@ -67,7 +67,7 @@ export const requestCleanup: SettingWriter<
 export interface DueCleanup {
   readonly key: string;
   readonly resource: ResourceId | null;
-  readonly counter: SettingStamp["counter"];
+  readonly counter: SettingLogicalTimestamp["counter"];
 }
 
 /**
@@ -93,7 +93,7 @@ export const dueCleanups = (
  * A runtime override for a resource, group, clone, node or the whole cluster. A null value removes
  * it.
  */
-export type Override =
+export type RuntimeOverride =
   | { readonly kind: "target"; readonly name: string; readonly value: "started" | "stopped" | null }
   | { readonly kind: "managed"; readonly name: string; readonly value: boolean | null }
   | { readonly kind: "restart"; readonly name: string; readonly value: NodeName | "*" | null }
@@ -105,7 +105,11 @@ export type Override =
  * last-writer-wins timestamp even if its value is unchanged, so that it wins over an earlier
  * command that has not reached this node yet.
  */
-export const setOverride: SettingWriter<[wish: Override]> = (settings, override, ...now) => {
+export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
+  settings,
+  override,
+  ...now
+) => {
   switch (override.kind) {
     case "target":
       return SETTING_KINDS.target.write(settings, [override.name], override.value, ...now);
@@ -124,7 +128,7 @@ export const setOverride: SettingWriter<[wish: Override]> = (settings, override,
 export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
   SETTING_KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
-export const overridesIn = (settings: Settings): Overrides => ({
+export const runtimeOverridesIn = (settings: Settings): Overrides => ({
   targetRoles: SETTING_KINDS.target.valuesIn(settings),
   managed: SETTING_KINDS.managed.valuesIn(settings),
   restarting: Object.keys(SETTING_KINDS.restart.valuesIn(settings)).sort(),
@@ -132,5 +136,5 @@ export const overridesIn = (settings: Settings): Overrides => ({
 });
 
 /** The node to which a restarting resource returns. Null if any node will do. */
-export const restartNodeOf = (settings: Settings, name: string): NodeName | null =>
+export const nodeToRestartOn = (settings: Settings, name: string): NodeName | null =>
   nodeIn(SETTING_KINDS.restart.valueIn(settings, name));

@@ -2,7 +2,7 @@
  * Clears the permanent runtime settings of a resource, group or clone: those that do not end by
  * themselves.
  */
-import { hasDefaultId, writeSetting } from "../../model/mod.ts";
+import { hasDefaultBanId, writeSetting } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
@@ -20,7 +20,7 @@ export const clearResourceSettings: SettingWriter<[matches: (name: string) => bo
     ...SETTING_KINDS.target.entriesIn(settings),
     ...SETTING_KINDS.managed.entriesIn(settings),
     ...SETTING_KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
-      !value.promoted || hasDefaultId({ resource, id, ...value })
+      !value.promoted || hasDefaultBanId({ resource, id, ...value })
     ),
   ]
     .filter(({ names: [name] }) => matches(name))

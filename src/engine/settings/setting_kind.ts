@@ -6,8 +6,8 @@ import { assert } from "../../base/mod.ts";
 import {
   type NodeName,
   type Setting,
+  type SettingLogicalTimestamp,
   type Settings,
-  type SettingStamp,
   writeSetting,
 } from "../../model/mod.ts";
 
@@ -27,7 +27,7 @@ interface Entry<Names, Value> {
   readonly key: string;
   readonly names: Names;
   readonly value: Value;
-  readonly stamp: SettingStamp;
+  readonly stamp: SettingLogicalTimestamp;
 }
 
 /**

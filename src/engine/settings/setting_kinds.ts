@@ -70,8 +70,8 @@ export type OverrideExpiry = "over" | {
   readonly until: WallTime;
   readonly length: Millis;
   /**
-   * The write counter (`SettingStamp.counter`) of the setting that expires. It ties this expiry to
-   * one particular write of that setting.
+   * The write counter (`SettingLogicalTimestamp.counter`) of the setting that expires. It ties this
+   * expiry to one particular write of that setting.
    */
   readonly of: number;
 };

@@ -14,7 +14,7 @@ import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /** A runtime setting (standby, maintenance or ban) that is in effect and has a time limit. */
-export interface TimedOverride {
+export interface TimeLimitedSetting {
   readonly wish: "standby" | "maintenance" | "ban";
   /** The affected node. Null for cluster maintenance and for a ban. */
   readonly node: NodeName | null;
@@ -31,14 +31,14 @@ export interface TimedOverride {
   readonly counter: number;
 }
 
-export const standbyKey = (node: NodeName): string => SETTING_KINDS.standby.keyOf([node]);
-export const maintenanceKey = (node: NodeName | null): string =>
+export const standbySettingKey = (node: NodeName): string => SETTING_KINDS.standby.keyOf([node]);
+export const maintenanceSettingKey = (node: NodeName | null): string =>
   node === null ? SETTING_KINDS.maintenance.keyOf([]) : SETTING_KINDS.nodeMaintenance.keyOf([node]);
 
 /**
  * Makes the runtime setting `key` expire after `length`. A null `length` removes its time limit.
  */
-export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> = (
+export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | null]> = (
   settings,
   key,
   length,
@@ -61,14 +61,14 @@ export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> =
  * Returns the runtime settings that are in effect and have a time limit. A limit is ignored if the
  * setting was written again after the limit was set.
  */
-export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
+export const timeLimitedSettingsIn = (settings: Settings): readonly TimeLimitedSetting[] =>
   SETTING_KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
     const override = settings[key];
     if (value === "over" || override === undefined || override.value === null) return [];
     const { stamp } = override;
     if (stamp.counter !== value.of || stamp.by !== by) return [];
     const { until, length } = value;
-    const [kind, node = null] = key.split("/") as [TimedOverride["wish"], NodeName?];
+    const [kind, node = null] = key.split("/") as [TimeLimitedSetting["wish"], NodeName?];
     return [{
       wish: kind,
       node: kind === "ban" ? null : node,
@@ -81,5 +81,5 @@ export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   });
 
 /** Removes a runtime setting whose time limit has passed, and marks the limit as expired. */
-export const expireOverride: SettingWriter<[key: string]> = (settings, key, ...now) =>
+export const expireSetting: SettingWriter<[key: string]> = (settings, key, ...now) =>
   SETTING_KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);

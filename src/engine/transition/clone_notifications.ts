@@ -11,7 +11,7 @@ import {
 } from "../scheduler/mod.ts";
 
 /** Returns a node's reported resources, or null if it has no current report. */
-export type ResourceReportsOf = (node: NodeName) => NodeReport["resources"] | null;
+export type GetResourceReports = (node: NodeName) => NodeReport["resources"] | null;
 /** Whether the DC has sent the node an action for the resource and still awaits the result. */
 export type HasOutstandingOrder = (resource: ResourceId, node: NodeName) => boolean;
 
@@ -42,7 +42,7 @@ export class CloneNotifications {
    */
   prepare(
     transition: Transition,
-    reportOf: ResourceReportsOf,
+    reportOf: GetResourceReports,
     isUnderWay: HasOutstandingOrder,
   ): Transition {
     this.#forget(transition, reportOf, isUnderWay);
@@ -127,7 +127,7 @@ export class CloneNotifications {
 
   #forget(
     { actions }: Transition,
-    reportOf: ResourceReportsOf,
+    reportOf: GetResourceReports,
     isUnderWay: HasOutstandingOrder,
   ): void {
     const planned = new Set(actions.map(({ id }) => id));
@@ -166,7 +166,7 @@ const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
  */
 function isOpen(
   { resource, node }: PlannedAction,
-  reportOf: ResourceReportsOf,
+  reportOf: GetResourceReports,
   isUnderWay: HasOutstandingOrder,
 ): boolean {
   const reports = reportOf(node);

@@ -4,11 +4,11 @@
  */
 import {
   compareEpochs,
+  type DispatchedActionName,
   type Epoch,
   type Instant,
   type NodeName,
   type NodeReport,
-  type OrderAction,
   type ResourceId,
 } from "../../model/mod.ts";
 import type { PlannedAction, Transition } from "../scheduler/mod.ts";
@@ -128,7 +128,7 @@ export class InFlightActions {
   }
 
   /** The node's outstanding orders, by resource. */
-  underWay(node: NodeName): ReadonlyMap<ResourceId, OrderAction> {
+  underWay(node: NodeName): ReadonlyMap<ResourceId, DispatchedActionName> {
     const entry = [...this.#inFlight.values()].filter((each) => each.node === node);
     return new Map(entry.map(({ order }) => [order.resource, order.action]));
   }
@@ -146,7 +146,7 @@ export class InFlightActions {
  * schedules one only while the running operation waits for a health check.
  */
 const interrupts = (
-  wanted: OrderAction,
+  wanted: DispatchedActionName,
   { acknowledged, order: { action } }: InFlightAction,
 ): boolean =>
   acknowledged && (wanted === "stop" || wanted === "demote") &&

@@ -8,7 +8,7 @@ import {
   type Infer,
   WALL_TIME_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 
 /**
@@ -25,14 +25,14 @@ export const GET_EVENTS_SCHEMA = v.object({
   id: WHOLE_NUMBER_SCHEMA,
   /** How many bytes of the most recent event history are requested. */
   bytes: WHOLE_NUMBER_SCHEMA,
-  offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
+  offset: wholeNumberSchemaUpTo(MAX_EVENT_TRANSFER),
 });
 export interface GetEventsRequest extends Infer<typeof GET_EVENTS_SCHEMA> {}
 
 export const EVENT_CHUNK_SCHEMA = v.object({
   kind: v.literal("events"),
   id: WHOLE_NUMBER_SCHEMA,
-  offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
+  offset: wholeNumberSchemaUpTo(MAX_EVENT_TRANSFER),
   /**
    * One piece of the event history, whose lines are deflated and then encoded in base64. An empty
    * piece marks the end.

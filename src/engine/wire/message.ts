@@ -6,25 +6,25 @@ import * as v from "valibot";
 import {
   ADVERTISED_QUORUM_CONFIG_SCHEMA,
   BOUNDED_TEXT_SCHEMA,
+  DISPATCHED_ACTION_NAME_SCHEMA,
   EPOCH_SCHEMA,
   FENCE_ORDER_SCHEMA,
-  FENCE_PENDING_SCHEMA,
   GENERATION_SCHEMA,
   type Infer,
-  MAX_ATTRIBUTES,
   MAX_EPOCH,
-  MAX_INSTANCES,
+  MAX_RESOURCE_INSTANCES,
+  MAX_TRANSIENT_ATTRIBUTES,
   NAME_SCHEMA,
   nameSchema,
   NODE_REPORT_SCHEMA,
   type NodeName,
-  ORDER_ACTION_SCHEMA,
-  recordByName,
+  PENDING_FENCING_SCHEMA,
+  recordByNameSchema,
   type ResourceId,
   SETTINGS_SCHEMA,
   type UnitName,
   WHOLE_NUMBER_SCHEMA,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 import { EVENT_CHUNK_SCHEMA, GET_EVENTS_SCHEMA } from "./event_transfer.ts";
 import { ADVERTISED_RELEASE_SCHEMA } from "./levels.ts";
@@ -44,9 +44,9 @@ const PHASE = v.pipe(
   v.picklist(["starting", "ready", "lettingGo", "leaving", "left"]),
   v.transform((phase) => phase === "lettingGo" ? "releasing" as const : phase),
 );
-export type SenderPhase = Infer<typeof PHASE>;
+export type SenderLifecyclePhase = Infer<typeof PHASE>;
 /** Converts a phase to its spelling on the wire. */
-export const phaseOnWire = (phase: SenderPhase): v.InferInput<typeof PHASE> =>
+export const phaseOnWire = (phase: SenderLifecyclePhase): v.InferInput<typeof PHASE> =>
   phase === "releasing" ? "lettingGo" : phase;
 
 /** An echo: the last message that the sender received from one generation of another node. */
@@ -108,7 +108,7 @@ const HEARTBEAT = v.object({
   /** The DC that the sender follows, which may be itself. Null if it follows none. */
   coordinator: v.nullable(node),
   /** The highest epoch counter that the sender has ever seen. */
-  highest: wholeNumberUpTo(MAX_EPOCH),
+  highest: wholeNumberSchemaUpTo(MAX_EPOCH),
   /**
    * The members and quorum of the sender's partition if it is the DC of `epoch`, otherwise null.
    */
@@ -158,7 +158,7 @@ const HEARTBEAT = v.object({
   release: ADVERTISED_RELEASE_SCHEMA,
 });
 export interface Heartbeat extends Infer<typeof HEARTBEAT> {}
-export type LeaderStatus = NonNullable<Heartbeat["leads"]>;
+export type DcPartitionStatus = NonNullable<Heartbeat["leads"]>;
 
 /**
  * A short heartbeat, which repeats an earlier full one of the same generation with new counters. In
@@ -195,7 +195,7 @@ const REPORT = v.object({
     /**
      * The node attributes that changed since report version `base`. Null marks a deleted attribute.
      */
-    attributes: recordByName(v.nullable(BOUNDED_TEXT_SCHEMA)),
+    attributes: recordByNameSchema(v.nullable(BOUNDED_TEXT_SCHEMA)),
     /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */
     fencing: v.nullable(NODE_REPORT_SCHEMA.entries.fencing),
   }),
@@ -206,21 +206,21 @@ const REPORT = v.object({
   /** The blocked units and their reasons, if the sender is the DC. */
   blocked: v.array(BLOCKED),
   /** The nodes that await fencing, if the sender is the DC. */
-  pending: v.array(FENCE_PENDING_SCHEMA),
+  pending: v.array(PENDING_FENCING_SCHEMA),
 });
 export interface ReportMessage extends Infer<typeof REPORT> {}
-export type SentReport = ReportMessage["report"];
+export type NodeReportDelta = ReportMessage["report"];
 
 const ORDER = v.object({
   serial: WHOLE_NUMBER_SCHEMA,
   /** The resource ID, with the suffix `:N` for an instance of a globally unique clone. */
   resource: nameSchema<ResourceId>(),
-  action: ORDER_ACTION_SCHEMA,
+  action: DISPATCHED_ACTION_NAME_SCHEMA,
   /**
    * The values that OCF agents receive as `OCF_RESKEY_CRM_meta_NAME`, usually none. For a
    * notification they list all affected resources and nodes.
    */
-  meta: recordByName(v.pipe(v.string(), v.maxLength(MAX_INSTANCES * 100))),
+  meta: recordByNameSchema(v.pipe(v.string(), v.maxLength(MAX_RESOURCE_INSTANCES * 100))),
 });
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 
@@ -262,7 +262,7 @@ export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
  */
 const WRITE = v.object({
   kind: v.literal("write"),
-  attributes: v.pipe(v.array(ATTRIBUTE_WRITE), v.maxLength(2 * MAX_ATTRIBUTES)),
+  attributes: v.pipe(v.array(ATTRIBUTE_WRITE), v.maxLength(2 * MAX_TRANSIENT_ATTRIBUTES)),
 });
 
 /** The number of sequence numbers that fit into a retransmission request of one datagram. */
@@ -286,7 +286,7 @@ const WANT = v.object({
    * received from it. The asked node can then tell whether its full report is already in transit.
    * An older hb omits this field.
    */
-  received: v.optional(recordByName(WHOLE_NUMBER_SCHEMA)),
+  received: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
 });
 
 export interface ResendRequest extends Infer<typeof WANT> {}

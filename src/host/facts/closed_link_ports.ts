@@ -4,7 +4,7 @@ import {
   firewallPortOptions,
   heartbeatFirewallPorts,
   type HostFacts,
-  scopesWithPortClosed,
+  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../model/mod.ts";
 import { type FirewallCommands, readFirewall } from "./firewalld.ts";
@@ -20,7 +20,7 @@ export async function closedLinkPorts(
   if (!firewall.ok) return [{ link: 0, message: `Cannot check the firewall: ${firewall.problem}` }];
   const facts = host.hostFacts(config.keysFile);
   return heartbeatFirewallPorts(firewall.value, config, node, facts).flatMap((needed) => {
-    const closed = scopesWithPortClosed(firewall.value, needed);
+    const closed = ruleSetsWithPortClosed(firewall.value, needed);
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
     const commands = closed.map((scope) =>

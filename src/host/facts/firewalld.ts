@@ -1,9 +1,9 @@
 /** Runs firewall-cmd and reads firewalld's zones. */
 import {
-  type Firewall,
   firewallCmdLine,
+  type FirewalldRules,
   type FirewallProtocol,
-  type FirewallScope,
+  type FirewallRuleSet,
   type FirewallZone,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -24,7 +24,7 @@ const OUTPUT_BYTES = 512 * 1024;
  */
 export async function firewallCmd(
   host: FirewallCommands,
-  scope: FirewallScope,
+  scope: FirewallRuleSet,
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
   const argv = firewallCmdLine(scope, ...options);
@@ -37,7 +37,7 @@ export async function firewallCmd(
 export async function readFirewall(
   host: FirewallCommands,
   protocol: FirewallProtocol,
-): Promise<Result<Firewall, string> | null> {
+): Promise<Result<FirewalldRules, string> | null> {
   if ((await host.runTool(["systemctl", "is-active", "firewalld"])).status !== 0) return null;
   const [runtime, permanent, defaultZone] = await Promise.all([
     firewallCmd(host, "runtime", "--list-all-zones"),

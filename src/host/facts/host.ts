@@ -59,13 +59,13 @@ function keysFileFacts(path: string): KeysFileFacts {
 }
 
 /** The capabilities of standard output. `columns` is null if it is not a terminal. */
-export interface Terminal {
+export interface TerminalCapabilities {
   readonly columns: number | null;
   /** True if colour may be used: on a terminal, and without NO_COLOR. Source: no-color.org. */
   readonly color: boolean;
 }
 
-export function detectTerminal(): Terminal {
+export function detectTerminal(): TerminalCapabilities {
   if (!Deno.stdout.isTerminal()) return { columns: null, color: false };
   const color = !Deno.env.get("NO_COLOR") && Deno.env.get("TERM") !== "dumb";
   try {

@@ -2,7 +2,7 @@
  * Lists the directories and symbolic links that lead to a file. A user who can modify any of them
  * can replace the file.
  */
-import type { PathFacts } from "../../config/mod.ts";
+import type { PathPermissions } from "../../config/mod.ts";
 
 /** The kernel's limit on nested symbolic links (path_resolution(7)). */
 const MAX_LINKS = 40;
@@ -12,7 +12,7 @@ const MAX_LINKS = 40;
  * following symbolic links. Returns an empty list if a component is missing.
  * @param path absolute, or relative to the working directory.
  */
-export function pathComponentFacts(path: string): readonly PathFacts[] {
+export function pathComponentFacts(path: string): readonly PathPermissions[] {
   const way = [factsOf("/", Deno.lstatSync("/"))];
   const absolute = path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
   const ahead = partsOf(absolute);
@@ -47,7 +47,7 @@ const partsOf = (path: string): string[] =>
   path.split("/").filter((part) => part !== "" && part !== ".");
 
 /** A symbolic link's permission bits are meaningless, so they are reported as 0. */
-const factsOf = (path: string, { mode, uid, gid, isSymlink }: Deno.FileInfo): PathFacts => ({
+const factsOf = (path: string, { mode, uid, gid, isSymlink }: Deno.FileInfo): PathPermissions => ({
   path,
   mode: isSymlink || mode === null ? 0 : mode & 0o7777,
   uid: known(uid),

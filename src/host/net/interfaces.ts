@@ -1,5 +1,5 @@
 /** Reads and changes the network interfaces of this host and their addresses. */
-import { type IpAddress, refuse, type Result, sharePrefix } from "../../base/mod.ts";
+import { haveSameNetworkPrefix, type IpAddress, refuse, type Result } from "../../base/mod.ts";
 import type { SystemError } from "../system/libc.ts";
 import { InterfaceCache } from "./interface_cache.ts";
 import {
@@ -69,7 +69,8 @@ export function secondaryAddressesOf(
   const { address, prefix, isSecondary } = primary;
   if (typeof address !== "number" || isSecondary || prefix === 32) return [];
   return place.addresses.filter((each) =>
-    each.isSecondary && each.prefix === prefix && sharePrefix(each.address, address, prefix)
+    each.isSecondary && each.prefix === prefix &&
+    haveSameNetworkPrefix(each.address, address, prefix)
   );
 }
 

@@ -56,7 +56,7 @@ export function readQueuedDatagrams(
 }
 
 /** Reads a SOL_SOCKET option with getsockopt(2). Returns null on failure. */
-export function socketOption(fd: number, name: number, length: number): DataView | null {
+export function readSocketOption(fd: number, name: number, length: number): DataView | null {
   const value = new Uint8Array(length);
   return libc().getsockopt(fd, SOL_SOCKET, name, value, cInt(length)) === 0
     ? new DataView(value.buffer)
@@ -67,7 +67,7 @@ export function socketOption(fd: number, name: number, length: number): DataView
  * Lists this process's sockets with their local addresses (struct sockaddr), because Deno does not
  * expose descriptors.
  */
-export function ownSockets(): readonly { readonly fd: number; readonly address: Bytes }[] {
+export function listOwnSockets(): readonly { readonly fd: number; readonly address: Bytes }[] {
   try {
     return [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
       const [fd, address] = [Number(name), new Uint8Array(128)];

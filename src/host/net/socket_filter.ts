@@ -36,7 +36,7 @@ export const BPF_ACCEPT_PACKET: BpfInstruction = [RETURN, 0, 0, 0xffffffff];
 export const BPF_DROP_PACKET: BpfInstruction = [RETURN, 0, 0, 0];
 
 /** Attaches a filter with SO_ATTACH_FILTER (socket(7)). Returns null on success. */
-export function attachFilter(
+export function attachSocketFilter(
   fd: number,
   instructions: readonly BpfInstruction[],
 ): SystemError | null {

@@ -30,7 +30,11 @@ import {
   type SystemError,
   systemErrorOf,
 } from "../system/libc.ts";
-import { childScheduling, resetChildPriority, type SchedulingParams } from "../system/realtime.ts";
+import {
+  resetChildPriority,
+  type SchedulingParams,
+  schedulingParamsForChild,
+} from "../system/realtime.ts";
 import { startTimeOf } from "./start_time.ts";
 
 export interface SpawnSpec {
@@ -54,7 +58,7 @@ export interface SpawnedChild {
   readonly ended: Promise<number>;
 }
 
-export const SHELL = "/bin/sh";
+export const SHELL_PATH = "/bin/sh";
 
 /**
  * The descriptor of a pipe on which the child's shell waits until the daemon has reset the child's
@@ -100,7 +104,7 @@ function passOn(): void {
 }
 
 function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError> {
-  const argv = cStringArray([SHELL, "-c", AWAIT_GATE + start.script, ...start.operands]);
+  const argv = cStringArray([SHELL_PATH, "-c", AWAIT_GATE + start.script, ...start.operands]);
   const envp = cStringArray(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
   const actions = fileActions(start, gate);
   const pid = cInt(0);
@@ -108,9 +112,9 @@ function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError
   reaper.listen();
   const errno = libc().posix_spawn(
     pid,
-    cString(SHELL),
+    cString(SHELL_PATH),
     actions,
-    attributes(childScheduling()),
+    attributes(schedulingParamsForChild()),
     argv,
     envp,
   );

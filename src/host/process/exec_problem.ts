@@ -3,9 +3,9 @@
  * and to verify readiness. Sources: execve(2), "Interpreter scripts" and ERRORS; proc(5),
  * mountinfo.
  */
-import type { Outcome } from "../../engine/executor/mod.ts";
+import type { AgentOutcome } from "../../engine/executor/mod.ts";
 
-export type ExecProblem = Pick<Outcome & { readonly kind: "notSpawned" }, "why" | "forbidden">;
+export type ExecProblem = Pick<AgentOutcome & { readonly kind: "notSpawned" }, "why" | "forbidden">;
 
 /** The number of bytes that the kernel reads to identify a file's format. */
 const FIRST_BYTES = 256;

@@ -45,7 +45,10 @@ async function findEscaped(mark: string): Promise<readonly number[]> {
 }
 
 /** Sends a signal to a process group. */
-export function killGroup(leader: number, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): void {
+export function signalProcessGroup(
+  leader: number,
+  signal: "SIGKILL" | "SIGTERM" = "SIGKILL",
+): void {
   try {
     Deno.kill(-leader, signal);
   } catch {

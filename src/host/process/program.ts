@@ -1,13 +1,13 @@
 /**
  * Runs a program with a timeout, captures its output, and kills its descendants if it times out.
  */
-import type { AgentInvocation, Outcome } from "../../engine/executor/mod.ts";
+import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
 import { later, type Millis, redact } from "../../model/mod.ts";
 import { DEFAULT_OUTPUT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
-import { SHELL, type SpawnedChild, type SpawnSpec, startChild } from "./child.ts";
+import { SHELL_PATH, type SpawnedChild, type SpawnSpec, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
 import { isResourceExhaustion } from "../system/libc.ts";
-import { killGroup, killMarkedProcesses, newRunMark, RUN_MARK_VARIABLE } from "./kill.ts";
+import { killMarkedProcesses, newRunMark, RUN_MARK_VARIABLE, signalProcessGroup } from "./kill.ts";
 import { execProblem, isFile } from "./exec_problem.ts";
 import { awaitWithTimeout } from "../system/time_limit.ts";
 
@@ -40,10 +40,10 @@ const RETRY_DELAY: Millis = 250;
  * or the file is still being written.
  */
 export async function retryTransientSpawn(
-  run: () => Promise<Outcome>,
+  run: () => Promise<AgentOutcome>,
   timeout: Millis,
   signal?: AbortSignal,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const until = later(bootNow(), timeout - RETRY_DELAY);
   for (;;) {
     const outcome = await run();
@@ -61,7 +61,7 @@ export async function retryTransientSpawn(
 export async function runProgram(
   invocation: AgentInvocation,
   options: ProcessOptions,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const output = new ProgramOutput();
   const trimming = setInterval(() => output.trim(), TRIM_EVERY);
   const input = options.input === undefined ? null : new ProgramInput(options.input);
@@ -96,7 +96,7 @@ export async function runProgram(
  * Describes why a program failed, or returns null if it succeeded. @param timedOut the text for a
  * timeout.
  */
-export function describeProgramFailure(outcome: Outcome, timedOut: string): string | null {
+export function describeProgramFailure(outcome: AgentOutcome, timedOut: string): string | null {
   if (outcome.kind === "notSpawned") return outcome.why;
   if (outcome.kind === "timedOut") return timedOut;
   if (outcome.status === 0) return null;
@@ -160,7 +160,7 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
  */
 function scriptOf({ programs, args }: AgentInvocation): Pick<SpawnSpec, "script" | "operands"> {
   const [option, script, ...operands] = args;
-  return programs[0] === SHELL && option === "-c" && script !== undefined
+  return programs[0] === SHELL_PATH && option === "-c" && script !== undefined
     ? { script: PREAMBLE + script, operands }
     : { script: WRAPPER, operands: ["sh", ...programs, "--", ...args] };
 }
@@ -186,7 +186,7 @@ async function ending(
   invocation: AgentInvocation,
   { timeout, signal, keptBytes = DEFAULT_OUTPUT_BYTES, secrets = [] }: ProcessOptions,
   output: ProgramOutput,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const start = bootNow();
   const readOutput = (inTime: boolean) => {
     const text = output.read(keptBytes);
@@ -199,13 +199,13 @@ async function ending(
     return notBegun ?? { kind: "exited", status, output, notes: [] };
   }
   const after = bootNow() - start;
-  killGroup(child.pid);
+  signalProcessGroup(child.pid);
   const died = await awaitWithTimeout(DEATH_WITHIN, child.ended);
   const stuck = died === null ? "\nthe process survived SIGKILL: it is blocked in the kernel" : "";
   return { kind: "timedOut", after, output: readOutput(false) + stuck };
 }
 
-type NotSpawned = Outcome & { readonly kind: "notSpawned" };
+type NotSpawned = AgentOutcome & { readonly kind: "notSpawned" };
 
 /** Returns why the program was never executed, or null if it ran and `status` is its own. */
 async function whyNotBegun(

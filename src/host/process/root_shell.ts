@@ -1,14 +1,14 @@
 /** Runs shell scripts as root on this host or, through the system's ssh, on another. */
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 
-export interface ScriptResult {
+export interface ShellScriptResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Standard input: a text, or the running executable. */
-export type ScriptInput = string | { readonly executable: true };
+export type ShellScriptInput = string | { readonly executable: true };
 
 export interface RootShell {
   /**
@@ -16,7 +16,7 @@ export interface RootShell {
    * in `input`. The script can compare `$input_bytes` with what it has read, to detect truncated
    * input.
    */
-  readonly run: (script: string, input?: ScriptInput) => Promise<ScriptResult>;
+  readonly run: (script: string, input?: ShellScriptInput) => Promise<ShellScriptResult>;
   readonly close: () => Promise<void>;
 }
 
@@ -72,7 +72,7 @@ export async function openRootShell(
     return root;
   }
   const { sudo, password } = root.value;
-  const run = async (script: string, input: ScriptInput = ""): Promise<ScriptResult> => {
+  const run = async (script: string, input: ShellScriptInput = ""): Promise<ShellScriptResult> => {
     const bytes = typeof input === "string" ? encode(input) : await Deno.readFile(Deno.execPath());
     const text = `${PREAMBLE}input_bytes=${bytes.length}; ${script}`;
     const command = `${sudo} sh -c ${quoteShellArgument(text)}`;
@@ -80,7 +80,7 @@ export async function openRootShell(
     return { ...result, stdout: result.stdout.replace(new RegExp(`^.*?${MARKER}\n`, "s"), "") };
   };
   // Scripts run one at a time, because sshd limits the sessions of a connection.
-  let last: Promise<ScriptResult> | undefined;
+  let last: Promise<ShellScriptResult> | undefined;
   return ok({
     run: (script, input) => last = Promise.resolve(last).then(() => run(script, input)),
     close,
@@ -125,7 +125,7 @@ async function becomeRoot(
   argv: readonly string[],
   host: string,
 ): Promise<Result<{ readonly sudo: string; readonly password: string }, string>> {
-  const attempt = (sudo: string, password = ""): Promise<ScriptResult> =>
+  const attempt = (sudo: string, password = ""): Promise<ShellScriptResult> =>
     execute([...argv, `${sudo} sh -c 'test "$(id -u)" = 0'`], encode(password));
   // -k ignores cached credentials, which could expire between two scripts.
   for (const sudo of ["", "sudo -k -n"]) {
@@ -158,7 +158,7 @@ const spawn = (argv: readonly string[], stderr: "piped" | "inherit"): Deno.Child
 async function execute(
   argv: readonly string[],
   ...chunks: readonly Uint8Array[]
-): Promise<ScriptResult> {
+): Promise<ShellScriptResult> {
   const child = spawn(argv, "piped");
   const [{ code, stdout, stderr }] = await Promise.all([
     child.output(),

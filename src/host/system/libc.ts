@@ -1,6 +1,6 @@
 /** FFI bindings for the libc functions that Deno does not provide, and their errors. */
 
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 
 /** A byte buffer that can be passed to libc. */
 export type Bytes = Uint8Array<ArrayBuffer>;
@@ -195,7 +195,7 @@ export function lastSystemError(): SystemError {
 
 /** Describes an errno from another source, such as a netlink response. */
 export function systemErrorOf(errno: number): SystemError {
-  const name = getOwn<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
+  const name = getOwnProperty<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
   const words = libc().strerror(errno);
   const text = words === null ? "error" : new Deno.UnsafePointerView(words).getCString();
   return { name, text: `${text} (${name})` };

@@ -60,7 +60,7 @@ const threadIds = (): readonly number[] =>
  * with ordinary priority would block the engine until it gets a processor (priority inversion).
  * Children would inherit the priority too, so the daemon starts them only with `process/child.ts`.
  */
-export function becomeRealtime(): string | null {
+export function enableRealtimePriority(): string | null {
   isRealtime = setRealtime(0);
   // Ignore ESRCH, which means that a thread has exited meanwhile.
   if (
@@ -77,7 +77,7 @@ export function becomeRealtime(): string | null {
  * Locks the program in memory and protects it from the OOM killer. Returns a warning for each
  * failure; none is fatal.
  */
-export const stayInMemory = (): string[] =>
+export const protectFromSwapAndOomKiller = (): string[] =>
   [lockImage(), shieldFromOomKiller()].filter((warning) => warning !== null);
 
 /**
@@ -86,7 +86,7 @@ export const stayInMemory = (): string[] =>
  * over a second under memory pressure. Another thread reads the pages, and this one only locks
  * them.
  */
-export async function prefetchProgram(): Promise<void> {
+export async function prefetchAndLockProgramPages(): Promise<void> {
   mapShell();
   const buffer = new Uint8Array(PIECE);
   for (const range of lockableMemoryRanges(ownMaps())) await readRange(range, buffer);
@@ -143,7 +143,7 @@ export interface SchedulingParams {
  * Returns the scheduling policy and priority that a child process needs between fork and exec. Null
  * if the child can inherit them from this thread.
  */
-export function childScheduling(): SchedulingParams | null {
+export function schedulingParamsForChild(): SchedulingParams | null {
   if (!isRealtime) return null;
   // Test again whether real-time priority is permitted, because the permission can be revoked at
   // run time and the spawn would then fail.

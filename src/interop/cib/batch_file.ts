@@ -35,7 +35,7 @@ export interface PcsBatchFile {
  * replace the copy of cluster.toml that a batch file embeds, because such output usually cannot
  * include that copy.
  */
-export interface BatchConfigReference {
+export interface BatchConfigDigests {
   /**
    * The digest of the `ClusterConfig` from which the CIB was printed. The next field, `view`, is
    * the digest of the CIB's `<configuration>` element.
@@ -49,13 +49,13 @@ export interface BatchConfigReference {
  * A record of what hb wrote to a batch file, by which later edits are detected. It holds the digest
  * of the original configuration, the digest of the embedded cluster.toml, and the XML as written.
  */
-export interface BatchFileStamp {
+export interface BatchFileBaseline {
   readonly base: string;
   readonly source: string;
   readonly written: string;
 }
 
-export interface XmlBatchFile<Stamp = BatchFileStamp | BatchConfigReference> {
+export interface XmlBatchFile<Stamp = BatchFileBaseline | BatchConfigDigests> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;
@@ -77,8 +77,8 @@ export const formatTomlBatch = ({ base, text }: PcsBatchFile): string =>
   `${TOML_HEADER}${base}\n${text}`;
 
 /**
- * Encodes a batch file's metadata (`BatchFileStamp` or `BatchConfigReference`) as gzipped base64. A
- * `~` between all characters keeps a script's substitution, such as `s/30/60/`, from matching
+ * Encodes a batch file's metadata (`BatchFileBaseline` or `BatchConfigDigests`) as gzipped base64.
+ * A `~` between all characters keeps a script's substitution, such as `s/30/60/`, from matching
  * inside it.
  */
 const encode = (stamp: XmlBatchFile["stamp"]): string =>
@@ -94,7 +94,7 @@ function decode(encoded: string): XmlBatchFile["stamp"] | null {
 
 export function formatBatchFile(
   xml: readonly string[],
-  batch: PcsBatchFile | BatchConfigReference,
+  batch: PcsBatchFile | BatchConfigDigests,
 ): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;

@@ -2,7 +2,7 @@
  * Upgrades settings that schemas before 3.0 named differently or kept elsewhere. Source: the
  * transformations that Pacemaker ships with its schemas.
  */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { childOf, type Element } from "./element.ts";
 
 /** Upgrades a CIB whose schema is older than 3.0. Returns any other CIB unchanged. */
@@ -61,7 +61,7 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
   const sets = childOf(configuration, "crm_config")?.children ?? [];
   return sets.flatMap(({ children }) =>
     children.flatMap((pair): readonly MovedPair[] => {
-      const target = getOwn(MOVED, hyphenated(pair));
+      const target = getOwnProperty(MOVED, hyphenated(pair));
       if (target === undefined) return [];
       const value = movedValue(pair);
       if (value === null) return [];
@@ -89,7 +89,7 @@ function renameProperty(pair: Element): readonly Element[] {
   const { name = "" } = pair.attributes;
   const hyphens = hyphenated(pair);
   if (Object.hasOwn(MOVED, hyphens) || DROPPED.has(hyphens)) return [];
-  const now = getOwn(RENAMED, hyphens) ?? (UNDERSCORED.has(name) ? hyphens : name);
+  const now = getOwnProperty(RENAMED, hyphens) ?? (UNDERSCORED.has(name) ? hyphens : name);
   return [{ ...pair, attributes: { ...pair.attributes, name: now } }];
 }
 

@@ -1,5 +1,5 @@
 /** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { INFINITY, isTrue, readBoolean, type ResourceMeta } from "../../model/mod.ts";
 import type { HealthScores } from "../../engine/scheduler/mod.ts";
 import type { NvPairs } from "./nvpairs.ts";
@@ -8,8 +8,10 @@ import { readInteger, readInterval, readKeyword, readRole, readScore } from "./v
 export function readResourceMeta(pairs: NvPairs, health: HealthScores): ResourceMeta {
   let meta: ResourceMeta = {};
   for (const [name, value] of pairs) {
-    const normal = value.toLowerCase() === "default" ? getOwn(NORMAL, name) ?? value : value;
-    const read = getOwn(READERS, name)?.(normal, health);
+    const normal = value.toLowerCase() === "default"
+      ? getOwnProperty(NORMAL, name) ?? value
+      : value;
+    const read = getOwnProperty(READERS, name)?.(normal, health);
     // The current name of an attribute takes precedence over its deprecated name.
     meta = FORMER.has(name) ? { ...read, ...meta } : { ...meta, ...read };
   }

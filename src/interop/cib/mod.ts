@@ -34,9 +34,9 @@ export { readRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
 export { readDurationMillis, readInteger, readInterval, readRole, readScore } from "./value.ts";
 export {
-  type BatchConfigReference,
+  type BatchConfigDigests,
   batchDigest,
-  type BatchFileStamp,
+  type BatchFileBaseline,
   formatBatchFile,
   formatTomlBatch,
   parseBatchFile,

@@ -35,7 +35,7 @@ export function findOperations(
 }
 
 /** Returns the operations with `on-fail=block`. As in Pacemaker, `id-ref` is not followed here. */
-export const blockingOperations = (
+export const operationsWithOnFailBlock = (
   primitive: Element,
 ): readonly Pick<CibOperation, "name" | "interval">[] =>
   childrenOf(primitive, "operations").flatMap((operations) => childrenOf(operations, "op"))

@@ -1,22 +1,22 @@
 /** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { isTrue, MAX_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
+import { isTrue, MAX_RESOURCE_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
 import { readClusterOptions, readClusterProperties } from "./cluster_options.ts";
 import { readConstraints } from "./constraint/constraints.ts";
 import { ConstraintReferences } from "./constraint/names.ts";
 import { readTickets } from "./constraint/ticket.ts";
 import { childOf, childrenOf, descendantsOf, type Element, parseXml } from "./element.ts";
-import { OperationDigests } from "./history/digest.ts";
+import { OperationDigestComparer } from "./history/digest.ts";
 import { hasBlockingFailure } from "./history/expiry.ts";
 import { Failcounts } from "./history/failcount.ts";
 import { CibHistories } from "./history/histories.ts";
-import { HistoryRecords } from "./history/records.ts";
+import { OperationHistoryIndex } from "./history/records.ts";
 import { upgradeCib } from "./legacy.ts";
 import { type CibNode, readNodes, toNodeInput } from "./node.ts";
 import { hasFailcountsByResource } from "./operation.ts";
 import { type CibProblem, CibReadContext } from "./reading.ts";
-import { type CibResources, readResources } from "./resource.ts";
+import { type CibResources, readCibResources } from "./resource.ts";
 import { findSchemaViolations } from "./schema.ts";
 import { injectSimulatedEvents } from "./inject_events.ts";
 import { readInteger } from "./value.ts";
@@ -70,8 +70,8 @@ export function readCib(
 }
 
 /**
- * Reports the clones that raise the total number of clone instances above `MAX_INSTANCES`. No
- * cluster could run that many, and planning would take too long.
+ * Reports the clones that raise the total number of clone instances above `MAX_RESOURCE_INSTANCES`.
+ * No cluster could run that many, and planning would take too long.
  */
 function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
   let all = 0;
@@ -79,9 +79,9 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
     if (one.kind !== "clone") return [];
     const max = one.meta.cloneMax ?? one.defaults.cloneMax ?? nodes.length;
     all += max * (one.child.kind === "group" ? one.child.members.length : 1);
-    if (all <= MAX_INSTANCES) return [];
+    if (all <= MAX_RESOURCE_INSTANCES) return [];
     const text = `Cannot use clone-max ${max} of ${one.id}: the total of ${all} clone ` +
-      `instances exceeds the limit of ${MAX_INSTANCES}`;
+      `instances exceeds the limit of ${MAX_RESOURCE_INSTANCES}`;
     return [{ where: `clone ${one.id}`, text }];
   });
 }
@@ -93,9 +93,9 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
   // Copy the nodes before interpreting the operation histories, which can mark nodes as unclean.
   // The scheduler marks them itself, in the order in which it processes the failures.
   const nodeInputs = nodes.map(toNodeInput);
-  const resources = readResources(reading, options);
+  const resources = readCibResources(reading, options);
   const states = childrenOf(childOf(cib, "status"), "node_state");
-  const records = HistoryRecords.read(states);
+  const records = OperationHistoryIndex.read(states);
   const recorded = new Set(
     states.flatMap((state) =>
       records.of(state).filter(({ entries }) => entries.length > 0).map(({ id }) => id)
@@ -110,7 +110,7 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
     nodes,
     records,
     failcounts,
-    digests: new OperationDigests(reading),
+    digests: new OperationDigestComparer(reading),
     canFence: fencer(options, resources, quorum),
     states,
     primitives: resources.primitives,
@@ -174,7 +174,7 @@ function fencer(
 function failuresOf(
   failcounts: Failcounts,
   states: readonly Element[],
-  records: HistoryRecords,
+  records: OperationHistoryIndex,
   { primitives }: CibResources,
 ): SchedulerInput["failures"] {
   const failed = new Set(failcounts.all.map(({ node }) => node));

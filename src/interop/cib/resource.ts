@@ -13,9 +13,9 @@ import { readResourceMeta } from "./meta.ts";
 import { readUtilization } from "./node.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import {
-  blockingOperations,
   effectiveOperationSettings,
   findOperations,
+  operationsWithOnFailBlock,
   readOnFailSetting,
   readOperation,
 } from "./operation.ts";
@@ -40,7 +40,7 @@ export interface CibResources {
   readonly defaultsOf: (agent: AgentName) => ResourceMeta;
 }
 
-export function readResources(reading: CibReadContext, options: ClusterOptions): CibResources {
+export function readCibResources(reading: CibReadContext, options: ClusterOptions): CibResources {
   const reader = new ResourceReader(reading, options);
   return {
     inputs: reader.readAll(),
@@ -196,7 +196,7 @@ class ResourceReader {
       ...containerOf(id, meta, clone),
       ...(meta.has("target-role") ? { targetRoleText: meta.get("target-role") as string } : {}),
     };
-    const blocking = blockingOperations(element);
+    const blocking = operationsWithOnFailBlock(element);
     const read = { element, input, operations, blocking, parents, clone, meta, orphan: false };
     this.primitives.set(id, read);
     return input;

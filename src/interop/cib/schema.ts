@@ -3,7 +3,7 @@
  * that no schema allows, and without this check hb would silently ignore or misread it.
  */
 import { readBoolean } from "../../model/mod.ts";
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import type { Element } from "./element.ts";
 import { type CibProblem, describeElement } from "./reading.ts";
 
@@ -176,7 +176,7 @@ function attributeProblem(name: string, value: string, allowed: Names): string |
   if (!allowed.has(name) && !/[:]|^xmlns$/.test(name)) {
     return `has the attribute ${name}, which the Pacemaker schema does not allow here`;
   }
-  return getOwn(VALUES, name)?.(value) ?? true
+  return getOwnProperty(VALUES, name)?.(value) ?? true
     ? null
     : `has the invalid ${name} value ${JSON.stringify(value)}`;
 }

@@ -4,12 +4,17 @@
  */
 import { generateKeysFileText, parseConfig } from "../../config/mod.ts";
 import { describeFenceConflict, fenceConflicts } from "../../model/mod.ts";
-import { ConfigDraft, type GeneratedFile, tomlCommentLines, wrapTomlComment } from "./draft.ts";
+import {
+  ConvertedConfigBuilder,
+  type GeneratedFile,
+  tomlCommentLines,
+  wrapTomlComment,
+} from "./draft.ts";
 import { formatHeartbeatSecrets } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
-import type { PcsAgents } from "./pcs/agents.ts";
+import type { PcsAgentsByName } from "./pcs/agents.ts";
 import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
 import { ConversionOutcomes, type ConversionRemark, type StatementOutcome } from "./statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts } from "./task.ts";
@@ -45,10 +50,10 @@ export function convertConfigFiles(
   files: readonly InputFile[],
   randomBytes: ConversionTask["randomBytes"],
   host: LocalHostFacts | null,
-  agents: PcsAgents = new Map(),
+  agents: PcsAgentsByName = new Map(),
 ): ConversionResult {
   const account = new ConversionOutcomes();
-  const draft = new ConfigDraft(account);
+  const draft = new ConvertedConfigBuilder(account);
   const scripts = files.filter(isPcsScript);
   const task = {
     files: files.filter((file) => !scripts.includes(file)),

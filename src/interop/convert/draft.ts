@@ -10,12 +10,12 @@ import type { ConversionOutcomes, SourceStatement } from "./statement.ts";
  * The source of a value in the generated cluster.toml: the input statements that it comes from, or
  * a text that explains why `hb convert` chose it.
  */
-export type ValueOrigin = SourceStatement | readonly SourceStatement[] | string;
+export type ConvertedValueOrigin = SourceStatement | readonly SourceStatement[] | string;
 
 interface Entry {
   readonly key: string;
   readonly value: TomlValue;
-  readonly origin: ValueOrigin;
+  readonly origin: ConvertedValueOrigin;
 }
 
 /** The order of the tables in the generated cluster.toml. */
@@ -43,10 +43,10 @@ const ORDER = [
   "[status]",
 ] as const;
 
-export type TableHeader = typeof ORDER[number];
+export type ConfigTableHeader = typeof ORDER[number];
 
 /** Tables that share one namespace for their names. */
-const NAMED: ReadonlySet<string> = new Set<TableHeader>([
+const NAMED: ReadonlySet<string> = new Set<ConfigTableHeader>([
   "[[resource]]",
   "[[group]]",
   "[[clone]]",
@@ -68,7 +68,7 @@ export interface GeneratedFile {
   readonly mode: number;
 }
 
-export class ConfigDraft {
+export class ConvertedConfigBuilder {
   readonly attachments: GeneratedFile[] = [];
   readonly #tables: DraftTable[] = [];
 
@@ -78,7 +78,7 @@ export class ConfigDraft {
    * Adds a table. A `[single]` table can occur only once, so a second call returns the existing
    * one.
    */
-  table(header: TableHeader): DraftTable {
+  table(header: ConfigTableHeader): DraftTable {
     const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
     if (there !== undefined) return there;
     const table = new DraftTable(header, this.account);
@@ -86,7 +86,7 @@ export class ConfigDraft {
     return table;
   }
 
-  tables(header: TableHeader): readonly DraftTable[] {
+  tables(header: ConfigTableHeader): readonly DraftTable[] {
     return this.#tables.filter((table) => table.header === header);
   }
 
@@ -144,7 +144,7 @@ export class DraftTable {
    * Sets a key and marks its input statements as converted. Setting a key again replaces its value,
    * as a repeated setting does in the input formats.
    */
-  set(key: string, value: TomlValue, origin: ValueOrigin): this {
+  set(key: string, value: TomlValue, origin: ConvertedValueOrigin): this {
     for (const statement of statementsOf(origin)) this.account.carried(statement);
     const at = this.#entries.findIndex((entry) => entry.key === key);
     this.#entries.splice(at === -1 ? this.#entries.length : at, 1, { key, value, origin });
@@ -207,7 +207,7 @@ export class DraftTable {
    * Returns the comment that explains where a value comes from. It quotes the input statements and
    * lists how the conversion changed them.
    */
-  #describeOrigin(origin: ValueOrigin): string {
+  #describeOrigin(origin: ConvertedValueOrigin): string {
     if (typeof origin === "string") return origin;
     return statementsOf(origin)
       .flatMap((each) => [this.account.quote(each), ...this.account.changesOf(each)])
@@ -222,7 +222,7 @@ function withComment(line: string, words: string): readonly string[] {
   return behind.length <= MAX_LINE_WIDTH ? [behind] : [...wrapTomlComment(words), line];
 }
 
-const statementsOf = (origin: ValueOrigin): readonly SourceStatement[] =>
+const statementsOf = (origin: ConvertedValueOrigin): readonly SourceStatement[] =>
   typeof origin === "string" ? [] : [origin].flat();
 
 /**

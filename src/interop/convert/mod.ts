@@ -21,19 +21,19 @@ export type { ConversionRemark } from "./statement.ts";
 export type { InputFile, LocalHostFacts } from "./task.ts";
 export type { CibChange, NvPairUpdates } from "./edit/cib_change.ts";
 export { applyCibChanges, cibChangesToConfigEdit } from "./edit/apply_changes.ts";
-export { applyBatchEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
-export { configuredProperties } from "./pacemaker/properties.ts";
+export { applyPcsBatchFileEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
+export { pacemakerPropertiesInToml } from "./pacemaker/properties.ts";
 export {
   defaultOperationsOfAgent,
-  findAgent,
+  findPcsAgent,
   type PcsAgent,
-  type PcsAgents,
+  type PcsAgentsByName,
 } from "./pcs/agents.ts";
 export {
-  checkUsage,
-  findSubcommand,
-  parseCommandLine,
+  checkPcsUsage,
+  findPcsSubcommand,
   parseNameValueWords,
+  parsePcsCommandLine,
   type PcsCommandLine,
   PcsError,
   type PcsSubcommand,
@@ -43,10 +43,15 @@ export {
 export { readUnfinishedConfig } from "./pcs/intermediate.ts";
 export { agentOfPcsCommand } from "./pcs/resources.ts";
 export { agentsInScripts, summarizePcsCommand } from "./pcs/script.ts";
-export { type PcsNode, readClusterSetup, readPcsNodes, SETUP_USAGE } from "./pcs/setup.ts";
+export {
+  PCS_CLUSTER_SETUP_USAGE,
+  type PcsNode,
+  readClusterSetup,
+  readPcsNodes,
+} from "./pcs/setup.ts";
 export {
   applyPcsCommand,
-  findListingSubcommand,
+  findPcsListingSubcommand,
   PCS_EDIT_SUBCOMMANDS,
   PCS_LISTING_SUBCOMMANDS,
   type PcsEditSubcommand,

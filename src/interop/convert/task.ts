@@ -1,6 +1,6 @@
 /** The input that all converters share. */
 import type { HostFacts } from "../../config/mod.ts";
-import type { ConfigDraft } from "./draft.ts";
+import type { ConvertedConfigBuilder } from "./draft.ts";
 import { baseNameOf, type ConversionOutcomes } from "./statement.ts";
 
 export interface InputFile {
@@ -12,7 +12,7 @@ export interface InputFile {
 export interface ConversionTask {
   /** All input files. Each converter selects the files of its own format. */
   readonly files: readonly InputFile[];
-  readonly draft: ConfigDraft;
+  readonly draft: ConvertedConfigBuilder;
   readonly account: ConversionOutcomes;
   /** A cryptographically secure source of random bytes for new keys. */
   readonly randomBytes: (count: number) => Uint8Array;

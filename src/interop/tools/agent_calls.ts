@@ -1,5 +1,5 @@
 /** Conventions for calls by resource agents, shared by the daemon and `hb tool`. */
-import { ToolExit } from "./tool.ts";
+import { ToolExitStatus } from "./tool.ts";
 
 /** The query string that marks a control request as coming from a resource agent. */
 export const AGENT_CALL_QUERY_STRING = "?agent";
@@ -15,4 +15,4 @@ export const TOOL_REFUSAL_CONTROL_PATH = "/tool/refused";
  * because it is the normal answer to a query for an unset attribute.
  */
 export const isRefusedToolCall = (status: number, errors: readonly string[]): boolean =>
-  status !== ToolExit.ok && status !== ToolExit.noSuch && errors.length > 0;
+  status !== ToolExitStatus.ok && status !== ToolExitStatus.noSuch && errors.length > 0;

@@ -1,7 +1,7 @@
 /** Lists and describes the installed agents, for `pcs resource`, `pcs stonith` and `crm ra`. */
 import {
   defaultOperationsOfAgent,
-  findAgent,
+  findPcsAgent,
   type PcsAgent,
   throwPcsError,
 } from "../convert/mod.ts";
@@ -61,7 +61,7 @@ function titleOf({ name, metadata }: PcsAgent): string {
 
 const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, " ");
 
-export async function listAgentTitles(
+export async function listAgentsWithSummaries(
   call: ToolCall,
   kind: "resource" | "stonith",
   filter: string,
@@ -88,7 +88,7 @@ export async function describeAgent(
   typed: string,
   full: boolean,
 ): Promise<readonly string[]> {
-  const agent = findAgent(typed, await requirePcsHost(call).findAgents([typed]), false);
+  const agent = findPcsAgent(typed, await requirePcsHost(call).findAgents([typed]), false);
   if (!agent.metadata?.ok) {
     throwPcsError(
       `${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`,

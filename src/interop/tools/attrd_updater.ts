@@ -1,5 +1,5 @@
 /** attrd_updater: sets, deletes and queries transient node attributes. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import {
   hasOption,
@@ -9,7 +9,13 @@ import {
   optionValue,
   toolWithOptions,
 } from "./options.ts";
-import { failTool, sendChangeRequest, type ToolCall, ToolExit, withClusterStatus } from "./tool.ts";
+import {
+  failTool,
+  sendChangeRequest,
+  type ToolCall,
+  ToolExitStatus,
+  withClusterStatus,
+} from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
   "name=": "n name",
@@ -31,9 +37,11 @@ const SPELLINGS: OptionSpellings = {
 export const attrdUpdater = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
   // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
-  if (command === "refresh") return ToolExit.ok;
+  if (command === "refresh") return ToolExitStatus.ok;
   const name = optionValue(options, "name");
-  if (name === undefined) return failTool(call, ToolExit.usage, "Command requires --name argument");
+  if (name === undefined) {
+    return failTool(call, ToolExitStatus.usage, "Command requires --name argument");
+  }
   switch (command) {
     case "update":
       return await write(name, optionValue(options, "update") ?? "", options, call);
@@ -44,7 +52,11 @@ export const attrdUpdater = toolWithOptions(SPELLINGS, async (options, call): Pr
     case "query":
       return await query(name, options, call);
     case undefined:
-      return failTool(call, ToolExit.usage, "Must specify one of: update, delete, query, refresh");
+      return failTool(
+        call,
+        ToolExitStatus.usage,
+        "Must specify one of: update, delete, query, refresh",
+      );
   }
 });
 
@@ -82,10 +94,10 @@ const updateDelay = (name: string, options: Options, call: ToolCall): Promise<nu
   withClusterStatus(call, ({ snapshot }) => {
     const wanted = optionValue(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
-    const value = getOwn(node?.attributes.transient ?? {}, name);
+    const value = getOwnProperty(node?.attributes.transient ?? {}, name);
     if (value !== undefined) return write(name, value, options, call);
     call.printError(`${call.name}: ignoring the delay, because ${name} is not set on ${wanted}`);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });
 
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
@@ -95,12 +107,12 @@ function query(name: string, options: Options, call: ToolCall): Promise<number> 
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {
       const why = `Could not query value of ${name}: attribute does not exist`;
-      return failTool(call, ToolExit.noSuch, why);
+      return failTool(call, ToolExitStatus.noSuch, why);
     }
     for (const node of set) {
       if (!hasOption(options, "all") && (node.name as string) !== wanted) continue;
       call.print(`name="${name}" host="${node.name}" value="${node.attributes.transient[name]}"`);
     }
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });
 }

@@ -4,15 +4,15 @@
  */
 import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
-import { cliConstraintIdsOf } from "../../model/mod.ts";
+import { banAndMoveConstraintIds } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
-import { forceRequestField, nodeToBan } from "../../views/status/mod.ts";
+import { forceFieldForRequest, nodeToBan } from "../../views/status/mod.ts";
 import { hasOption, type Options, optionValue } from "./options.ts";
 import {
   failTool,
   sendChangeRequest,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
 } from "./tool.ts";
@@ -31,17 +31,17 @@ export async function banResource(
   if (lasts === 0) {
     return failTool(
       call,
-      ToolExit.usage,
+      ToolExitStatus.usage,
       `Invalid lifetime ${lifetime}: use ISO 8601, for example PT30M`,
     );
   }
   const named = optionValue(options, "node");
   const node = named === undefined ? nodeToBan(unit, snapshot) : ok(named);
-  if (!node.ok) return failTool(call, ToolExit.usage, node.problem);
+  if (!node.ok) return failTool(call, ToolExitStatus.usage, node.problem);
   const body = { resource, nodes: [node.value], promoted: hasOption(options, "promoted"), lasts };
-  const force = forceRequestField(hasOption(options, "force"), snapshot);
+  const force = forceFieldForRequest(hasOption(options, "force"), snapshot);
   const status = await sendChangeRequest(call, "/control/ban", { ...body, ...force });
-  if (status === ToolExit.ok && !hasOption(options, "quiet")) {
+  if (status === ToolExitStatus.ok && !hasOption(options, "quiet")) {
     call.print(
       `WARNING: The ban of ${resource} applies even if ${node.value} is the last node in the ` +
         `cluster. To lift it, run: hb clear ${resource} ${node.value}`,
@@ -50,7 +50,7 @@ export async function banResource(
   return status;
 }
 
-export function clearResource(
+export function clearResourceBans(
   resource: string,
   options: Options,
   call: ToolCall,
@@ -76,7 +76,7 @@ export const clearMovesAndBans = (
   lift?: () => Promise<ToolOutcome>,
 ): Promise<ToolOutcome> =>
   withActiveConfig(call, (config) => {
-    const ids = cliConstraintIdsOf(config, resource, node, promoted);
+    const ids = banAndMoveConstraintIds(config, resource, node, promoted);
     const hb = [["clear", resource, ...node ? [node] : [], ...promoted ? ["--promoted"] : []]];
     return ids.length === 0
       ? lift?.() ?? { hb }

@@ -1,6 +1,6 @@
 /** Formats resource bans as the XML that cibadmin and crm_mon print. */
 import type { Element } from "../../base/xml/mod.ts";
-import { hasDefaultId, isBanLiftedFor, type ResourceBan } from "../../model/mod.ts";
+import { hasDefaultBanId, isBanLiftedFor, type ResourceBan } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
 import { element, elementIfHasChildren } from "./xml.ts";
@@ -13,7 +13,7 @@ const score = "-INFINITY";
  * soon as it finds its constraint in the CIB.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
-  bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isBanLiftedFor(ban, node));
+  bans.filter((ban) => (!ban.unconfirmed || hasDefaultBanId(ban)) && !isBanLiftedFor(ban, node));
 
 export function banConstraintElement(ban: ResourceBan): Element {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;

@@ -1,7 +1,7 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
 import type { Element } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { nodeStateElement, transientNvpairs } from "./cib_writer/node_state.ts";
+import { nodeStateElement, transientAttributeElements } from "./cib_writer/node_state.ts";
 import { warnOfCibOmissions } from "./cib_writer/omissions.ts";
 import { findResourceElement } from "./cib_writer/resources.ts";
 import { cibSectionOf, writeCib } from "./cib_writer/write_cib.ts";
@@ -11,16 +11,16 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  readOptions,
+  parseToolOptions,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
-  failNoSuchObject,
   failTool,
   failUnsupported,
+  failWithNoSuchObject,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -53,11 +53,11 @@ const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as 
 const UNSAFE = 107;
 
 export async function cibadmin(call: ToolCall): Promise<ToolOutcome> {
-  const read = readOptions(call.args, SPELLINGS);
+  const read = parseToolOptions(call.args, SPELLINGS);
   if (!read.ok) {
     const why =
       `hb supports only queries and bans; use cluster.toml for other changes (${read.problem})`;
-    return failTool(call, ToolExit.unimplemented, why);
+    return failTool(call, ToolExitStatus.unimplemented, why);
   }
   const options = read.value;
   if (hasOption(options, "upgrade")) return upgrade(call, hasOption(options, "force"));
@@ -106,7 +106,11 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
     if (named === undefined) {
-      return failTool(call, ToolExit.unimplemented, `hb does not support the XPath query ${path}`);
+      return failTool(
+        call,
+        ToolExitStatus.unimplemented,
+        `hb does not support the XPath query ${path}`,
+      );
     }
     const found = findResourceElement(named, config);
     return printMatches(found === null ? [] : [found], call);
@@ -128,13 +132,13 @@ function upgrade(call: ToolCall, force: boolean): number {
     "There is nothing to upgrade: hb has no CIB, and it reads cluster.toml files from all " +
       "earlier versions",
   );
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /** Prints a section. An unknown section name prints the whole CIB, as in Pacemaker. */
 function printSection(whole: Element, name: string, call: ToolCall): number {
   call.print(printXml(cibSectionOf(whole, name) ?? whole));
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /** An XPath query for transient attributes, as predicates on the node and on the attribute name. */
@@ -162,13 +166,15 @@ function find(
 ): readonly Element[] {
   return document.snapshot.nodes
     .filter((node, index) => matchesNode(nodeStateElement(node, index)))
-    .flatMap(transientNvpairs).filter(({ attributes }) => matchesName(String(attributes["name"])));
+    .flatMap(transientAttributeElements).filter(({ attributes }) =>
+      matchesName(String(attributes["name"]))
+    );
 }
 
 function printMatches(found: readonly Element[], call: ToolCall): number {
-  if (found.length === 0) return failNoSuchObject(call);
+  if (found.length === 0) return failWithNoSuchObject(call);
   const [first] = found;
   const isOne = found.length === 1 && first !== undefined;
   call.print(printXml(isOne ? first : element("xpath-query", {}, found)));
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }

@@ -1,19 +1,19 @@
 /** cl_status: prints the state of nodes and links, with Heartbeat 3's wording and exit statuses. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
-import { unitPlacementsOf } from "./heartbeat.ts";
+import { heartbeatResourcePlacementsOf } from "./heartbeat.ts";
 import {
   hasOption,
   type Options,
   type OptionSpellings,
   optionValue,
-  readOptions,
+  parseToolOptions,
 } from "./options.ts";
 import {
   failTool,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -117,9 +117,9 @@ export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
   if (name === "hbparameter" || name === "parameter") {
     return withHeartbeatStatus(await parameter(call, args));
   }
-  const run = getOwn(SUB_COMMANDS, name);
+  const run = getOwnProperty(SUB_COMMANDS, name);
   if (run === undefined) return failTool(call, Status.wrong, `${name}: invalid sub-command.`);
-  const read = readOptions(args, SPELLINGS);
+  const read = parseToolOptions(args, SPELLINGS);
   if (!read.ok) return failTool(call, Status.wrong, read.problem);
   const document = await call.status();
   if (!document.ok && name === "hbstatus") {
@@ -135,7 +135,7 @@ export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
 }
 
 const withHeartbeatStatus = (outcome: ToolOutcome): ToolOutcome =>
-  outcome === ToolExit.disconnected ? Status.no : outcome;
+  outcome === ToolExitStatus.disconnected ? Status.no : outcome;
 
 /**
  * Builds a sub-command that prints one property of a node: the bare value, or a sentence with `-m`.
@@ -169,7 +169,7 @@ const pingsOf = (snapshot: Snapshot): Readonly<Record<string, boolean>> =>
 
 function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
   if (nodeOf(name, snapshot) !== undefined) return "normal";
-  return getOwn(pingsOf(snapshot), name) === undefined ? null : "ping";
+  return getOwnProperty(pingsOf(snapshot), name) === undefined ? null : "ping";
 }
 
 /**
@@ -179,7 +179,7 @@ function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
 function stateOf(name: string, snapshot: Snapshot): string | null {
   const node = nodeOf(name, snapshot);
   if (node === undefined) {
-    const reached = getOwn(pingsOf(snapshot), name);
+    const reached = getOwnProperty(pingsOf(snapshot), name);
     return reached === undefined ? null : reached ? "ping" : "dead";
   }
   if (node.standing === "offline" || node.standing === "unclean") return "dead";
@@ -194,7 +194,7 @@ interface Link {
 
 /** Returns the state of the heartbeat links to the named node, or null if there is no such node. */
 function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
-  const reached = getOwn(pingsOf(snapshot), name);
+  const reached = getOwnProperty(pingsOf(snapshot), name);
   if (reached !== undefined) return [{ link: name, up: reached }];
   const node = nodeOf(name, snapshot);
   if (node === undefined) return null;
@@ -233,7 +233,7 @@ function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
   const isBusy = ({ node, busy }: typeof resources[number]["on"][number]) =>
     node === snapshot.node && (busy === "start" || busy === "stop");
   if (resources.some(({ on }) => on.some(isBusy))) return "transition";
-  const here = unitPlacementsOf(snapshot, config).filter(({ activeNode }) =>
+  const here = heartbeatResourcePlacementsOf(snapshot, config).filter(({ activeNode }) =>
     activeNode === snapshot.node
   );
   const kinds = new Set(here.map(({ locality }) => locality));
@@ -245,7 +245,7 @@ function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
  * milliseconds.
  */
 async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolOutcome> {
-  const read = readOptions(args, { ...SPELLINGS, "name=": "p" });
+  const read = parseToolOptions(args, { ...SPELLINGS, "name=": "p" });
   const name = read.ok ? optionValue(read.value, "name") : undefined;
   if (!read.ok || name === undefined) {
     return failTool(call, Status.wrong, "parameter name required");
@@ -262,7 +262,7 @@ async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolO
       ...config.log.file === undefined ? {} : { logfile: config.log.file },
       ...config.log.facility === undefined ? {} : { logfacility: config.log.facility },
     };
-    const value = getOwn(values, name);
+    const value = getOwnProperty(values, name);
     if (value === undefined) {
       return failTool(call, Status.no, `Cannot get parameter ${name}'s value`);
     }

@@ -1,7 +1,7 @@
 /**
  * The crm shell (crmsh). Each supported subcommand runs an hb command or another of these tools.
  */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { clearMovesAndBans } from "./ban.ts";
 import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
@@ -17,7 +17,7 @@ import {
   failUnsupported,
   type Tool,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -85,13 +85,17 @@ const attribute = (
       if (values.length !== (how === "set" ? 1 : 0)) {
         return failTool(
           call,
-          ToolExit.usage,
+          ToolExitStatus.usage,
           "set needs exactly one value; delete and show need none",
         );
       }
-      const actionArgs = getOwn(actionOptions(key, value ?? ""), how);
+      const actionArgs = getOwnProperty(actionOptions(key, value ?? ""), how);
       return actionArgs === undefined
-        ? failTool(call, ToolExit.usage, `Unknown action ${how}: expected set, delete or show`)
+        ? failTool(
+          call,
+          ToolExitStatus.usage,
+          `Unknown action ${how}: expected set, delete or show`,
+        )
         : tool({ ...call, args: [...options, name, ...actionArgs] });
     },
   );
@@ -134,7 +138,7 @@ const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words
   if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
     return failTool(
       call,
-      ToolExit.usage,
+      ToolExitStatus.usage,
       `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
     );
   }
@@ -174,7 +178,7 @@ const FAILCOUNT: CrmSubcommand = subcommand("RESOURCE show|delete|set NODE [0]",
 const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "status": byTool("[bynode|inactive|ops|timing|failcounts|xml|html|simple]…", crmMon, (words) => [
     "-1",
-    ...words.flatMap((word) => getOwn(CRM_MON_OPTIONS, word) ?? [word]),
+    ...words.flatMap((word) => getOwnProperty(CRM_MON_OPTIONS, word) ?? [word]),
   ]),
   "verify": byHb("", () => ["check"]),
   "resource status": byTool(
@@ -234,7 +238,7 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
           const set = { ...node.attributes.permanent, standby: node.standby ? "on" : "off" };
           Object.entries(set).forEach(([key, value]) => call.print(`        ${key}=${value}`));
         });
-        return ToolExit.ok;
+        return ToolExitStatus.ok;
       }),
   ),
   "node standby": subcommand(
@@ -264,17 +268,19 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
     (words, call) =>
       withActiveConfig(call, (config) =>
         withClusterStatus(call, async ({ snapshot }) => {
-          if (words[0] === "xml") return failTool(call, ToolExit.usage, "use cibadmin --query");
+          if (words[0] === "xml") {
+            return failTool(call, ToolExitStatus.usage, "use cibadmin --query");
+          }
           const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
           const shown = await configForDisplay(call, config, words.includes("--show-secrets"));
           const found = formatCrmConfigObjects(shown, snapshot)
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));
           if (lost !== undefined) {
-            return failTool(call, ToolExit.error, `object ${lost} does not exist`);
+            return failTool(call, ToolExitStatus.error, `object ${lost} does not exist`);
           }
           call.print(found.flatMap(({ lines }) => lines));
-          return ToolExit.ok;
+          return ToolExitStatus.ok;
         })),
   ),
   ...configuring({
@@ -295,7 +301,7 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "configure verify": byHb("", () => ["check"]),
   "configure upgrade": subcommand("", (_, call) => {
     call.print("There is nothing to upgrade: hb has no CIB");
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   }),
   "cluster start": byPcs("start"),
   "cluster stop": byPcs("stop"),
@@ -363,8 +369,8 @@ export async function crm(call: ToolCall): Promise<ToolOutcome> {
   const typed = call.args.slice(call.args.findIndex((word) => !GLOBAL_OPTIONS.includes(word)));
   const words = call.args.every((word) => GLOBAL_OPTIONS.includes(word)) ? [] : typed;
   const outcome = await dispatch(unabbreviated(words), call);
-  if (typeof outcome !== "number") return { failed: ToolExit.error, ...outcome };
-  return outcome === ToolExit.ok ? ToolExit.ok : ToolExit.error;
+  if (typeof outcome !== "number") return { failed: ToolExitStatus.error, ...outcome };
+  return outcome === ToolExitStatus.ok ? ToolExitStatus.ok : ToolExitStatus.error;
 }
 
 /**
@@ -386,14 +392,14 @@ function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promi
   const [first = "", second = ""] = words;
   if (first === "" || first === "help" || first === "-h" || first === "--help") {
     call.print(["hb supports these crm commands:", ...usages(() => true)]);
-    return first === "" ? ToolExit.usage : ToolExit.ok;
+    return first === "" ? ToolExitStatus.usage : ToolExitStatus.ok;
   }
   for (const [typedName, length] of [[`${first} ${second}`, 2], [first, 1]] as const) {
-    const found = getOwn(SUBCOMMANDS, getOwn(ALIASES, typedName) ?? typedName);
+    const found = getOwnProperty(SUBCOMMANDS, getOwnProperty(ALIASES, typedName) ?? typedName);
     if (found === undefined) continue;
     const rest = words.slice(length);
     if (rest.length >= found.minOperands) return found.run(rest, call);
-    return failTool(call, ToolExit.usage, `usage: crm ${typedName} ${found.usage}`);
+    return failTool(call, ToolExitStatus.usage, `usage: crm ${typedName} ${found.usage}`);
   }
   if (first === "configure") return runCrmConfigure(words.slice(1), call);
   const near = usages((name) => name.startsWith(`${first} `));
@@ -401,7 +407,7 @@ function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promi
     `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
     ...near.length > 0 ? near : usages(() => true),
   ]);
-  return ToolExit.usage;
+  return ToolExitStatus.usage;
 }
 
 const usages = (wanted: (name: string) => boolean): readonly string[] =>

@@ -3,7 +3,7 @@
  * and crm_standby, which are wrapper scripts in Pacemaker, are also here.
  */
 import { foreignKeyHint } from "../../config/mod.ts";
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { formatScore, INFINITY, isTrue } from "../../model/mod.ts";
 import type { ResourceOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -13,17 +13,17 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  readOptions,
+  parseToolOptions,
   toolWithOptions,
 } from "./options.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
-  failNoSuchObject,
   failTool,
   failUnsupported,
+  failWithNoSuchObject,
   sendChangeRequest,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
@@ -65,7 +65,7 @@ export const crmAttribute = toolWithOptions(
   SPELLINGS,
   async (options, call): Promise<ToolOutcome> => {
     const target = targetOf(options, call);
-    if (typeof target === "string") return failTool(call, ToolExit.usage, target);
+    if (typeof target === "string") return failTool(call, ToolExitStatus.usage, target);
     switch (lastOptionOf(options, ["update", "delete", "query"])) {
       case "update":
         return await write(target, optionValue(options, "update") ?? "", call);
@@ -127,7 +127,9 @@ function scopeOf(options: Options, node: boolean): Scope | null {
 
 async function write(target: Target, value: string | null, call: ToolCall): Promise<ToolOutcome> {
   const { scope, node, name } = target;
-  if (name === "") return failTool(call, ToolExit.usage, "must specify attribute name or pattern");
+  if (name === "") {
+    return failTool(call, ToolExitStatus.usage, "must specify attribute name or pattern");
+  }
   if (scope === "crm_config") return await writeProperty(name, value, call);
   const at = node ?? call.environment("HB_NODE");
   return at === undefined
@@ -204,17 +206,17 @@ function query(
   const values = valuesOf(target, document);
   if (values === null && fallback === undefined) {
     call.printError(`${call.name}: Could not map name=${node} to a UUID`);
-    return failNoSuchObject(call);
+    return failWithNoSuchObject(call);
   }
   const names = name === "" ? Object.keys(values ?? {}) : [name];
   const found = names.flatMap((each) => {
-    const value = getOwn(values ?? {}, each) ?? fallback;
+    const value = getOwnProperty(values ?? {}, each) ?? fallback;
     return value === undefined ? [] : [[each, value] as const];
   });
   for (const [each, value] of found) {
     call.print(hasOption(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`);
   }
-  return found.length === 0 ? failNoSuchObject(call) : ToolExit.ok;
+  return found.length === 0 ? failWithNoSuchObject(call) : ToolExitStatus.ok;
 }
 
 /**
@@ -243,10 +245,10 @@ const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resourc
  * survives a reboot by default.
  */
 export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
-  const read = readOptions(call.args, RESOURCE_SPELLINGS);
-  if (!read.ok) return failTool(call, ToolExit.error, read.problem);
+  const read = parseToolOptions(call.args, RESOURCE_SPELLINGS);
+  if (!read.ok) return failTool(call, ToolExitStatus.error, read.problem);
   const resource = optionValue(read.value, "resource") ?? call.environment("OCF_RESOURCE_INSTANCE");
-  if (!resource) return failTool(call, ToolExit.error, "No resource specified");
+  if (!resource) return failTool(call, ToolExitStatus.error, "No resource specified");
   return await crmAttribute({
     ...call,
     args: ["-n", `master-${resource}`, "--lifetime", "forever", ...forwardedOptions(read.value)],
@@ -260,17 +262,17 @@ export const crmStandby = toolWithOptions(
     return await withClusterStatus(call, async ({ snapshot }) => {
       const node = optionValue(options, "node") ?? snapshot.node;
       const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
-      if (seen === undefined) return failTool(call, ToolExit.noSuch, `Unknown node ${node}`);
+      if (seen === undefined) return failTool(call, ToolExitStatus.noSuch, `Unknown node ${node}`);
       if (command !== "query") {
         const on = command === "update" && isTrue(optionValue(options, "update"));
         return await sendChangeRequest(call, `/control/${on ? "standby" : "online"}`, { node });
       }
       const value = seen.standby ? "on" : "off";
       call.print(hasOption(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     });
   },
-  ToolExit.error,
+  ToolExitStatus.error,
 );
 
 const FAILCOUNT_SPELLINGS: OptionSpellings = {
@@ -283,7 +285,9 @@ export const crmFailcount = toolWithOptions(
   FAILCOUNT_SPELLINGS,
   async (options, call): Promise<number> => {
     const resource = optionValue(options, "resource");
-    if (resource === undefined) return failTool(call, ToolExit.usage, "No resource name specified");
+    if (resource === undefined) {
+      return failTool(call, ToolExitStatus.usage, "No resource name specified");
+    }
     const node = optionValue(options, "node");
     if (lastOptionOf(options, ["query", "delete"]) === "delete") {
       return await withClusterStatus(
@@ -298,7 +302,7 @@ export const crmFailcount = toolWithOptions(
       const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
       const name = `fail-count-${resource}${suffix}`;
       call.print(hasOption(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     });
   },
 );

@@ -9,7 +9,7 @@ import {
   failTool,
   failUnsupported,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -48,7 +48,7 @@ export function runCrmConfigureLoad(
     );
   }
   if (rest.length > 0) {
-    return failTool(call, ToolExit.usage, "usage: crm configure load update FILE");
+    return failTool(call, ToolExitStatus.usage, "usage: crm configure load update FILE");
   }
   return runScript(path, true, call);
 }
@@ -61,7 +61,9 @@ const runScript = (path: string, replace: boolean, call: ToolCall): Promise<Tool
     }
     const text = await call.host?.readFile(path === "-" ? "/dev/stdin" : path) ??
       refuse("the daemon does not read files for commands");
-    if (!text.ok) return failTool(call, ToolExit.error, `Cannot read ${file}: ${text.problem}`);
+    if (!text.ok) {
+      return failTool(call, ToolExitStatus.error, `Cannot read ${file}: ${text.problem}`);
+    }
     const { readCrmScript } = await import("../convert/mod.ts");
     const nodeLines = formatCrmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
     const changes = readCrmScript({ file, text: text.value, replace, nodeLines });
@@ -73,9 +75,11 @@ function request(
   changes: Result<readonly CibChange[], string>,
   call: ToolCall,
 ): ToolOutcome | Promise<ToolOutcome> {
-  if (!changes.ok) return failTool(call, ToolExit.usage, `${changes.problem}; nothing was changed`);
+  if (!changes.ok) {
+    return failTool(call, ToolExitStatus.usage, `${changes.problem}; nothing was changed`);
+  }
   if (changes.value.length === 0) {
-    return failTool(call, ToolExit.usage, "the input contains no changes");
+    return failTool(call, ToolExitStatus.usage, "the input contains no changes");
   }
   const isForced = call.args.includes("-F") || call.args.includes("--force");
   return withClusterStatus(call, ({ snapshot }) => {
@@ -86,7 +90,7 @@ function request(
       ? requestCibChanges(call, what, changes.value)
       : failTool(
         call,
-        ToolExit.error,
+        ToolExitStatus.error,
         `Cannot delete ${active}: it is not stopped; run crm resource stop ${active}, or add --force`,
       );
   });

@@ -1,7 +1,11 @@
 /** crm_mon: prints the cluster status, once or until interrupted. */
 import type { Element } from "../../base/xml/mod.ts";
-import { getOwn, printableData } from "../../base/mod.ts";
-import { countWithNoun, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
+import { getOwnProperty, printableData } from "../../base/mod.ts";
+import {
+  countWithNoun,
+  renderStatusPageHtml,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
 import { type MonSection, selectMonSections } from "./mon/sections.ts";
 import { formatCrmMonText } from "./mon/text.ts";
 import { buildCrmMonView, type CrmMonView, PACEMAKER_VERSION } from "./mon/view.ts";
@@ -13,7 +17,13 @@ import {
   optionValue,
   toolWithOptions,
 } from "./options.ts";
-import { failTool, failUnsupported, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
+import {
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExitStatus,
+  type ToolOutcome,
+} from "./tool.ts";
 import { element, elementIfHasChildren, printXml } from "./xml.ts";
 
 const SPELLINGS: OptionSpellings = {
@@ -50,17 +60,22 @@ const SPELLINGS: OptionSpellings = {
 export const crmMon = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
   if (hasOption(options, "daemon")) {
     const instead = "the status page, /metrics or hb status --nagios";
-    return failUnsupported(call, "running crm_mon in the background", instead, ToolExit.usage);
+    return failUnsupported(
+      call,
+      "running crm_mon in the background",
+      instead,
+      ToolExitStatus.usage,
+    );
   }
   if ((optionValue(options, "file") ?? "-") !== "-") {
     const instead = "crm_mon --output-as=html > FILE, or the status page";
-    return failUnsupported(call, "writing files from crm_mon", instead, ToolExit.usage);
+    return failUnsupported(call, "writing files from crm_mon", instead, ToolExitStatus.usage);
   }
   if (hasOption(options, "simple")) return await simple(call);
   const format = formatOf(options);
-  if (format === null) return failTool(call, ToolExit.usage, "Invalid output format");
+  if (format === null) return failTool(call, ToolExitStatus.usage, "Invalid output format");
   const sections = selectMonSections(options, format === "xml" || format === "old xml");
-  if (!sections.ok) return failTool(call, ToolExit.usage, sections.problem);
+  if (!sections.ok) return failTool(call, ToolExitStatus.usage, sections.problem);
   if (call.watched && format === "text" && !hasOption(options, "once") && isPlain(options)) {
     return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
   }
@@ -70,7 +85,7 @@ export const crmMon = toolWithOptions(SPELLINGS, async (options, call): Promise<
   // and only crm_mon's column separators may remain tabs.
   const data = format === "text" ? printableData(document.value) : document.value;
   call.tabulate(show(data, format, options, sections.value, call));
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 });
 
 /** The error that Pacemaker's crm_mon prints if the cluster is not running. */
@@ -96,7 +111,7 @@ function disconnected(cause: string, format: Format, call: ToolCall): number {
     );
     const status = element(
       "status",
-      { code: ToolExit.disconnected, message: "Not connected" },
+      { code: ToolExitStatus.disconnected, message: "Not connected" },
       list,
     );
     call.print(xmlResult([status], call));
@@ -104,7 +119,7 @@ function disconnected(cause: string, format: Format, call: ToolCall): number {
     call.print(oldXmlResult([]));
     call.printError(["Not connected", ...errors]);
   } else call.printError(errors);
-  return ToolExit.disconnected;
+  return ToolExitStatus.disconnected;
 }
 
 /**
@@ -152,7 +167,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
 function formatOf(options: Options): Format | null {
   if (hasOption(options, "as xml")) return "old xml";
   if (hasOption(options, "cgi")) return "cgi";
-  return getOwn(FORMATS, optionValue(options, "output as") ?? "text") ?? null;
+  return getOwnProperty(FORMATS, optionValue(options, "output as") ?? "text") ?? null;
 }
 
 /** Returns true if `hb status` has an equivalent for every given option. */
@@ -193,13 +208,13 @@ function show(
         timing: hasOption(options, "timing"),
       });
     case "html":
-      return renderHtml(document).split("\n");
+      return renderStatusPageHtml(document).split("\n");
     case "cgi":
-      return ["Content-Type: text/html", "", ...renderHtml(document).split("\n")];
+      return ["Content-Type: text/html", "", ...renderStatusPageHtml(document).split("\n")];
     case "old xml":
       return oldXmlResult(buildCrmMonXml(view(), sections, byNode));
     case "xml": {
-      const status = element("status", { code: ToolExit.ok, message: "OK" });
+      const status = element("status", { code: ToolExitStatus.ok, message: "OK" });
       return xmlResult([...buildCrmMonXml(view(), sections, byNode), status], call);
     }
   }

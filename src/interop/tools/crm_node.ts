@@ -1,6 +1,6 @@
 /** crm_node: prints node names, node IDs, membership and quorum. */
 import type { TextLines } from "../../base/mod.ts";
-import { isMember, type StatusDocument } from "../../views/status/mod.ts";
+import { isPartitionMember, type StatusDocument } from "../../views/status/mod.ts";
 import {
   lastOptionOf,
   type Options,
@@ -8,7 +8,7 @@ import {
   optionValue,
   toolWithOptions,
 } from "./options.ts";
-import { failTool, ToolExit, withClusterStatus } from "./tool.ts";
+import { failTool, ToolExitStatus, withClusterStatus } from "./tool.ts";
 
 const SPELLINGS: OptionSpellings = {
   id: "i cluster-id",
@@ -25,17 +25,19 @@ const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as con
 
 export const crmNode = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOptionOf(options, COMMANDS);
-  if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
+  if (command === undefined) {
+    return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+  }
   const own = call.environment("HB_NODE");
   if (command === "name" && own !== undefined) {
     call.print(own);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   }
   return await withClusterStatus(call, (document) => {
     const answer = answerOf(command, document, options);
-    if (answer === null) return failTool(call, ToolExit.noSuch, "There is no such node");
+    if (answer === null) return failTool(call, ToolExitStatus.noSuch, "There is no such node");
     if (answer !== "") call.print(answer);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });
 });
 
@@ -59,10 +61,10 @@ function answerOf(
     case "quorum":
       return snapshot.quorum.held ? "1" : "0";
     case "partition":
-      return nodes.filter(isMember).map(({ name }) => `${name} `).join("");
+      return nodes.filter(isPartitionMember).map(({ name }) => `${name} `).join("");
     case "list":
       return nodes.map((node, index) =>
-        `${index + 1} ${node.name} ${isMember(node) ? "member" : "lost"}`
+        `${index + 1} ${node.name} ${isPartitionMember(node) ? "member" : "lost"}`
       );
   }
 }

@@ -6,7 +6,7 @@ import {
   listAgentTypes,
   listOcfProviders,
 } from "./agent_catalog.ts";
-import { failTool, type ToolCall, ToolExit } from "./tool.ts";
+import { failTool, type ToolCall, ToolExitStatus } from "./tool.ts";
 
 export type CrmRaSubcommand = "classes" | "list" | "providers" | "info";
 
@@ -17,9 +17,9 @@ export async function runCrmRa(
 ): Promise<number> {
   try {
     call.print(await answer(query, words, call));
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   } catch (error) {
-    if (error instanceof PcsError) return failTool(call, ToolExit.error, error.message);
+    if (error instanceof PcsError) return failTool(call, ToolExitStatus.error, error.message);
     throw error;
   }
 }

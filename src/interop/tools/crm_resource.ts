@@ -2,21 +2,21 @@
  * crm_resource: locates, moves, bans and cleans up resources, and reads and writes their
  * attributes.
  */
-import { getOwn, printableData } from "../../base/mod.ts";
+import { getOwnProperty, printableData } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
   activeReportsOf,
-  forceRequestField,
+  forceFieldForRequest,
   partlyActiveNodesOf,
-  resourceNames,
+  resourceGroupAndCloneNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import { banResource, clearResource } from "./ban.ts";
+import { banResource, clearResourceBans } from "./ban.ts";
 import { findResourceElement } from "./cib_writer/resources.ts";
 import { formatCrmResourceList } from "./mon/text.ts";
 import { buildCrmMonView } from "./mon/view.ts";
-import { operationLines } from "./operation_lines.ts";
+import { formatOperationLines } from "./operation_lines.ts";
 import {
   hasOption,
   lastOptionOf,
@@ -38,7 +38,7 @@ import {
   failUnsupported,
   sendChangeRequest,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -123,7 +123,7 @@ export const crmResource = toolWithOptions(
       return failUnsupported(
         call,
         `crm_resource ${missing}`,
-        getOwn(ALTERNATIVES, missing) ?? "hb help",
+        getOwnProperty(ALTERNATIVES, missing) ?? "hb help",
       );
     }
     const resource = optionValue(options, "resource") ?? null;
@@ -152,25 +152,25 @@ export const crmResource = toolWithOptions(
             sendChangeRequest(call, "/control/move", {
               resource,
               node,
-              ...forceRequestField(true, snapshot),
+              ...forceFieldForRequest(true, snapshot),
             }),
         );
       case "ban":
       case "clear":
         // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
-        if (command === "clear" && hasOption(options, "expired")) return ToolExit.ok;
+        if (command === "clear" && hasOption(options, "expired")) return ToolExitStatus.ok;
         if (resource === null) {
-          return failTool(call, ToolExit.usage, "Must supply a resource id with -r");
+          return failTool(call, ToolExitStatus.usage, "Must supply a resource id with -r");
         }
         return await withClusterStatus(call, (document) => {
           const { snapshot } = document;
           const unit = snapshot.units.find((one) =>
-            resourceNames({ units: [one] }).includes(stripInstanceSuffix(resource))
+            resourceGroupAndCloneNames({ units: [one] }).includes(stripInstanceSuffix(resource))
           );
           if (unit === undefined) return notFound(resource, call);
           return command === "ban"
             ? banResource(resource, unit, snapshot, options, call)
-            : clearResource(resource, options, call);
+            : clearResourceBans(resource, options, call);
         });
       case "restart":
         return { hb: [["restart", resource ?? ""]] };
@@ -182,10 +182,10 @@ export const crmResource = toolWithOptions(
           const element = findResourceElement(resource ?? "", shown);
           if (element === null) return notFound(resource, call);
           call.print(["Resource XML:", ...printXml(element)]);
-          return ToolExit.ok;
+          return ToolExitStatus.ok;
         });
       case undefined:
-        return failTool(call, ToolExit.usage, "Must specify a command option");
+        return failTool(call, ToolExitStatus.usage, "Must specify a command option");
       default:
         return await withClusterStatus(
           call,
@@ -210,20 +210,22 @@ function runQuery(
       return locate(resource, options, document, call);
     case "list raw":
       for (const { id } of snapshot.units.flatMap(({ resources }) => resources)) call.print(id);
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     case "list":
       call.tabulate(formatCrmResourceList(buildCrmMonView(printableData(document))));
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     case "operations":
     case "all operations": {
       const node = optionValue(options, "node") ?? null;
-      call.print(operationLines(document, { resource, node, all: command === "all operations" }));
-      return ToolExit.ok;
+      call.print(
+        formatOperationLines(document, { resource, node, all: command === "all operations" }),
+      );
+      return ToolExitStatus.ok;
     }
     case "why":
       snapshot.units.filter((unit) => resource === null || find(resource, document)?.unit === unit)
         .forEach((unit) => call.print(whyLine(unit, document)));
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
   }
 }
 
@@ -246,7 +248,7 @@ async function set(
   const name = optionValue(options, command) ?? "";
   const value = command === "set" ? optionValue(options, "value") ?? null : null;
   if (command === "set" && value === null) {
-    return failTool(call, ToolExit.usage, "-p needs a value: -v VALUE");
+    return failTool(call, ToolExitStatus.usage, "-p needs a value: -v VALUE");
   }
   const controlPath = hasOption(options, "meta") ? controlPathForMeta(name, value) : null;
   if (controlPath !== null) return await sendChangeRequest(call, controlPath, { resource });
@@ -293,7 +295,7 @@ function locate(
   const places = activeReportsOf(found, document.snapshot);
   if (places.length === 0) {
     call.printError(`resource ${name} is NOT running`);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   }
   for (const { node, promoted } of places) {
     const role = promoted ? " Promoted" : "";
@@ -301,7 +303,7 @@ function locate(
       hasOption(options, "quiet") ? node : `resource ${name} is running on: ${node}${role}`,
     );
   }
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /**
@@ -316,13 +318,13 @@ async function get(name: string | null, options: Options, call: ToolCall): Promi
     const now = hasOption(options, "meta") ? metaOf(found, attribute) : undefined;
     if (now !== undefined) {
       call.print(now);
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     }
     return withActiveConfig(call, async (config) => {
-      const value = getOwn(await configuredOf(name ?? "", options, config), attribute);
+      const value = getOwnProperty(await configuredOf(name ?? "", options, config), attribute);
       if (value === undefined) call.printError(`Attribute '${attribute}' not found for '${name}'`);
       else call.print(value);
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     });
   });
 }
@@ -381,10 +383,10 @@ function metaOf({ unit, resources: [resource] }: Found, name: string): string | 
     promotable: unit.clone === null ? undefined : String(unit.clone.promotable),
     "globally-unique": unit.clone === null ? undefined : String(unit.clone.unique),
   };
-  return getOwn(meta, name);
+  return getOwnProperty(meta, name);
 }
 
 function notFound(name: string | null, call: ToolCall): number {
   call.printError(`${call.name}: Resource '${name}' not found`);
-  return failTool(call, ToolExit.noSuch, "Error performing operation: No such object");
+  return failTool(call, ToolExitStatus.noSuch, "Error performing operation: No such object");
 }

@@ -4,10 +4,16 @@ import {
   type Options,
   type OptionSpellings,
   optionValue,
-  readOptions,
+  parseToolOptions,
   toolWithOptions,
 } from "./options.ts";
-import { failTool, failUnsupported, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
+import {
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExitStatus,
+  type ToolOutcome,
+} from "./tool.ts";
 
 const SOURCE: OptionSpellings = {
   live: "L live-check",
@@ -32,10 +38,10 @@ const SIMULATE: OptionSpellings = {
 const FAILURE = /^(.+)_[a-z_]+_\d+@(.+)=\d+$/;
 
 export function crmSimulate(call: ToolCall): ToolOutcome {
-  const read = readOptions(call.args, SIMULATE);
+  const read = parseToolOptions(call.args, SIMULATE);
   if (!read.ok) {
     const why = `${read.problem}; see hb help simulate for the supported options`;
-    return failTool(call, ToolExit.usage, why);
+    return failTool(call, ToolExitStatus.usage, why);
   }
   const source = sourceOf(read.value);
   if (source === null) return withoutSource(call);
@@ -47,7 +53,7 @@ export function crmSimulate(call: ToolCall): ToolOutcome {
       const [, resource, node] = FAILURE.exec(value ?? "") ?? [];
       if (resource === undefined) {
         const why = `Cannot parse ${value}: expected RESOURCE_TASK_INTERVAL@NODE=STATUS`;
-        return failTool(call, ToolExit.usage, why);
+        return failTool(call, ToolExitStatus.usage, why);
       }
       scenarioArgs.push("--fail", `${resource}@${node}`);
     }
@@ -85,6 +91,6 @@ const isTomlFile = (file: string): boolean => file.endsWith(".toml");
 const withoutSource = (call: ToolCall): number =>
   failTool(
     call,
-    ToolExit.error,
+    ToolExitStatus.error,
     "No configuration source specified: use -L for the running cluster, or -x FILE",
   );

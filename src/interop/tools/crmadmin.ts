@@ -1,5 +1,5 @@
 /** crmadmin: prints the DC, lists the nodes, and checks that a node responds. */
-import { isMember } from "../../views/status/mod.ts";
+import { isPartitionMember } from "../../views/status/mod.ts";
 import {
   hasOption,
   lastOptionOf,
@@ -13,7 +13,7 @@ import {
   failTool,
   failUnsupported,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
@@ -35,7 +35,9 @@ const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as cons
 
 export const crmadmin = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
   const command = lastOptionOf(options, COMMANDS);
-  if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
+  if (command === undefined) {
+    return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+  }
   if (command === "election") {
     return failUnsupported(call, "forcing a DC election", "hb move or hb standby");
   }
@@ -53,16 +55,16 @@ export const crmadmin = toolWithOptions(SPELLINGS, async (options, call): Promis
           coordinator ?? "",
           `Designated Controller is: ${coordinator ?? "not yet elected"}`,
         );
-        return ToolExit.ok;
+        return ToolExitStatus.ok;
       case "nodes":
         nodes.forEach(({ name }, index) => {
           const line = `cluster node: ${name} (${index + 1})`;
           call.print(hasOption(options, "bash") ? `export ${name}=${index + 1}` : line);
         });
-        return ToolExit.ok;
+        return ToolExitStatus.ok;
       case "daemon":
         printAnswer("running", "Status of hb: 'hb is running'");
-        return ToolExit.ok;
+        return ToolExitStatus.ok;
     }
   });
 });
@@ -75,14 +77,16 @@ function ping(options: Options, call: ToolCall): Promise<ToolOutcome> {
   const name = optionValue(options, "status") ?? "";
   return retryUntilTimeout(options, call, async (elapsed) => {
     const status = await call.status();
-    if (!status.ok) return failTool(call, ToolExit.disconnected, status.problem);
+    if (!status.ok) return failTool(call, ToolExitStatus.disconnected, status.problem);
     const { nodes, coordinator } = status.value.snapshot;
     const node = nodes.find((each) => each.name as string === name);
-    if (node === undefined) return failTool(call, ToolExit.noSuch, `Unknown node ${name}`);
-    if (!isMember(node)) return failTool(call, ToolExit.error, `${name} is ${node.standing}`);
+    if (node === undefined) return failTool(call, ToolExitStatus.noSuch, `Unknown node ${name}`);
+    if (!isPartitionMember(node)) {
+      return failTool(call, ToolExitStatus.error, `${name} is ${node.standing}`);
+    }
     if (node.heardAgo !== null && node.heardAgo >= elapsed) return `no heartbeat from ${name}`;
     const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
     call.print(hasOption(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });
 }

@@ -1,12 +1,12 @@
 /** Heartbeat's own commands: hb_standby, hb_takeover, heartbeat and haresources2cib. */
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
 import { firstActiveNodeOf } from "../../views/status/mod.ts";
 import {
   failTool,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -18,7 +18,7 @@ import {
  */
 type Locality = "local" | "foreign";
 
-export interface UnitPlacement {
+export interface HeartbeatResourcePlacement {
   readonly unit: UnitView;
   readonly activeNode: NodeName;
   readonly locality: Locality;
@@ -28,12 +28,12 @@ export interface UnitPlacement {
  * Returns the running resources and groups with their nodes. Clones are omitted, because Heartbeat
  * has none.
  */
-export function unitPlacementsOf(
+export function heartbeatResourcePlacementsOf(
   snapshot: Snapshot,
   config: ClusterConfig,
-): readonly UnitPlacement[] {
+): readonly HeartbeatResourcePlacement[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
-  return snapshot.units.flatMap((unit): readonly UnitPlacement[] => {
+  return snapshot.units.flatMap((unit): readonly HeartbeatResourcePlacement[] => {
     const holder = unit.clone === null ? firstActiveNodeOf(unit, snapshot) : null;
     if (holder === null) return [];
     const at = preferred.get(unit.name) ?? holder;
@@ -58,35 +58,35 @@ async function handOver(
   to: (self: NodeName) => readonly string[],
 ): Promise<ToolOutcome> {
   const [which = "all", ...more] = call.args;
-  const wanted = getOwn(LOCALITIES, which);
+  const wanted = getOwnProperty(LOCALITIES, which);
   if (wanted === undefined || more.length > 0) {
     const why = more.length > 0 ? "too many arguments" : `wrong resources(${which}).`;
     call.printError([
       `${call.name}: ${why}`,
       `usage: ${call.name} [${Object.keys(LOCALITIES).join("|")}]`,
     ]);
-    return ToolExit.error;
+    return ToolExitStatus.error;
   }
   const choose = (snapshot: Snapshot, config: ClusterConfig): ToolOutcome => {
     const self = snapshot.node;
-    const moving = unitPlacementsOf(snapshot, config)
+    const moving = heartbeatResourcePlacementsOf(snapshot, config)
       .filter(({ activeNode, locality }) =>
         isSourceNode(activeNode, self) && wanted.includes(locality)
       );
     if (moving.length > 0) {
       return {
         hb: moving.map(({ unit }) => ["move", unit.name, ...to(self)]),
-        failed: ToolExit.error,
+        failed: ToolExitStatus.error,
       };
     }
     call.print(`There are no resources to move (${which})`);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   };
   const outcome = await withActiveConfig(
     call,
     (config) => withClusterStatus(call, ({ snapshot }) => choose(snapshot, config)),
   );
-  return outcome === ToolExit.disconnected ? ToolExit.error : outcome;
+  return outcome === ToolExitStatus.disconnected ? ToolExitStatus.error : outcome;
 }
 
 const LOCALITIES: Readonly<Record<string, readonly Locality[]>> = {
@@ -110,7 +110,7 @@ export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
     }
     const { madeBy, version } = document.value;
     call.print(`heartbeat OK [hb ${version}] is running on ${madeBy} [${madeBy}]...`);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   }
   if (first === "-V") return { hb: [["version"]] };
   const instead: Readonly<Record<string, string>> = {
@@ -122,8 +122,10 @@ export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
   };
   return failTool(
     call,
-    ToolExit.error,
-    `hb runs as a systemd service; use ${getOwn(instead, first) ?? "systemctl, and hb help"}`,
+    ToolExitStatus.error,
+    `hb runs as a systemd service; use ${
+      getOwnProperty(instead, first) ?? "systemctl, and hb help"
+    }`,
   );
 }
 

@@ -19,4 +19,4 @@ export {
 } from "./agent_calls.ts";
 export type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
 export { runTool, TOOL_NAMES, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
-export type { EditRequest, HbCommands, ToolDependencies, ToolOutcome } from "./tool.ts";
+export type { ConfigEditRequest, HbCommands, ToolDependencies, ToolOutcome } from "./tool.ts";

@@ -14,7 +14,7 @@ export interface OperationFilter {
   readonly all: boolean;
 }
 
-export function operationLines(
+export function formatOperationLines(
   { snapshot }: StatusDocument,
   { resource, node, all }: OperationFilter,
 ): readonly string[] {

@@ -7,7 +7,7 @@ import {
   type Result,
 } from "../../base/mod.ts";
 
-import { failTool, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
+import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "./tool.ts";
 
 export type { CommandLine as Options } from "../../base/mod.ts";
 
@@ -27,7 +27,7 @@ const kindsOf = (spellings: OptionSpellings): Record<string, readonly [string, O
     }),
   );
 
-export function readOptions(
+export function parseToolOptions(
   args: readonly string[],
   spellings: OptionSpellings,
 ): Result<Options, string> {
@@ -41,10 +41,10 @@ export function readOptions(
 export const toolWithOptions = <End extends ToolOutcome>(
   spellings: OptionSpellings,
   run: (options: Options, call: ToolCall) => End | Promise<End>,
-  usageStatus: number = ToolExit.usage,
+  usageStatus: number = ToolExitStatus.usage,
 ) =>
 async (call: ToolCall): Promise<End | number> => {
-  const read = readOptions(call.args, spellings);
+  const read = parseToolOptions(call.args, spellings);
   if (!read.ok) return failTool(call, usageStatus, read.problem);
   const node = optionValue(read.value, "node");
   if (node === undefined) return await run(read.value, call);

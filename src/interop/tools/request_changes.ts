@@ -6,7 +6,7 @@ import type { Snapshot } from "../../engine/node/mod.ts";
 import {
   failTool,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -30,7 +30,7 @@ export const requestCibChanges = (
     if (!applied.ok) {
       return failTool(
         call,
-        ToolExit.usage,
+        ToolExitStatus.usage,
         `Cannot ${what}: ${applied.problem}; nothing was changed`,
       );
     }

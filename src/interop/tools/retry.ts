@@ -1,7 +1,13 @@
 /** Lets a tool wait for the cluster, up to its --timeout. */
 import type { Millis } from "../../model/mod.ts";
 import { type Options, optionValue } from "./options.ts";
-import { failTool, rerunOutsideDaemon, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
+import {
+  failTool,
+  rerunOutsideDaemon,
+  type ToolCall,
+  ToolExitStatus,
+  type ToolOutcome,
+} from "./tool.ts";
 
 /** The default timeout of cibadmin and crmadmin. */
 const DEFAULT_TIMEOUT: Millis = 30_000;
@@ -25,14 +31,16 @@ export async function retryUntilTimeout(
   const { clock } = call;
   if (clock === undefined) return rerunOutsideDaemon(call);
   const given = optionValue(options, "timeout") ?? "0";
-  if (!/^[\dP]/.test(given)) return failTool(call, ToolExit.usage, `Invalid timeout: ${given}`);
+  if (!/^[\dP]/.test(given)) {
+    return failTool(call, ToolExitStatus.usage, `Invalid timeout: ${given}`);
+  }
   const timeout = (await import("../cib/mod.ts")).readInterval(given) || DEFAULT_TIMEOUT;
   const start = clock.now();
   for (;;) {
     const outcome = await attempt(clock.now() - start);
     if (typeof outcome !== "string") return outcome;
     if (clock.now() - start >= timeout) {
-      return failTool(call, ToolExit.timeout, `Timed out: ${outcome}`);
+      return failTool(call, ToolExitStatus.timeout, `Timed out: ${outcome}`);
     }
     await clock.pause(PAUSE);
   }

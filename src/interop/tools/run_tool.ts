@@ -1,5 +1,5 @@
 /** Looks up and runs the imitated Pacemaker and Heartbeat tools by name. */
-import { getOwn, printable, printableLines } from "../../base/mod.ts";
+import { getOwnProperty, printable, printableLines } from "../../base/mod.ts";
 import { attrdUpdater } from "./attrd_updater.ts";
 import { cibadmin } from "./cibadmin.ts";
 import { clStatus } from "./cl_status.ts";
@@ -17,7 +17,7 @@ import {
   type Tool,
   type ToolCall,
   type ToolDependencies,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
 } from "./tool.ts";
 
@@ -63,7 +63,7 @@ export async function runTool(
   args: readonly string[],
   world: ToolDependencies,
 ): Promise<ToolOutcome | null> {
-  const tool = getOwn(TOOLS, name);
+  const tool = getOwnProperty(TOOLS, name);
   if (tool === undefined) return null;
   const { print, printError } = world;
   const call: ToolCall = {
@@ -85,5 +85,5 @@ const PCS_VERSION = "0.11.5";
 
 function printVersion({ name, print }: ToolCall): number {
   print(name === "pcs" ? PCS_VERSION : `Pacemaker ${PACEMAKER_VERSION}`);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }

@@ -13,7 +13,7 @@ import {
   failTool,
   failUnsupported,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
@@ -97,7 +97,7 @@ export const stonithAdmin = toolWithOptions(
           "a [[fence]] in cluster.toml",
         );
       case undefined:
-        return failTool(call, ToolExit.usage, "Must specify a command option");
+        return failTool(call, ToolExitStatus.usage, "Must specify a command option");
     }
   },
 );
@@ -116,15 +116,15 @@ const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
     );
     found.forEach((device) => call.print(device.name));
     call.print(`${found.length} fence device${found.length === 1 ? "" : "s"} found`);
-    return found.length === 0 && node !== null ? ToolExit.noSuch : ToolExit.ok;
+    return found.length === 0 && node !== null ? ToolExitStatus.noSuch : ToolExitStatus.ok;
   });
 
 const targets = (call: ToolCall, name: string): Promise<ToolOutcome> =>
   withClusterStatus(call, ({ snapshot }) => {
     const device = snapshot.fencing.devices.find((each) => each.name as string === name);
     if (device === undefined) {
-      return failTool(call, ToolExit.noSuch, `Unknown fence device ${name}`);
+      return failTool(call, ToolExitStatus.noSuch, `Unknown fence device ${name}`);
     }
     device.targets.forEach((target) => call.print(target));
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });

@@ -8,7 +8,7 @@ import {
   parseConfig,
   type ParsedConfig,
 } from "../../config/mod.ts";
-import type { PcsAgents } from "../convert/mod.ts";
+import type { PcsAgentsByName } from "../convert/mod.ts";
 import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { describeMissingQuorum, type StatusDocument } from "../../views/status/mod.ts";
@@ -53,13 +53,13 @@ export interface PcsHost {
   readonly readFile: (path: string) => Promise<Result<string, string>>;
   /** Replaces the file atomically, with mode 0600. Returns an error message, or null on success. */
   readonly writeFile: (path: string, text: string) => Promise<string | null>;
-  readonly findAgents: (names: readonly string[]) => Promise<PcsAgents>;
+  readonly findAgents: (names: readonly string[]) => Promise<PcsAgentsByName>;
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
   readonly listAgents: () => Promise<readonly string[]>;
   /** Runs the request on the hosts over SSH. Returns the exit status. */
   readonly administer: (request: NodeAdminRequest | ClusterSetupRequest) => Promise<number>;
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
-  readonly run: (request: HbCommands | EditRequest) => Promise<number>;
+  readonly run: (request: HbCommands | ConfigEditRequest) => Promise<number>;
   /**
    * Waits until no action is pending. If `started` names a resource, it then checks that this
    * resource is running. Returns an error message, or null on success.
@@ -78,7 +78,7 @@ export interface HbCommands {
 }
 
 /** An edit of cluster.toml that hb applies to all nodes. */
-export interface EditRequest extends Pick<HbCommands, "failed"> {
+export interface ConfigEditRequest extends Pick<HbCommands, "failed"> {
   /**
    * Describes the edit, such as "clear web". Error messages print it after "Cannot", so it must
    * contain no secret.
@@ -106,11 +106,11 @@ export interface ToolCall extends ToolDependencies {
  * A tool's result: an exit status, or a request that the caller run hb commands or edit the
  * configuration. A tool returns such a request before it has printed or changed anything.
  */
-export type ToolOutcome = number | HbCommands | EditRequest;
+export type ToolOutcome = number | HbCommands | ConfigEditRequest;
 export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
 
 /** Exit statuses from Pacemaker's crm_exit_t, plus OCF's 3 (unimplemented). */
-export const ToolExit = {
+export const ToolExitStatus = {
   ok: 0,
   error: 1,
   unimplemented: 3,
@@ -129,8 +129,8 @@ export function failTool({ name, printError }: ToolCall, status: number, why: st
   return status;
 }
 
-export const failNoSuchObject = (call: ToolCall): number =>
-  failTool(call, ToolExit.noSuch, "Error performing operation: No such device or address");
+export const failWithNoSuchObject = (call: ToolCall): number =>
+  failTool(call, ToolExitStatus.noSuch, "Error performing operation: No such device or address");
 
 /** Calls `next` with the cluster status, or fails if the status is unavailable. */
 export async function withClusterStatus<End extends ToolOutcome>(
@@ -140,7 +140,7 @@ export async function withClusterStatus<End extends ToolOutcome>(
   const document = await call.status();
   return document.ok
     ? await next(document.value)
-    : failTool(call, ToolExit.disconnected, document.problem);
+    : failTool(call, ToolExitStatus.disconnected, document.problem);
 }
 
 /** Returns an outcome that repeats the call as `hb tool`, in a process outside the daemon. */
@@ -162,10 +162,10 @@ export async function withActiveConfig(
 ): Promise<ToolOutcome> {
   if (call.config === null) return rerunOutsideDaemon(call);
   const text = await call.config();
-  if (!text.ok) return failTool(call, ToolExit.disconnected, text.problem);
+  if (!text.ok) return failTool(call, ToolExitStatus.disconnected, text.problem);
   const parsed = parseConfig(text.value, "cluster.toml");
   return parsed.config === null
-    ? failTool(call, ToolExit.error, "Cannot read the active configuration; run: hb check")
+    ? failTool(call, ToolExitStatus.error, "Cannot read the active configuration; run: hb check")
     : await next(parsed.config, text.value, parsed);
 }
 
@@ -179,11 +179,11 @@ export async function sendChangeRequest(
   body: unknown,
 ): Promise<number> {
   const problem = await call.ask(path, body);
-  if (problem !== null) return failTool(call, ToolExit.error, problem);
+  if (problem !== null) return failTool(call, ToolExitStatus.error, problem);
   const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
   const unknown = status?.ok ? describeMissingQuorum(status.value.snapshot) : null;
   if (unknown !== null) call.printError(`${call.name}: warning: ${unknown}`);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /** The control requests that a node without quorum still accepts if they concern only that node. */
@@ -200,4 +200,8 @@ export const failUnsupported = (
   instead: string,
   status?: number,
 ): number =>
-  failTool(call, status ?? ToolExit.unimplemented, `hb does not support ${what}; use ${instead}`);
+  failTool(
+    call,
+    status ?? ToolExitStatus.unimplemented,
+    `hb does not support ${what}; use ${instead}`,
+  );

@@ -9,13 +9,13 @@ export const MAX_NODES = 64;
 /**
  * The maximum number of resources, counting each clone instance. Every node reports on all of them.
  */
-export const MAX_INSTANCES = 10_000;
+export const MAX_RESOURCE_INSTANCES = 10_000;
 
 /**
  * The largest number of resource instances that hb is tested with. A configuration with more gets a
  * warning; see docs/reference/limitations.md.
  */
-export const MAX_TESTED_INSTANCES = 2000;
+export const MAX_TESTED_RESOURCE_INSTANCES = 2000;
 
 /** The maximum length of an attribute's or setting's name. Receivers reject longer ones. */
 export const MAX_NAME_LENGTH = 255;
@@ -24,12 +24,12 @@ export const MAX_NAME_LENGTH = 255;
 export const MAX_TEXT_LENGTH = 4096;
 
 /** The maximum number of transient attributes per node. */
-export const MAX_ATTRIBUTES = 500;
+export const MAX_TRANSIENT_ATTRIBUTES = 500;
 
 /**
  * The maximum encoded size of a node's transient attributes, which its report carries to all nodes.
  */
-export const MAX_ATTRIBUTE_BYTES = 64 * 1024;
+export const MAX_TRANSIENT_ATTRIBUTE_BYTES = 64 * 1024;
 
 /**
  * The maximum encoded size of all permanent attributes and properties, which are always sent
@@ -68,8 +68,8 @@ export const MAX_EPOCH = 2 ** 48;
  * one for values in messages. A new timestamp is the seconds since 1970 or the highest known
  * timestamp plus one, whichever is greater. 2^40 seconds are 34,000 years.
  */
-export const MAX_SAVED_STAMP = 2 ** 40;
-export const MAX_STAMP = 2 ** 48;
+export const MAX_SAVED_LOGICAL_TIMESTAMP = 2 ** 40;
+export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;
 
 /**
  * The upper limit of a generation. Generations are milliseconds since 1970, so this is the year

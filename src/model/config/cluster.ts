@@ -2,10 +2,10 @@
 import type { NotifyScript } from "./notify.ts";
 import type {
   ColocationConstraint,
-  ColocationSets,
+  ColocationSetConstraint,
   LocationConstraint,
   OrderConstraint,
-  OrderSets,
+  OrderSetConstraint,
 } from "./constraint.ts";
 import type { FencingConfig } from "../fencing.ts";
 import type { LinkConfig } from "./link_config.ts";
@@ -62,9 +62,9 @@ export interface ClusterConfig {
   readonly clones: readonly CloneConfig[];
   readonly locations: readonly LocationConstraint[];
   readonly colocations: readonly ColocationConstraint[];
-  readonly colocationSets: readonly ColocationSets[];
+  readonly colocationSets: readonly ColocationSetConstraint[];
   readonly orders: readonly OrderConstraint[];
-  readonly orderSets: readonly OrderSets[];
+  readonly orderSets: readonly OrderSetConstraint[];
   /**
    * The meta attributes of [defaults], except migrationThreshold, failureTimeout and stickiness.
    * The parser has already applied those to each resource.
@@ -125,7 +125,7 @@ export interface SupervisedProgramConfig {
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
 
 /** True if a node without quorum must stop its resources and may give no orders. */
-export const stopsWithoutQuorum = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
+export const mustStopWithoutQuorum = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
   noQuorum === "stop" || noQuorum === "demote" || noQuorum === "fence";
 
 export interface NodeConfig {

@@ -84,7 +84,7 @@ export interface ResourceSet {
   readonly score: Score | null;
 }
 
-export interface OrderSets {
+export interface OrderSetConstraint {
   readonly id: string;
   /**
    * The position of this constraint among the plain order constraints (those without sets): the
@@ -97,7 +97,7 @@ export interface OrderSets {
   readonly symmetrical: boolean;
 }
 
-export interface ColocationSets {
+export interface ColocationSetConstraint {
   readonly id: string;
   readonly sets: readonly ResourceSet[];
   readonly score: Score;
@@ -113,7 +113,7 @@ export interface TicketConstraint {
 }
 
 /** The node attributes on which the constraint's score depends. */
-export const attributesReadBy = ({ where }: LocationConstraint): readonly string[] =>
+export const nodeAttributesUsedBy = ({ where }: LocationConstraint): readonly string[] =>
   where.kind !== "rule" ? [] : [
     ...attributeNamesInRule(where.rule),
     ...typeof where.score === "object" ? [where.score.attribute] : [],

@@ -79,7 +79,7 @@ export function describeFenceConflict({ device, target, plug, victim }: FenceCon
 }
 
 /** The node that a plug or virtual machine is named after, ignoring case and the DNS domain. */
-export function nodeNamedBy<Name extends string>(
+export function findNodeMatchingPlugName<Name extends string>(
   label: string,
   nodes: readonly Name[],
 ): Name | null {
@@ -129,7 +129,7 @@ function outletsOf(
     id: JSON.stringify([agent, address, plug]),
     target,
     plug,
-    owner: nodeNamedBy(plug ?? params["hostname"] ?? params["hostlist"] ?? "", nodes),
+    owner: findNodeMatchingPlugName(plug ?? params["hostname"] ?? params["hostlist"] ?? "", nodes),
   }));
 }
 

@@ -1,7 +1,12 @@
 /** A health check tests a service the way that a client uses it. */
 import * as v from "valibot";
 import { CERTIFICATE_VALIDITY_SCHEMA, type CertificateValidity } from "../state/certificate.ts";
-import { BOUNDED_TEXT_SCHEMA, type Infer, recordByName, SAVED_FIELD_SCHEMAS } from "../schema.ts";
+import {
+  BOUNDED_TEXT_SCHEMA,
+  type Infer,
+  recordByNameSchema,
+  SAVED_FIELD_SCHEMAS,
+} from "../schema.ts";
 
 /** The schema of a health check. Exactly one of `http`, `tcp` and `command` is set. */
 export const HEALTH_CHECK_SCHEMA = v.object({
@@ -17,7 +22,7 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   body: v.optional(v.string()),
   /** Replaces the URL's host in the Host header and in TLS. */
   host: v.optional(v.string()),
-  headers: v.optional(recordByName(v.string())),
+  headers: v.optional(recordByNameSchema(v.string())),
   caFile: v.optional(v.string()),
   /** Limits the check to one role of a promotable clone. */
   role: v.optional(v.picklist(["promoted", "unpromoted"])),
@@ -29,7 +34,7 @@ export const HEALTH_CHECK_SCHEMA = v.object({
 export interface HealthCheck extends Infer<typeof HEALTH_CHECK_SCHEMA> {}
 
 /** The settings that are needed to run a health check once. */
-export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
+export type HealthCheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
 
 /** The result of running a health check once. `detail` is one line without secrets. */
 export type CheckResult =
@@ -76,7 +81,7 @@ export const CHECK_STATUS_SCHEMA = v.object({
 });
 export interface CheckStatus extends Infer<typeof CHECK_STATUS_SCHEMA> {}
 
-export interface CheckEndpoint {
+export interface HealthCheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
   readonly host: string;
   readonly port: number;
@@ -85,7 +90,7 @@ export interface CheckEndpoint {
 /** The host and port that a check connects to. Null for a command check or an invalid target. */
 export function healthCheckEndpoint(
   { http, tcp }: Pick<HealthCheck, "http" | "tcp">,
-): CheckEndpoint | null {
+): HealthCheckEndpoint | null {
   const url = URL.parse(http ?? `http://${tcp ?? ""}`);
   return url && {
     host: url.hostname.replace(/^\[|\]$/g, ""),

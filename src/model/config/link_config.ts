@@ -1,23 +1,23 @@
 /** Links: the communication paths between the nodes. */
 import * as v from "valibot";
 import type { LinkName, NodeName } from "../names.ts";
-import { getOwn } from "../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import {
   type Infer,
   NAME_SCHEMA,
   nameSchema,
-  recordByName,
+  recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 const NETWORK_LINK = {
   name: nameSchema<LinkName>(),
-  /** The network interface for nodes that `interfaces` does not list; see `linkInterface`. */
+  /** The network interface for nodes that `interfaces` does not list; see `linkInterfaceOnNode`. */
   interface: NAME_SCHEMA,
-  interfaces: v.optional(recordByName(NAME_SCHEMA, nameSchema<NodeName>())),
-  port: wholeNumberUpTo(65535),
+  interfaces: v.optional(recordByNameSchema(NAME_SCHEMA, nameSchema<NodeName>())),
+  port: wholeNumberSchemaUpTo(65535),
 };
 
 export const LINK_CONFIG_SCHEMA = v.variant("kind", [
@@ -28,19 +28,19 @@ export const LINK_CONFIG_SCHEMA = v.variant("kind", [
     /** The multicast group, as an IPv4 or IPv6 address. */
     group: v.string(),
     /** The multicast TTL. With 1, datagrams stay on the local network. */
-    ttl: wholeNumberUpTo(255),
+    ttl: wholeNumberSchemaUpTo(255),
   }),
   v.object({
     kind: v.literal("ucast"),
     ...NETWORK_LINK,
     /** Each node's address on this link, all IPv4 or all IPv6. */
-    addresses: recordByName(v.string(), nameSchema<NodeName>()),
+    addresses: recordByNameSchema(v.string(), nameSchema<NodeName>()),
   }),
   v.object({
     kind: v.literal("serial"),
     name: nameSchema<LinkName>(),
     /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
-    devices: recordByName(v.string(), nameSchema<NodeName>()),
+    devices: recordByNameSchema(v.string(), nameSchema<NodeName>()),
     baud: WHOLE_NUMBER_SCHEMA,
   }),
 ]);
@@ -60,8 +60,8 @@ export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
  */
 export const LOOPBACK_INTERFACE = "lo";
 
-export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
-  getOwn(link.interfaces ?? {}, node) ?? link.interface;
+export const linkInterfaceOnNode = (link: NetworkLinkConfig, node: NodeName): string =>
+  getOwnProperty(link.interfaces ?? {}, node) ?? link.interface;
 
 /** A serial line sends ten bits per byte: one start bit, eight data bits and one stop bit. */
 const BITS_PER_BYTE = 10;

@@ -16,7 +16,7 @@ export const isTwoNodeCluster = (
 export const MIN_ISOLATION_DEADTIME: Millis = 500;
 
 /** True if a node that loses both its peer and its ping nodes gives up quorum. */
-export const detectsIsolation = (config: ClusterConfig): boolean =>
+export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
   config.pings.length > 0 && isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
 

@@ -8,7 +8,7 @@ import { MAX_EPOCH } from "./bounds.ts";
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from "./cluster.ts";
 import type { LinkConfig, UcastLinkConfig } from "./link_config.ts";
 import type { LinkName } from "../names.ts";
-import { type Infer, NAME_SCHEMA, wholeNumberUpTo } from "../schema.ts";
+import { type Infer, NAME_SCHEMA, wholeNumberSchemaUpTo } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 /** The keys of `ClusterConfig` that all nodes must change together. */
@@ -44,7 +44,7 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
    * The version number of the quorum configuration, which increases with each change. It is 0 until
    * a majority of nodes has used this cluster.toml.
    */
-  number: wholeNumberUpTo(MAX_EPOCH),
+  number: wholeNumberSchemaUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
   next: v.nullable(NAME_SCHEMA),
   /** True if the node needs a majority under both configurations (Raft: joint consensus). */
@@ -79,7 +79,7 @@ export const NO_MAJORITY_QUORUM_CONFIG: Omit<QuorumConfig, "deadtime"> = {
  *
  * @param advertised null if the node's hb version does not advertise its quorum configuration.
  */
-export const voteCountsUnder = (
+export const isVoteValidForQuorumConfig = (
   advertised: AdvertisedQuorumConfig | null,
   { digest }: Pick<QuorumConfig, "digest">,
 ): boolean =>

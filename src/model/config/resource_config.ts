@@ -12,7 +12,12 @@ import {
   OPERATION_ROLE_SCHEMA,
 } from "../state/report.ts";
 import type { OnFail, ResourceMeta } from "./resource_options.ts";
-import { type Infer, narrowSchema, recordByName, SAVED_FIELD_SCHEMAS } from "../schema.ts";
+import {
+  type Infer,
+  narrowSchemaType,
+  recordByNameSchema,
+  SAVED_FIELD_SCHEMAS,
+} from "../schema.ts";
 
 /** A record keyed by action. Actions that this version does not know are dropped. */
 const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
@@ -21,7 +26,7 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
     v.transform((all) =>
       Object.fromEntries(ACTIONS_WITH_TIMEOUT.flatMap((key) => key in all ? [[key, all[key]]] : []))
     ),
-    narrowSchema<Partial<Record<ActionWithTimeout, Value>>>(v.record(v.string(), value)),
+    narrowSchemaType<Partial<Record<ActionWithTimeout, Value>>>(v.record(v.string(), value)),
   );
 
 const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
@@ -29,8 +34,10 @@ const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
  * The schema of `on_fail`. It accepts any string, because the parser already validates
  * cluster.toml, and a later hb may have saved other values.
  */
-const ON_FAIL = narrowSchema<OnFail>(v.string());
-const META = narrowSchema<ResourceMeta>(recordByName(v.union([v.string(), v.boolean(), number])));
+const ON_FAIL = narrowSchemaType<OnFail>(v.string());
+const META = narrowSchemaType<ResourceMeta>(
+  recordByNameSchema(v.union([v.string(), v.boolean(), number])),
+);
 
 /**
  * A recurring monitor. As in Pacemaker, the interval identifies it, so it must be unique within a
@@ -53,11 +60,11 @@ const MONITOR_CONFIG = v.object({
 export interface MonitorConfig extends Infer<typeof MONITOR_CONFIG> {}
 
 export const RESOURCE_CONFIG_SCHEMA = v.object({
-  id: narrowSchema<ResourceId>(v.string()),
+  id: narrowSchemaType<ResourceId>(v.string()),
   agent: AGENT_REF_SCHEMA,
-  params: recordByName(v.string()),
+  params: recordByNameSchema(v.string()),
   /** The preferred nodes, best first. Ignored for a group member. */
-  prefer: v.array(narrowSchema<NodeName>(v.string())),
+  prefer: v.array(narrowSchemaType<NodeName>(v.string())),
   /**
    * The recurring monitors, with the ordinary one (depth 0, no role) first. Empty if the resource
    * is unmonitored.
@@ -79,7 +86,7 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   meta: v.optional(META, {}),
   /** The node capacity that the resource consumes. */
-  utilization: v.optional(recordByName(number), {}),
+  utilization: v.optional(recordByNameSchema(number), {}),
   /**
    * The fail count at which the resource must leave a node. With INFINITY, monitor failures never
    * move it.

@@ -1,6 +1,6 @@
 /** One version of cluster.toml. It contains no secret, so the status may show it. */
 import * as v from "valibot";
-import { MAX_SAVED_STAMP } from "./bounds.ts";
+import { MAX_SAVED_LOGICAL_TIMESTAMP } from "./bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
   BOUNDED_TEXT_SCHEMA,
@@ -8,7 +8,7 @@ import {
   NAME_SCHEMA,
   nameSchema,
   WALL_TIME_SCHEMA,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
 } from "../schema.ts";
 
 export const REVISION_SCHEMA = v.object({
@@ -16,7 +16,7 @@ export const REVISION_SCHEMA = v.object({
    * The revision number, which is higher than that of the parent revision. The file that a node
    * first starts with is revision 1.
    */
-  number: wholeNumberUpTo(MAX_SAVED_STAMP),
+  number: wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP),
   /** A digest of the text, keyed with the cluster key of that time. */
   digest: NAME_SCHEMA,
   /** The digest of the revision that this one was based on, or null for the first revision. */

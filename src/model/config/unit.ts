@@ -2,7 +2,7 @@
 import { isIpAddressAgent, supportsUniqueClones } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
-import { isServing, type ResourceReport } from "../state/report.ts";
+import { isStartedAndNotStopping, type ResourceReport } from "../state/report.ts";
 import type { ResourceConfig } from "./resource_config.ts";
 import type { Score } from "../score.ts";
 
@@ -94,7 +94,7 @@ export function preferencesOf(config: ClusterConfig): readonly NodePreference[] 
  * none if another member is not an IP address, or if a constraint or the placement strategy
  * restricts the unit's start.
  */
-export function overlappingMembersOf(
+export function overlapEnabledMembersOf(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,
   config: Pick<
     ClusterConfig,
@@ -121,12 +121,12 @@ export function overlappingMembersOf(
  *
  * @param reports the node's report for each resource, or undefined if it has reported none.
  */
-export const isFullyActive = (
+export const isUnitFullyActive = (
   reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],
   promotable: boolean,
 ): boolean =>
   reports.length > 0 &&
   reports.every((report) =>
-    report !== undefined && isServing(report) &&
+    report !== undefined && isStartedAndNotStopping(report) &&
     (!promotable || (report.promoted && report.busy !== "demote"))
   );

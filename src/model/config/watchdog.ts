@@ -19,7 +19,7 @@ export interface WatchdogConfig {
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
-export const WATCHDOG_REPORT_SCHEMA = v.object({
+export const WATCHDOG_DEVICE_STATUS_SCHEMA = v.object({
   armed: v.boolean(),
   /** The timeout that the kernel's watchdog driver actually uses. */
   timeout: v.number(),
@@ -28,4 +28,4 @@ export const WATCHDOG_REPORT_SCHEMA = v.object({
   /** Why the watchdog is not armed, or null if it is. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface WatchdogReport extends Infer<typeof WATCHDOG_REPORT_SCHEMA> {}
+export interface WatchdogDeviceStatus extends Infer<typeof WATCHDOG_DEVICE_STATUS_SCHEMA> {}

@@ -39,10 +39,10 @@ export interface ResourceBan extends Infer<typeof RESOURCE_BAN_SCHEMA> {}
 export const defaultBanId = (resource: string, node: string): string =>
   `cli-ban-${resource}-on-${node}`;
 
-export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
+export const hasDefaultBanId = ({ id, resource, nodes }: ResourceBan): boolean =>
   id === defaultBanId(resource, nodes.join());
 
-export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
+export const banAppliesToNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
 
 /**
@@ -50,25 +50,26 @@ export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =
  * stop relying on the ban to keep the resource off the other nodes.
  */
 export const isBanLiftedFor = (ban: BanScope, node: NodeName): boolean =>
-  ban.lifting === true && !bansNode(ban, node);
+  ban.lifting === true && !banAppliesToNode(ban, node);
 
 /** True if two bans cover the same nodes and role. Null stands for a ban that does not exist. */
-export const sameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>
+export const haveSameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>
   one?.except === other?.except && one?.promoted === other?.promoted &&
   new Set(one?.nodes).symmetricDifference(new Set(other?.nodes)).size === 0;
 
 /** The bans that keep a unit, or one of its members, off a node. */
-export const bansAgainst = (
+export const bansOfUnitOnNode = (
   bans: readonly ResourceBan[],
   { name, members }: Unit,
   node: NodeName,
 ): readonly ResourceBan[] =>
   bans.filter((ban) =>
-    bansNode(ban, node) && (ban.resource === name || members.some(({ id }) => id === ban.resource))
+    banAppliesToNode(ban, node) &&
+    (ban.resource === name || members.some(({ id }) => id === ban.resource))
   );
 
 export const formatClearBanCommand = (ban: ResourceBan): string =>
-  `hb clear ${ban.resource} ${hasDefaultId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;
+  `hb clear ${ban.resource} ${hasDefaultBanId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;
 
 export const describeBan = (resource: string, { nodes, except, promoted }: BanScope): string =>
   `${resource} is banned from ${promoted ? "the promoted role on " : ""}` +
@@ -78,7 +79,7 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
  * Returns an error message if a node is known to run an older hb, which would ignore bans if it
  * became the DC. Otherwise returns null.
  */
-export function whyBansUnsupported(
+export function explainBansUnsupported(
   nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],
 ): string | null {
   const older = nodesLackingFeature("bans", nodes);
@@ -91,7 +92,7 @@ export function whyBansUnsupported(
  * Returns the IDs of the resource's `cli-ban-…` and `cli-prefer-…` constraints, which Pacemaker's
  * ban and move commands create. They can occur in a converted CIB or in a `pcs -f` file.
  */
-export const cliConstraintIdsOf = (
+export const banAndMoveConstraintIds = (
   { locations }: Pick<ClusterConfig, "locations">,
   resource: string,
   node: string | undefined,

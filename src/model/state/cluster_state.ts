@@ -9,7 +9,7 @@ import type { NodeState } from "./node_state.ts";
 import type { Overrides } from "./overrides.ts";
 import type { ReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
-import type { OrderAction, ResourceReport } from "./report.ts";
+import type { DispatchedActionName, ResourceReport } from "./report.ts";
 import type { AbsentNodeEvidence } from "./stop_evidence.ts";
 
 export interface ClusterState {
@@ -88,5 +88,5 @@ export interface ClusterNodeState {
   /** Permanent and transient attributes. */
   readonly attributes: Readonly<Record<string, string>>;
   /** The actions that the DC has ordered on the node and that have not finished yet. */
-  readonly ordered: Readonly<Record<ResourceId, OrderAction>>;
+  readonly ordered: Readonly<Record<ResourceId, DispatchedActionName>>;
 }

@@ -10,13 +10,13 @@ import {
   GENERATION_SCHEMA,
   type Infer,
   WHOLE_NUMBER_SCHEMA,
-  wholeNumberUpTo,
+  wholeNumberSchemaUpTo,
   WIRE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
 const epoch = ({ name }: FieldSchemas) =>
   v.object({
-    counter: wholeNumberUpTo(MAX_EPOCH),
+    counter: wholeNumberSchemaUpTo(MAX_EPOCH),
     node: name<NodeName>(),
     generation: GENERATION_SCHEMA,
   });

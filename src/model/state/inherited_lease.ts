@@ -8,7 +8,7 @@ import {
   GENERATION_SCHEMA,
   type Infer,
   nameSchema,
-  recordByName,
+  recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
 import { instant, NEVER } from "../time.ts";
@@ -32,7 +32,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   /** The generation of the daemon that saved the lease. */
   generation: GENERATION_SCHEMA,
   /** The expiry of each peer's lease. A peer that is not listed granted none. */
-  peers: recordByName(EXPIRY, nameSchema<NodeName>()),
+  peers: recordByNameSchema(EXPIRY, nameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
   /**
@@ -49,7 +49,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * generation and a higher number cannot be a replay, so it is trusted even if the peer does not
    * receive this node's messages.
    */
-  heard: recordByName(
+  heard: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),
@@ -60,5 +60,5 @@ export type LastReceivedMessage = InheritedLease["heard"][NodeName];
 /**
  * True if the lease never expires, which is the case only for the survivor of a two-node cluster.
  */
-export const isSurvivorLease = (lease: InheritedLease | null): boolean =>
+export const isTwoNodeSurvivorLease = (lease: InheritedLease | null): boolean =>
   Object.values(lease?.peers ?? {}).includes(NEVER);

@@ -14,15 +14,15 @@ import { GENERATION_SCHEMA, type Infer } from "../schema.ts";
  * - `fenced`: it was fenced, possibly only by a watchdog or from its storage.
  * - `off`: a fence device or an administrator confirmed that it was powered off.
  */
-export const NODE_ENDING_SCHEMA = v.picklist(["added", "left", "fenced", "off"]);
-export type NodeEnding = Infer<typeof NODE_ENDING_SCHEMA>;
+export const GENERATION_END_REASON_SCHEMA = v.picklist(["added", "left", "fenced", "off"]);
+export type GenerationEndReason = Infer<typeof GENERATION_END_REASON_SCHEMA>;
 
-export const NODE_ENTRY_SCHEMA = v.object({
+export const PEER_GENERATION_RECORD_SCHEMA = v.object({
   /** The node's last known generation, or 0 if none is known. */
   generation: GENERATION_SCHEMA,
   /**
    * How that generation ended, such as by shutdown or fencing. Absent if it may still be running.
    */
-  ending: v.optional(NODE_ENDING_SCHEMA),
+  ending: v.optional(GENERATION_END_REASON_SCHEMA),
 });
-export interface NodeEntry extends Infer<typeof NODE_ENTRY_SCHEMA> {}
+export interface PeerGenerationRecord extends Infer<typeof PEER_GENERATION_RECORD_SCHEMA> {}

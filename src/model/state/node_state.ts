@@ -31,5 +31,5 @@ export const isMember = ({ standing }: { readonly standing: NodeState }): boolea
   standing === "maintenance" || standing === "witness";
 
 /** True if the node accepts no orders but may run resources (Pacemaker: pending). */
-export const isPending = ({ standing }: { readonly standing: NodeState }): boolean =>
+export const isNodePending = ({ standing }: { readonly standing: NodeState }): boolean =>
   standing === "joining" || standing === "silent" || standing === "left";

@@ -1,14 +1,14 @@
 /** Administrators' runtime overrides of the configuration, which last until they are undone. */
 import * as v from "valibot";
 import type { ResourceMeta } from "../config/resource_options.ts";
-import { type Infer, recordByName } from "../schema.ts";
+import { type Infer, recordByNameSchema } from "../schema.ts";
 
 export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
 
 /** The overrides, keyed by the name of a resource, group or clone. */
 export const OVERRIDES_SCHEMA = v.object({
-  targetRoles: recordByName(TARGET_ROLE_SCHEMA),
-  managed: recordByName(v.boolean()),
+  targetRoles: recordByNameSchema(TARGET_ROLE_SCHEMA),
+  managed: recordByNameSchema(v.boolean()),
   /**
    * The resources, groups and clones that must stop now, and start again as soon as they have
    * stopped.

@@ -6,11 +6,11 @@ import {
   GENERATION_SCHEMA,
   type Infer,
   nameSchema,
-  recordByName,
+  recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
 
-const REASONS = recordByName(BOUNDED_TEXT_SCHEMA, nameSchema<ResourceId>());
+const REASONS = recordByNameSchema(BOUNDED_TEXT_SCHEMA, nameSchema<ResourceId>());
 
 export const READINESS_REPORT_SCHEMA = v.object({
   /**
@@ -30,7 +30,7 @@ export const READINESS_REPORT_SCHEMA = v.object({
    * The requests for a new readiness verification that this result answers. For each node, it has
    * the latest `request` number that had arrived from that node before the verification began.
    */
-  answered: recordByName(
+  answered: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),

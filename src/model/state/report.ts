@@ -12,17 +12,17 @@ import {
   type Infer,
   NAME_SCHEMA,
   nameSchema,
-  recordByName,
+  recordByNameSchema,
   WALL_TIME_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
   WIRE_FIELD_SCHEMAS,
 } from "../schema.ts";
-import { NODE_ENDING_SCHEMA } from "./node_entry.ts";
+import { GENERATION_END_REASON_SCHEMA } from "./node_entry.ts";
 import { READINESS_REPORT_SCHEMA } from "./readiness.ts";
 import { RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
-import { STRAY_SCHEMA } from "./stray.ts";
-import { WATCHDOG_REPORT_SCHEMA } from "../config/watchdog.ts";
+import { STRAY_RESOURCE_SCHEMA } from "./stray.ts";
+import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 
 /**
  * - unknown: not probed yet.
@@ -47,17 +47,17 @@ export const ACTIONS_WITH_TIMEOUT = [
 export type ActionWithTimeout = typeof ACTIONS_WITH_TIMEOUT[number];
 
 /** The actions that the DC can order. They are Pacemaker's, except for `announce`. */
-export const ORDER_ACTION_SCHEMA = v.picklist([
+export const DISPATCHED_ACTION_NAME_SCHEMA = v.picklist([
   ...ACTIONS_WITH_TIMEOUT.filter((action) => action !== "monitor"),
   "announce",
 ]);
-export type OrderAction = Infer<typeof ORDER_ACTION_SCHEMA>;
+export type DispatchedActionName = Infer<typeof DISPATCHED_ACTION_NAME_SCHEMA>;
 
 /**
  * `probe` is a monitor for which "stopped" is not a failure. `announce` sends gratuitous ARP for a
  * virtual IP, and does nothing for agents other than the built-in one.
  */
-const AGENT_ACTION = v.picklist(["probe", "monitor", ...ORDER_ACTION_SCHEMA.options]);
+const AGENT_ACTION = v.picklist(["probe", "monitor", ...DISPATCHED_ACTION_NAME_SCHEMA.options]);
 export type AgentAction = Infer<typeof AGENT_ACTION>;
 
 export const OPERATION_ROLE_SCHEMA = v.picklist(["promoted", "unpromoted"]);
@@ -166,7 +166,7 @@ export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
  * True if the resource runs or has run on the node. False if the only sign of activity is a failed
  * probe.
  */
-export const isKnownToRun = (
+export const isKnownToHaveRun = (
   { state, history }: Pick<ResourceReport, "state" | "history">,
 ): boolean =>
   state === "started" ||
@@ -174,8 +174,9 @@ export const isKnownToRun = (
     history.findLast(({ action }) => action !== "stop")?.action !== "probe");
 
 /** The resource is started, and no stop has begun. */
-export const isServing = ({ state, busy }: Pick<ResourceReport, "state" | "busy">): boolean =>
-  state === "started" && busy !== "stop";
+export const isStartedAndNotStopping = (
+  { state, busy }: Pick<ResourceReport, "state" | "busy">,
+): boolean => state === "started" && busy !== "stop";
 
 /** The resource's own health check fails, although hb may keep it running. */
 export const isHealthCheckFailing = (
@@ -183,7 +184,7 @@ export const isHealthCheckFailing = (
 ): boolean => check?.state === "failing" && retry?.cause === "check";
 
 /** The report of a stopped resource without any history. */
-export const STOPPED_REPORT: ResourceReport = {
+export const STOPPED_RESOURCE_REPORT: ResourceReport = {
   state: "stopped",
   promoted: false,
   migration: null,
@@ -210,7 +211,7 @@ const UNSAVED = v.object({
   /** Why the write failed, or null while it is in progress. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface UnsavedRecord extends Infer<typeof UNSAVED> {}
+export interface UnsavedStateReport extends Infer<typeof UNSAVED> {}
 
 export const NODE_REPORT_SCHEMA = v.object({
   node: nameSchema<NodeName>(),
@@ -226,17 +227,17 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
-  attributes: recordByName(BOUNDED_TEXT_SCHEMA),
+  attributes: recordByNameSchema(BOUNDED_TEXT_SCHEMA),
   /**
    * The dampening delay of each transient attribute, in milliseconds. Absent if the delays are
    * unchanged, or if there are none.
    */
-  delays: v.optional(recordByName(WHOLE_NUMBER_SCHEMA)),
+  delays: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
   /**
    * Acknowledges the attribute updates from each peer: the peer's generation, and the serial number
    * of its last update that was applied.
    */
-  written: recordByName(
+  written: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),
     nameSchema<NodeName>(),
   ),
@@ -245,19 +246,19 @@ export const NODE_REPORT_SCHEMA = v.object({
    * Maps each node that was fenced or confirmed off to the last of its generations that is thereby
    * known to have ended.
    */
-  fenced: recordByName(GENERATION_SCHEMA, nameSchema<NodeName>()),
+  fenced: recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>()),
   /**
    * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
    * there is none.
    */
-  left: v.optional(recordByName(GENERATION_SCHEMA, nameSchema<NodeName>())),
+  left: v.optional(recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
-  unreachable: v.optional(recordByName(GENERATION_SCHEMA, nameSchema<NodeName>())),
+  unreachable: v.optional(recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>())),
   /**
    * For each unreachable node, how its last generation ended (such as by shutdown or fencing)
    * according to the sender's records. Absent if there are none.
    */
-  endings: v.optional(recordByName(NODE_ENDING_SCHEMA, nameSchema<NodeName>())),
+  endings: v.optional(recordByNameSchema(GENERATION_END_REASON_SCHEMA, nameSchema<NodeName>())),
   /**
    * The state that the node has not saved to disk yet. Absent if everything is saved, or if the
    * node runs an older hb.
@@ -269,7 +270,7 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   saveProblem: v.optional(BOUNDED_TEXT_SCHEMA),
   /** The state of the node's watchdog device. Null if none is configured. */
-  watchdog: v.nullable(WATCHDOG_REPORT_SCHEMA),
+  watchdog: v.nullable(WATCHDOG_DEVICE_STATUS_SCHEMA),
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT_SCHEMA)),
   /**
@@ -283,11 +284,11 @@ export const NODE_REPORT_SCHEMA = v.object({
    * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older
    * hb.
    */
-  strays: v.optional(v.array(STRAY_SCHEMA)),
+  strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
-  pings: recordByName(v.boolean(), nameSchema<PingName>()),
-  resources: recordByName(RESOURCE_REPORT_SCHEMA, nameSchema<ResourceId>()),
+  pings: recordByNameSchema(v.boolean(), nameSchema<PingName>()),
+  resources: recordByNameSchema(RESOURCE_REPORT_SCHEMA, nameSchema<ResourceId>()),
 });
 export interface NodeReport extends Infer<typeof NODE_REPORT_SCHEMA> {}
 export type FollowedDc = NonNullable<NodeReport["follows"]>;
-export type LastAttributeWrite = NodeReport["written"][NodeName];
+export type LastAppliedAttributeUpdate = NodeReport["written"][NodeName];

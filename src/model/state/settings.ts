@@ -4,15 +4,15 @@
  * duplicated.
  */
 import * as v from "valibot";
-import { jsonBytes, MAX_SETTINGS_BYTES, MAX_STAMP } from "../config/bounds.ts";
+import { jsonBytes, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
   BOUNDED_TEXT_SCHEMA,
   type Infer,
   NAME_SCHEMA,
-  narrowSchema,
-  recordByName,
-  wholeNumberUpTo,
+  narrowSchemaType,
+  recordByNameSchema,
+  wholeNumberSchemaUpTo,
 } from "../schema.ts";
 
 /**
@@ -33,25 +33,29 @@ export const settingSchema = (
        * that node's wall clock in seconds.
        */
       counter,
-      by: narrowSchema<NodeName>(name),
+      by: narrowSchemaType<NodeName>(name),
     }),
     /**
      * The user who ran the command that wrote the setting. Absent if unknown, or if no user did.
      */
     user: v.optional(name),
   });
-const SETTING = settingSchema(BOUNDED_TEXT_SCHEMA, NAME_SCHEMA, wholeNumberUpTo(MAX_STAMP));
+const SETTING = settingSchema(
+  BOUNDED_TEXT_SCHEMA,
+  NAME_SCHEMA,
+  wholeNumberSchemaUpTo(MAX_LOGICAL_TIMESTAMP),
+);
 export interface Setting extends Infer<typeof SETTING> {}
-export type SettingStamp = Setting["stamp"];
+export type SettingLogicalTimestamp = Setting["stamp"];
 
 /**
  * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
  * that this hb knows.
  */
-export const SETTINGS_SCHEMA = recordByName(SETTING);
+export const SETTINGS_SCHEMA = recordByNameSchema(SETTING);
 export type Settings = Infer<typeof SETTINGS_SCHEMA>;
 
-const compareStamps = (one: SettingStamp, other: SettingStamp): number =>
+const compareStamps = (one: SettingLogicalTimestamp, other: SettingLogicalTimestamp): number =>
   one.counter - other.counter || (one.by < other.by ? -1 : one.by > other.by ? 1 : 0);
 
 /** Keeps the later entry of each key. Returns `mine` itself if `theirs` has nothing newer. */
@@ -84,7 +88,7 @@ export function writeSetting(
   wallSeconds: number,
 ): Settings {
   const highest = Object.values(mine).reduce((top, { stamp }) => Math.max(top, stamp.counter), 0);
-  const counter = Math.min(MAX_STAMP, Math.max(highest + 1, Math.floor(wallSeconds)));
+  const counter = Math.min(MAX_LOGICAL_TIMESTAMP, Math.max(highest + 1, Math.floor(wallSeconds)));
   return { ...mine, [key]: { value, stamp: { counter, by } } };
 }
 

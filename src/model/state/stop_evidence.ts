@@ -36,7 +36,7 @@ interface NodeFacts {
 }
 
 /** The evidence that the resource is stopped on the node, or null if it may be running. */
-export function stopEvidence(node: NodeFacts, id: ResourceId): StopEvidence | null {
+export function findResourceStopEvidence(node: NodeFacts, id: ResourceId): StopEvidence | null {
   const { standing, resources, departure } = node;
   if (standing === "witness") return "neverEligible";
   if (standing === "offline") return departure?.evidence ?? "assumed";

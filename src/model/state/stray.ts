@@ -6,7 +6,7 @@ import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
 import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "../schema.ts";
 
-export const STRAY_SCHEMA = v.object({
+export const STRAY_RESOURCE_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   /**
    * - `unit`, `address`: the resource's systemd unit or virtual IP is active.
@@ -20,10 +20,11 @@ export const STRAY_SCHEMA = v.object({
   /** The network interface that has the IP address. Absent for a systemd unit. */
   interface: v.optional(BOUNDED_TEXT_SCHEMA),
 });
-export interface Stray extends Infer<typeof STRAY_SCHEMA> {}
+export interface StrayResource extends Infer<typeof STRAY_RESOURCE_SCHEMA> {}
 
 /**
  * True if the systemd unit would start at boot, outside of hb's control. That is a problem on every
  * node, whereas a running unit or address is normal on the active node.
  */
-export const startsAtBoot = ({ kind }: Stray): boolean => kind === "enabled" || kind === "fstab";
+export const startsAtBoot = ({ kind }: StrayResource): boolean =>
+  kind === "enabled" || kind === "fstab";

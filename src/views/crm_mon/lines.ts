@@ -4,7 +4,7 @@ import { compareNames } from "../../model/mod.ts";
 import {
   type CloneRow,
   type GroupRow,
-  type NodeList,
+  type LabelledNodeList,
   type NodeRow,
   type ResourceRow,
   resourceRowsIn,
@@ -55,7 +55,7 @@ export const bulletLine = (depth: number, text: string): string => `${"  ".repea
  */
 export function nodeLines(nodes: readonly NodeRow[], layout: CrmMonLayout): readonly string[] {
   const single = nodes.filter((node) => listFor(node) === null);
-  const lists = LISTS.map((label): NodeList => ({
+  const lists = LISTS.map((label): LabelledNodeList => ({
     kind: "nodes",
     word: label,
     names: nodes.filter((node) => listFor(node) === label).map(({ name }) => name),
@@ -84,7 +84,7 @@ function nodeLine(node: NodeRow, { paint }: CrmMonLayout): string {
 }
 
 const listLine = (
-  { word: label, names, condition }: NodeList,
+  { word: label, names, condition }: LabelledNodeList,
   { depth, paint }: CrmMonLayout,
 ): string =>
   bulletLine(
@@ -109,7 +109,7 @@ export const nodeLinesWithResources = (
 export const resourceLines = (units: readonly UnitRow[], layout: CrmMonLayout): readonly string[] =>
   units.flatMap((unit) => unitLines(unit, layout));
 
-function unitLines(unit: UnitRow | NodeList, layout: CrmMonLayout): readonly string[] {
+function unitLines(unit: UnitRow | LabelledNodeList, layout: CrmMonLayout): readonly string[] {
   const inside = { ...layout, depth: layout.depth + 1 };
   const isShown = (row: ResourceRow) => layout.inactive || row.active || row.role === "unknown";
   switch (unit.kind) {
@@ -152,13 +152,13 @@ type Instance = ResourceRow | GroupRow;
  * Returns the items of crm_mon's short form of a clone set: each instance in an unusual state,
  * followed by lists of nodes by role.
  */
-export function summarizeCloneInstances(clone: CloneRow): readonly (Instance | NodeList)[] {
+export function summarizeCloneInstances(clone: CloneRow): readonly (Instance | LabelledNodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;
   const plain = clone.unique ? [] : instances.filter(isPlain);
   const isPromoted = (instance: Instance) =>
     resourceRowsIn(instance).some(({ role }) => role === "promoted");
   const started = promotable ? `Unpromoted${limited ? " (target-role)" : ""}` : "Started";
-  const active = (label: string, those: readonly Instance[]): NodeList => ({
+  const active = (label: string, those: readonly Instance[]): LabelledNodeList => ({
     kind: "nodes",
     word: label,
     names: those.flatMap((instance) => resourceRowsIn(instance)[0]?.nodes ?? []),

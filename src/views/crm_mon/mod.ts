@@ -25,7 +25,7 @@ export type {
   CloneRow,
   GroupRow,
   InstanceCounts,
-  NodeList,
+  LabelledNodeList,
   NodeRow,
   ResourceRow,
   RowSeverity,

@@ -97,7 +97,7 @@ export interface CloneRow {
    * Nodes without an instance of the clone, grouped by reason. Shown if clone-max allows more
    * instances than are running normally.
    */
-  readonly without: readonly NodeList[];
+  readonly without: readonly LabelledNodeList[];
   /**
    * The names of the stopped instances. If the clone already runs its maximum number of instances
    * (clone-max), these names are shown instead of the nodes in the `without` field.
@@ -106,7 +106,7 @@ export interface CloneRow {
 }
 
 /** A labelled list of nodes, such as `Stopped: [ n1 n2 ]`. */
-export interface NodeList {
+export interface LabelledNodeList {
   readonly kind: "nodes";
   readonly word: string;
   readonly names: readonly string[];

@@ -48,7 +48,7 @@ export function plannedChangeOf(
  * Returns the role that the resource has before the plan runs. The scheduler sets the role of a
  * resource under recovery to `stopped` although it still runs, so that case counts as `started`.
  */
-export const currentRole = ({ role, runningOn }: Primitive): Role =>
+export const roleBeforePlan = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
 /** Returns the resource's planned changes. There are several if it stops on several nodes. */
@@ -71,7 +71,7 @@ function scheduledChanges(resource: Primitive): readonly PlannedChange[] {
   const promote = actionOn(resource, "promote", to);
   const demote = actionOn(resource, "demote", to);
   const step: Step = { resource, from, to, start, stop, promote, demote };
-  return currentRole(resource) === nextRole ? sameRole(step) : otherRole(step);
+  return roleBeforePlan(resource) === nextRole ? sameRole(step) : otherRole(step);
 }
 
 /** A resource's current node, its assigned node and its planned actions. */
@@ -122,7 +122,7 @@ function sameRole(step: Step): readonly PlannedChange[] {
 
 function otherRole(step: Step): readonly PlannedChange[] {
   const { resource, start, stop, promote, demote } = step;
-  const role = currentRole(resource);
+  const role = roleBeforePlan(resource);
   const { nextRole } = resource;
   if (stop !== null && (nextRole === "stopped" || (start !== null && !start.runnable))) {
     return resource.runningOn.flatMap((from) => {

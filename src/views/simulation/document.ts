@@ -61,7 +61,7 @@ interface ActionDocument {
   readonly because: string | null;
 }
 
-export function simulationDocument(
+export function buildSimulationDocument(
   { before, plan, order, after }: Simulation,
 ): SimulationDocument {
   const { instances, disabled, blocked } = countInstances(before);

@@ -32,7 +32,7 @@ export function executionOrder(working: WorkingSet): readonly GraphAction[] {
  * Finds a cycle of actions in which each waits for the next. Returns an empty list if there is
  * none. `order` is the result of `executionOrder`, which omits the actions in a cycle.
  */
-export function findCycle(
+export function findActionCycle(
   working: WorkingSet,
   order: readonly GraphAction[],
 ): readonly GraphAction[] {
@@ -68,7 +68,7 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
   return [...actions];
 }
 
-export function executionLines(working: WorkingSet): readonly string[] {
+export function formatExecutionLines(working: WorkingSet): readonly string[] {
   const names = new ResourceHistoryNames(working);
   return executionOrder(working).map((action) => bulletLine(1, lineOf(action, names)));
 }

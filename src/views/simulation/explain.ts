@@ -27,12 +27,12 @@ export interface PlacementExplanation {
   /** Reasons that apply to every node, for example that the resource is unmanaged. */
   readonly remarks: readonly string[];
   /** The assessment of each node: the chosen node first, then by descending score. */
-  readonly places: readonly NodeAssessment[];
+  readonly places: readonly NodePlacementAssessment[];
   /** Actions that are required but not runnable. */
   readonly blocked: readonly { readonly action: string; readonly because: string }[];
 }
 
-export interface NodeAssessment {
+export interface NodePlacementAssessment {
   readonly node: string;
   readonly chosen: boolean;
   readonly score: Score;
@@ -124,7 +124,11 @@ const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignme
 const scoreOn = (resource: Primitive, { index }: SchedulerNode): Score =>
   Math.max(-INFINITY, resource.allowed.scores[index] as number);
 
-function assessNode(plan: WorkingSet, resource: Primitive, node: SchedulerNode): NodeAssessment {
+function assessNode(
+  plan: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): NodePlacementAssessment {
   const { assignedTo } = resource;
   const score = scoreOn(resource, node);
   const chosen = node === assignedTo;

@@ -13,12 +13,16 @@
  * converts nodes and resources for the `crm_mon` module.
  */
 export { inputAfterConfigChange } from "./after_change.ts";
-export { type SimulationDocument, simulationDocument } from "./document.ts";
-export { explainPlacement, type NodeAssessment, type PlacementExplanation } from "./explain.ts";
+export { buildSimulationDocument, type SimulationDocument } from "./document.ts";
+export {
+  explainPlacement,
+  type NodePlacementAssessment,
+  type PlacementExplanation,
+} from "./explain.ts";
 export {
   describeOrderingCycle,
+  renderSimulationLines,
   simulateHbCluster,
   simulatePacemakerCluster,
   type Simulation,
-  simulationLines,
 } from "./simulation.ts";

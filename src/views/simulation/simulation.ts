@@ -1,6 +1,6 @@
 /** A simulation: the plan for a cluster, and its state after the plan. */
 import { bulletLine, MAINTENANCE_BANNER, nodeLines, resourceLines } from "../crm_mon/mod.ts";
-import { plain } from "../../base/mod.ts";
+import { withoutColour } from "../../base/mod.ts";
 import {
   forecastPlan,
   type GraphAction,
@@ -11,7 +11,7 @@ import {
   unpackWorkingSet,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { executionLines, executionOrder, findCycle } from "./execution.ts";
+import { executionOrder, findActionCycle, formatExecutionLines } from "./execution.ts";
 import { countInstances, nodeRows, unitRows } from "./rows.ts";
 import { transitionSummary } from "./summary.ts";
 
@@ -50,7 +50,7 @@ function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
 
 /** Describes the ordering cycle that prevents the plan's execution. Null if there is none. */
 export function describeOrderingCycle({ plan, order }: Simulation): string | null {
-  const cycle = findCycle(plan, order);
+  const cycle = findActionCycle(plan, order);
   if (cycle.length === 0) return null;
   const real = cycle.filter(({ pseudo }) => !pseudo);
   const steps = (real.length > 1 ? real : cycle).map(({ task, node, resource, key }) =>
@@ -68,7 +68,7 @@ const MAX_STEPS = 8;
  * Renders crm_simulate's output. `date` is a line printed before each status, and `scores` are the
  * lines of allocation scores.
  */
-export function simulationLines(
+export function renderSimulationLines(
   { before, plan, after }: Simulation,
   { date, scores }: { readonly date?: string | null; readonly scores?: readonly string[] } = {},
 ): readonly string[] {
@@ -86,7 +86,7 @@ export function simulationLines(
     ...transitionSummary(plan),
     "",
     "Executing Cluster Transition:",
-    ...executionLines(plan),
+    ...formatExecutionLines(plan),
     ...dated,
     "",
     "Revised Cluster Status:",
@@ -109,7 +109,7 @@ function warningLines(working: WorkingSet): readonly string[] {
 
 /** Renders the nodes and resources. If `pending` is true, pending operations are shown. */
 function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
-  const layout = { depth: 2, paint: plain, inactive: true, columns: null };
+  const layout = { depth: 2, paint: withoutColour, inactive: true, columns: null };
   const nodes = nodeLines(nodeRows(working), layout);
   const resources = resourceLines(unitRows(working, pending), layout);
   return [

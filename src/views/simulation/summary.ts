@@ -12,7 +12,7 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { currentRole, plannedChangesOf } from "./change.ts";
+import { plannedChangesOf, roleBeforePlan } from "./change.ts";
 
 export function transitionSummary(working: WorkingSet): readonly string[] {
   const columns = new Columns();
@@ -46,7 +46,7 @@ function placeText(
   from: SchedulerNode | null,
   to: SchedulerNode | null,
 ): string {
-  const role = currentRole(resource);
+  const role = roleBeforePlan(resource);
   const { nextRole } = resource;
   const withRole = roleRank(role) > roleRank("started") ||
     roleRank(nextRole) > roleRank("unpromoted");

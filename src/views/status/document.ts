@@ -28,7 +28,7 @@ export interface StatusDocument {
   /** The split-brain guarantee that the active configuration gives for each kind of fault. */
   readonly promises: readonly Guarantee[];
   /** The `[[run]]` programs that this node's daemon supervises. Absent in older versions. */
-  readonly programs?: readonly ProgramView[];
+  readonly programs?: readonly SupervisedProgramStatus[];
   /**
    * How often this node has restored a virtual IP that was removed from its interface, by resource.
    * Absent in older versions.
@@ -38,7 +38,7 @@ export interface StatusDocument {
    * The installed files (configuration or executable) that this node's daemon refused to load.
    * Absent in older versions.
    */
-  readonly rejected?: readonly RejectedFile[];
+  readonly rejected?: readonly RejectedFileKind[];
   /**
    * Whether this node's cluster.toml differs from the text that the daemon has loaded. Absent in
    * older versions.
@@ -63,10 +63,10 @@ export interface ArbiterWriteCheck {
   readonly problem: string | null;
 }
 
-export type RejectedFile = "configuration" | "executable";
+export type RejectedFileKind = "configuration" | "executable";
 
 /** The status of a program that the daemon supervises. */
-export interface ProgramView {
+export interface SupervisedProgramStatus {
   readonly name: string;
   readonly user: string;
   /**

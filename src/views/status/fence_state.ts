@@ -21,7 +21,7 @@ export function uncleanReasonOf(node: NodeView, { fencing }: Snapshot): string |
 /**
  * The node sends no heartbeats and was not fenced, so it may be running behind a network partition.
  */
-export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
+export const isNodeSilentAndUnfenced = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
 /** Describes the latest failure to fence the node. Null if there is none. */

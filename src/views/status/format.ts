@@ -31,7 +31,7 @@ export function formatAge(age: Millis): string {
 }
 
 /** Formats an operation as `10s-interval monitor`, or by its name alone if it does not recur. */
-export const formatTask = (action: string, interval: Millis): string =>
+export const formatOperationWithInterval = (action: string, interval: Millis): string =>
   interval > 0 ? `${formatMillis(interval)}-interval ${action}` : action;
 
 /** Joins items as `a`, `a and b` or `a, b and c`. */

@@ -4,11 +4,11 @@ import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
 import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverHeadlineClauses } from "./warnings/failover.ts";
-import { isUnreachable, uncleanReasonOf } from "./fence_state.ts";
+import { isNodeSilentAndUnfenced, uncleanReasonOf } from "./fence_state.ts";
 import { formatVotes, joinWithAnd } from "./format.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
-import { pastSplitBrainClauses } from "./warnings/split_brains.ts";
-import { activeReportsOf, isDisabled, isNodeUp, splitBrainUnits } from "./queries.ts";
+import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
+import { activeReportsOf, isNodeUp, isTargetRoleStopped, splitBrainUnits } from "./queries.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -39,7 +39,7 @@ export function headlineOf(document: StatusDocument): Headline {
     ...partitionClauses(snapshot),
     ...unitClauses(places, snapshot),
     ...failoverHeadlineClauses(document),
-    ...pastSplitBrainClauses(snapshot),
+    ...pastSplitBrainHeadlineParts(snapshot),
   ];
   return {
     state: state === "ok" && hasMaintenance(snapshot) ? "maintenance" : state,
@@ -79,7 +79,7 @@ function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): reado
     else if (on === null) wrong.push(`the state of ${name} is unknown`);
     else if (on.length > 0) {
       running.set(joinWithAnd(on), [...running.get(joinWithAnd(on)) ?? [], unit]);
-    } else if (isDisabled(unit) || unit.resources.every(isDisabled)) {
+    } else if (isTargetRoleStopped(unit) || unit.resources.every(isTargetRoleStopped)) {
       calm.push(`${name} is stopped`);
     } else if (unit.lacks !== null) {
       calm.push(`${name} is stopped because it depends on ${unit.lacks}`);
@@ -104,7 +104,7 @@ function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): reado
 function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
   if (uncleanReasonOf(node, snapshot) !== null) return [`${node.name} must be fenced`];
   if (isNodeUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
-  return [`${node.name} is ${isUnreachable(node) ? "unreachable" : "offline"}`];
+  return [`${node.name} is ${isNodeSilentAndUnfenced(node) ? "unreachable" : "offline"}`];
 }
 
 const few = (clauses: readonly string[], rest: string): readonly string[] =>

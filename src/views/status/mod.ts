@@ -40,63 +40,63 @@ export {
   createStatusApp,
   isAllowedHostHeader,
   type StatusApp,
-  type StatusSource,
+  type StatusDocumentProvider,
 } from "./http/app.ts";
 export {
   CHANGE_CONFIG_URL_PATH,
-  CLUSTER_STATE_PATH,
+  CLUSTER_STATE_URL_PATH,
   CONFIG_URL_PATH,
   type ControlReply,
   createControlApp,
-  CURRENT_STATUS_PATH,
-  type SubmitRequest,
+  FRESH_STATUS_URL_PATH,
+  type OperatorRequestSubmitter,
 } from "./http/control.ts";
-export { describeEvent, type EventDescription, type EventLevel } from "./events/describe.ts";
+export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
 export { type Alert, alertOf } from "./events/alert.ts";
 export { formatAlertMail, webhookBody } from "./events/alert_message.ts";
 export type {
   ArbiterWriteCheck,
-  ProgramView,
   RecordedEvent,
-  RejectedFile,
+  RejectedFileKind,
   StatusDocument,
+  SupervisedProgramStatus,
   Warning,
 } from "./document.ts";
 export { type NagiosResult, nagiosResultOf, nagiosUnavailableResult } from "./text/nagios.ts";
-export { type LiveUpdate, renderHtml, renderLiveUpdate } from "./page/page.tsx";
+export { renderLiveUpdate, renderStatusPageHtml, type StatusPageUpdate } from "./page/page.tsx";
 export { isHealthEndpoint } from "./http/health_endpoints.ts";
 export { clusterRowsOf, resourceRowsOnNode } from "./text/rows.ts";
 export { renderStatusText } from "./text/screen.ts";
 export { filterFencingByNode, renderFencing } from "./text/screen_fencing.ts";
-export type { ScreenFlags, ScreenOptions } from "./text/section.ts";
+export type { StatusDisplayFlags, StatusFormatOptions } from "./text/section.ts";
 export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
   activeReportsOf,
   allReportedResources,
   countInstances,
   firstActiveNodeOf,
-  isMember,
+  isPartitionMember,
   partlyActiveNodesOf,
   possiblyActiveNodesOf,
   promotedNodesOf,
   type ReportedResource,
   reportedResourcesByNode,
-  resourceNames,
+  resourceGroupAndCloneNames,
   resourceReportsOnNode,
   unmanagedLabelOf,
   upNodeNames,
 } from "./queries.ts";
 export { type IncidentNarrative, narrateIncidents, type UnitDowntime } from "./events/timeline.ts";
-export { failedStopWarningText, warningsOf } from "./warnings/warnings.ts";
+export { failedStopWarningText, statusWarningsOf } from "./warnings/warnings.ts";
 export {
   countWithNoun,
   formatAge,
-  formatTask,
+  formatOperationWithInterval,
   formatWallTime,
   joinAbbreviated,
   joinWithAnd,
 } from "./format.ts";
-export { describeStray } from "./warnings/strays.ts";
+export { describeStrayResource } from "./warnings/strays.ts";
 export { hasMixedVersions } from "./warnings/versions.ts";
 export {
   addRevisionRoutes,
@@ -122,7 +122,13 @@ export {
   type Timeline,
   type TimelineSource,
 } from "./events/merge_histories.ts";
-export { bansByNode, bansOf, banText, describeAllNodesBanned, nodeToBan } from "./warnings/bans.ts";
+export {
+  bansByNode,
+  bansOf,
+  describeAllNodesBanned,
+  describeBanWithClearCommand,
+  nodeToBan,
+} from "./warnings/bans.ts";
 export {
   describeMissingQuorum,
   describePossibleSplitBrain,
@@ -130,6 +136,6 @@ export {
   nodesWithUnknownResourceState,
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
-export { forceRequestField, supportsReadinessVerification } from "./warnings/readiness.ts";
+export { forceFieldForRequest, supportsReadinessVerification } from "./warnings/readiness.ts";
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";

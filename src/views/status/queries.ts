@@ -2,8 +2,8 @@
 import type { InstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   instanceNumber,
-  isFullyActive,
-  isKnownToRun,
+  isKnownToHaveRun,
+  isUnitFullyActive,
   type NodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
@@ -27,7 +27,7 @@ export const isNodeUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
 
 /** Whether the node is a member of the partition, including in standby or maintenance. */
-export const isMember = ({ standing }: NodeView): boolean =>
+export const isPartitionMember = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
 /**
@@ -110,7 +110,7 @@ export function resourcesByCloneInstance(
 /** Whether the unit, or one of its instances, is fully active on the node. */
 export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
   resourcesByCloneInstance(unit).some((resources) =>
-    isFullyActive(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
+    isUnitFullyActive(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
   );
 
 /**
@@ -142,7 +142,9 @@ export function splitBrainUnits(
     const { clone } = unit;
     if (clone !== null && !clone.unique && !clone.promotable) return [];
     const maxNodes = clone?.promotable ? clone.promotedMax : 1;
-    const counts = clone?.promotable ? ({ promoted }: ResourceOnNode) => promoted : isKnownToRun;
+    const counts = clone?.promotable
+      ? ({ promoted }: ResourceOnNode) => promoted
+      : isKnownToHaveRun;
     const holders = new Set(
       unit.resources.filter(({ overlaps }) => !overlaps).map(({ on }) =>
         on.filter((here) => up.has(here.node) && counts(here))
@@ -154,7 +156,7 @@ export function splitBrainUnits(
 }
 
 /** Whether the configuration or an operator has set the target-role to Stopped. */
-export const isDisabled = ({ targetRole }: Pick<UnitView, "targetRole">): boolean =>
+export const isTargetRoleStopped = ({ targetRole }: Pick<UnitView, "targetRole">): boolean =>
   targetRole === "stopped";
 
 /**
@@ -171,7 +173,7 @@ export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCoun
   const sum = (some: typeof all) => some.reduce((total, { times }) => total + times, 0);
   return {
     instances: sum(all),
-    disabled: sum(all.filter(({ resource }) => isDisabled(resource))),
+    disabled: sum(all.filter(({ resource }) => isTargetRoleStopped(resource))),
     blocked: sum(all.filter(({ isBlocked }) => isBlocked)),
   };
 }
@@ -225,7 +227,9 @@ export function reportedResourcesByNode(
 }
 
 /** Returns all names of resources, groups and clones that commands accept. */
-export const resourceNames = ({ units }: Pick<Snapshot, "units">): readonly string[] => [
+export const resourceGroupAndCloneNames = (
+  { units }: Pick<Snapshot, "units">,
+): readonly string[] => [
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,
     ...(clone === null ? [] : [clone.of]),

@@ -7,7 +7,7 @@ import {
   INFINITY,
   nodeName,
 } from "../../../src/model/mod.ts";
-import { initialScheduleInput, schedule } from "../../../src/engine/scheduler/mod.ts";
+import { computePlan, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { ExecutorRig, exited } from "../../unit/engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import {
@@ -87,7 +87,7 @@ export function hbPlan(test: AgentResultCase): string {
     attributes: { "master-p": PROMOTION_SCORES[name] },
     resources: { p: rigs[name].of("p") },
   }));
-  const { fences, actions } = schedule(
+  const { fences, actions } = computePlan(
     initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes }),
   );
   return summarize(

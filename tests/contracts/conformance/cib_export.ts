@@ -23,9 +23,9 @@ import {
 } from "../../../src/model/mod.ts";
 import { currentSchedulerInput, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import {
+  renderSimulationLines,
   simulateHbCluster,
   simulatePacemakerCluster,
-  simulationLines,
 } from "../../../src/views/simulation/mod.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
@@ -100,7 +100,7 @@ const inputOf = (config: ClusterConfig) =>
   initialScheduleInput(clusterStateFromStatus(config, null, Date.parse(NOW) / 1000));
 
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
-  changesIn(simulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
+  changesIn(renderSimulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
 
 /**
  * Returns the changes that hb's scheduler alone plans for a cold start, without the probes and the
@@ -108,7 +108,9 @@ export const plannedByHb = (config: ClusterConfig): readonly string[] =>
  */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(
-    simulationLines(simulatePacemakerCluster(currentSchedulerInput(inputOf(config)))).join("\n"),
+    renderSimulationLines(simulatePacemakerCluster(currentSchedulerInput(inputOf(config)))).join(
+      "\n",
+    ),
     config,
   );
 

@@ -3,7 +3,10 @@
  * crm_simulate.
  */
 import { readCib, readIsoTime } from "../../../src/interop/cib/mod.ts";
-import { simulatePacemakerCluster, simulationLines } from "../../../src/views/simulation/mod.ts";
+import {
+  renderSimulationLines,
+  simulatePacemakerCluster,
+} from "../../../src/views/simulation/mod.ts";
 
 /** The output of a simulation, or the reason why it produced none. */
 export type SimulationOutput =
@@ -23,7 +26,10 @@ export const simulateInProcess: CibSimulator = async (file, now) => {
   try {
     const read = readCib(text, settings);
     if (!read.ok) return { kind: "none", why: read.problem.map(({ text }) => text).join("; ") };
-    return { kind: "text", text: simulationLines(simulatePacemakerCluster(read.value)).join("\n") };
+    return {
+      kind: "text",
+      text: renderSimulationLines(simulatePacemakerCluster(read.value)).join("\n"),
+    };
   } catch (error) {
     return { kind: "none", why: (error as Error).stack ?? String(error) };
   }

@@ -1,6 +1,6 @@
 /** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
 import { assert, assertEquals } from "@std/assert";
-import { findAgents } from "../../../src/cli/pcs_agents.ts";
+import { resolvePcsAgents } from "../../../src/cli/pcs_agents.ts";
 import { realSystemIo } from "../../../src/cli/real_world.ts";
 import { withEscapedOutput } from "../../../src/cli/world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
@@ -37,7 +37,7 @@ async function shell(script: string, cwd: string): Promise<string> {
 
 async function converted(name: string, text: string): Promise<string> {
   const files = [{ name, text }];
-  const agents = await findAgents(agentsInScripts(files), withEscapedOutput(realSystemIo));
+  const agents = await resolvePcsAgents(agentsInScripts(files), withEscapedOutput(realSystemIo));
   const { config, remarks, open } = convertConfigFiles(
     files,
     (count) => new Uint8Array(count),

@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../../src/base/mod.ts";
 import {
-  bansNode,
+  banAppliesToNode,
   configPartsByName,
   type Instant,
   type NodeName,
@@ -133,7 +133,7 @@ export class BanChecker {
   #checkAllowed(node: NodeName, resource: ResourceId): void {
     const { daemons, config, now } = this.cluster;
     const ban = daemons.get(node)?.node.snapshot(now).bans?.find((one) =>
-      bansNode(one, node) &&
+      banAppliesToNode(one, node) &&
       configPartsByName(config).get(one.resource)?.resources.includes(resource)
     );
     if (ban !== undefined) throw new Violation(`${resource} runs on ${node} despite ${ban.id}`);

@@ -12,7 +12,7 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { MAX_RETRY_WAIT } from "../generate/outages.ts";
 import { Violation } from "./violation.ts";
@@ -56,7 +56,11 @@ export class AvailabilityChecker {
     this.#sample(later(cluster.now, until));
   }
 
-  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: Outcome | null): void {
+  onAgent(
+    name: NodeName,
+    { action, resource: { id } }: Operation,
+    outcome: AgentOutcome | null,
+  ): void {
     if (id !== this.#service.id) return;
     const host = this.cluster.host(name);
     if (action === "stop" && outcome === null && host.isWarmingUp(id, this.cluster.now)) {

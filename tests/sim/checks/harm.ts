@@ -6,7 +6,11 @@
  * node does not justify a stop on a node that keeps quorum. A quick restart of a daemon justifies
  * nothing. All causes expire once the cluster has had time to react to the last of them.
  */
-import { baseResourceId, type Operation, type Outcome } from "../../../src/engine/executor/mod.ts";
+import {
+  type AgentOutcome,
+  baseResourceId,
+  type Operation,
+} from "../../../src/engine/executor/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
@@ -157,7 +161,7 @@ export class HarmChecker {
     });
   }
 
-  onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+  onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
     if (!this.#isActive) return;
     const { action, resource: { id } } = operation;
     if (outcome !== null) {
@@ -169,7 +173,11 @@ export class HarmChecker {
     throw new Violation(`needless: ${action} of the healthy ${id} on ${name}`);
   }
 
-  #hasFailed(name: NodeName, { action, role, resource }: Operation, outcome: Outcome): boolean {
+  #hasFailed(
+    name: NodeName,
+    { action, role, resource }: Operation,
+    outcome: AgentOutcome,
+  ): boolean {
     if (outcome.kind !== "exited") return true;
     const { running, misreported } = this.cluster.host(name);
     if (misreported.has(resource.id)) return true;

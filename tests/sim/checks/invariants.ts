@@ -1,5 +1,5 @@
 /** Checks the safety invariants after every event, and convergence after the faults have ended. */
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import {
   compareEpochs,
   type Epoch,
@@ -45,7 +45,7 @@ export class InvariantChecker {
   }
 
   /** Called when an agent starts, with a null outcome, and again when it exits. */
-  onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+  onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
     const { id } = operation.resource;
     if (operation.action === "start" && outcome === null && this.context.strict) {
       this.#startOrder.atStart(id, name);

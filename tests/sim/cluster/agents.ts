@@ -1,5 +1,5 @@
 /** Simulates resource agents: their duration, their results, and the effect of killing one. */
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import { later, type NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 import { simulateHealthCheck } from "../faults/frozen_services.ts";
@@ -12,7 +12,13 @@ export class SimulatedAgents {
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
       const [checkResult, took] = simulateHealthCheck(host, operation, cluster.now);
-      const outcome: Outcome = { kind: "exited", status: 0, output: "", notes: [], checkResult };
+      const outcome: AgentOutcome = {
+        kind: "exited",
+        status: 0,
+        output: "",
+        notes: [],
+        checkResult,
+      };
       return cluster.onHost(
         name,
         took,
@@ -30,7 +36,7 @@ export class SimulatedAgents {
     cluster.onHost(name, took, () => {
       if (daemon.cancelled.has(operation.id)) return;
       if (hangs) host.interrupt(operation);
-      const outcome: Outcome = hangs
+      const outcome: AgentOutcome = hangs
         ? { kind: "timedOut", after: took, output: "" }
         : host.perform(operation, cluster.now);
       cluster.onAgent(name, operation, outcome);
@@ -57,7 +63,7 @@ export class SimulatedAgents {
     name: NodeName,
     daemon: SimulatedDaemon,
     operation: Operation,
-    outcome: Outcome,
+    outcome: AgentOutcome,
   ): void {
     const { cluster } = this;
     const value = cluster.host(name).scoreAfter(operation, outcome);
@@ -75,7 +81,7 @@ export class SimulatedAgents {
     name: NodeName,
     daemon: SimulatedDaemon,
     operation: number,
-    outcome: Outcome,
+    outcome: AgentOutcome,
     took: number,
   ): void {
     this.cluster.onHost(name, 0, () => {

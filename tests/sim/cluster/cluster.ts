@@ -12,7 +12,7 @@ import {
   type NodeName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import type { Effect, Input } from "../../../src/engine/node/mod.ts";
 import { SimulatedAgents } from "./agents.ts";
 import { HostClock } from "./clock.ts";
@@ -91,7 +91,7 @@ export class SimulatedCluster {
   /** Called each time a node's engine has processed an input. */
   afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
   /** Called when a resource agent starts, with a null outcome, and again when it exits. */
-  onAgent: (name: NodeName, operation: Operation, outcome: Outcome | null) => void = () => {};
+  onAgent: (name: NodeName, operation: Operation, outcome: AgentOutcome | null) => void = () => {};
   /** Called when an injected fault kills a running resource or removes its virtual IP. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */

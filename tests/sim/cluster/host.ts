@@ -2,7 +2,7 @@
  * The true state of a simulated host, independent of its daemon's view: resources, disk, power and
  * clock.
  */
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import type {
   AgentAction,
@@ -203,7 +203,7 @@ export class SimulatedHost {
     }
   }
 
-  #failure(action: AgentAction, id: ResourceId): Outcome {
+  #failure(action: AgentAction, id: ResourceId): AgentOutcome {
     return exitOutcome(
       randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
     );
@@ -216,7 +216,7 @@ export class SimulatedHost {
   /**
    * Returns the promotion score that the agent sets after the operation, or null if it sets none.
    */
-  scoreAfter({ action, meta }: Operation, outcome: Outcome): string | null {
+  scoreAfter({ action, meta }: Operation, outcome: AgentOutcome): string | null {
     const { scores } = this.agentProfile;
     if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
     return outcome.kind === "exited" && outcome.status === 0
@@ -243,7 +243,7 @@ export class SimulatedHost {
   }
 
   /** Performs the operation, subject to the active faults, and returns the agent's result. */
-  perform(operation: Operation, now: Instant): Outcome {
+  perform(operation: Operation, now: Instant): AgentOutcome {
     const { action, resource: { id } } = operation;
     if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
     if (action === "start" && !this.running.has(id)) {
@@ -263,7 +263,7 @@ export class SimulatedHost {
     return exitOutcome(0);
   }
 
-  #execute({ action, resource }: Operation): Outcome {
+  #execute({ action, resource }: Operation): AgentOutcome {
     if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
     switch (action) {
       case "start":
@@ -304,7 +304,7 @@ export class SimulatedHost {
   }
 }
 
-export const exitOutcome = (status: number): Outcome => ({
+export const exitOutcome = (status: number): AgentOutcome => ({
   kind: "exited",
   status,
   output: "",

@@ -1,6 +1,6 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
 import { hashOfText } from "../../../src/config/mod.ts";
-import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import { banAppliesToNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
 import { Violation } from "../checks/violation.ts";
@@ -24,7 +24,7 @@ export function isSettingOn(status: Snapshot, { kind, node }: ToggleSetting): bo
   if (node === null) {
     return kind === "unmanage" ? status.wishes.managed[DB] === false : status.maintenance;
   }
-  if (kind === "ban") return status.bans?.some((ban) => bansNode(ban, node)) ?? false;
+  if (kind === "ban") return status.bans?.some((ban) => banAppliesToNode(ban, node)) ?? false;
   return status.nodes.find(({ name }) => name === node)?.[kind] ?? false;
 }
 

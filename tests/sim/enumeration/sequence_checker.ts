@@ -10,7 +10,7 @@
  *   knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
-import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
 import { type Fault as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
@@ -217,7 +217,7 @@ export class SequenceChecker {
     this.#knownOff.clear();
   }
 
-  #onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+  #onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
     const { action } = operation;
     if (outcome === null && (action === "start" || action === "stop")) {
       const isInWindow = this.#isWindowOpen();

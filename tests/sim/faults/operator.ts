@@ -1,5 +1,9 @@
 /** The commands that an operator must run after the faults, according to the manual. */
-import { baseResourceId, type Operation, type Outcome } from "../../../src/engine/executor/mod.ts";
+import {
+  type AgentOutcome,
+  baseResourceId,
+  type Operation,
+} from "../../../src/engine/executor/mod.ts";
 import {
   type NodeName,
   type OnFail,
@@ -26,7 +30,7 @@ export class SimulatedOperator {
 
   constructor(private readonly context: RunContext) {}
 
-  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: Outcome): void {
+  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: AgentOutcome): void {
     const hasFailed = action === "stop" && (outcome.kind !== "exited" || outcome.status !== 0);
     if (!hasFailed && !this.context.cluster.host(name).misreported.has(id)) return;
     this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));

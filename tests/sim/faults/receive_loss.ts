@@ -4,7 +4,12 @@
  */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import { detectsIsolation, later, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import {
+  later,
+  type NodeName,
+  nodeName,
+  usesPingsToDetectIsolation,
+} from "../../../src/model/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { generateGroupsToml, parseConfigLines } from "../generate/config.ts";
 import type { Fault, ScheduledFault } from "./fault.ts";
@@ -74,7 +79,7 @@ export function expectPeerToServe(
   cluster: SimulatedCluster,
   fault: Fault & { kind: "deaf" },
 ): void {
-  if (!detectsIsolation(cluster.config) || fault.pingsFor < LONG_FAULT) return;
+  if (!usesPingsToDetectIsolation(cluster.config) || fault.pingsFor < LONG_FAULT) return;
   const peer = peerOf(fault.node);
   const daemon = cluster.daemons.get(peer);
   const before = [...cluster.host(peer).running];

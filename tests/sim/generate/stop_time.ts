@@ -2,7 +2,11 @@
  * Limits how long simulated stops take. Without fencing, hb prevents split brain only if a node
  * stops its resources within a quarter of deadtime.
  */
-import { resourceInstancesOf, stopOrder, type StopStep } from "../../../src/engine/executor/mod.ts";
+import {
+  localStopOrder,
+  resourceInstancesOf,
+  type StopStep,
+} from "../../../src/engine/executor/mod.ts";
 import type { ClusterConfig, Millis } from "../../../src/model/mod.ts";
 
 /**
@@ -14,7 +18,7 @@ export function slowestStopFor(config: ClusterConfig, usual: Millis): Millis {
     clone?.promoted ? [id] : []
   );
   const depths = new Map<StopStep, number>();
-  for (const step of stopOrder(config)) {
+  for (const step of localStopOrder(config)) {
     const own = Number(step.action === "stop" || promotable.includes(step.resource));
     depths.set(step, own + Math.max(0, ...step.after.map((each) => depths.get(each) ?? 0)));
   }

@@ -6,7 +6,7 @@ import { assertEquals } from "@std/assert";
 import type { ClusterState, Instant } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
-import { placementsOf } from "../../../src/engine/scheduler/planner/output/placements.ts";
+import { unitPlacementsWithScores } from "../../../src/engine/scheduler/planner/output/placements.ts";
 
 /**
  * Returns the placement scores that `hb explain` would compute for each resource and node. The
@@ -14,10 +14,10 @@ import { placementsOf } from "../../../src/engine/scheduler/planner/output/place
  */
 function explained(state: ClusterState): readonly string[] {
   const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));
-  return scoresOf(placementsOf(forecastPlan(known).graph, known));
+  return scoresOf(unitPlacementsWithScores(forecastPlan(known).graph, known));
 }
 
-const scoresOf = (placements: ReturnType<typeof placementsOf>): readonly string[] =>
+const scoresOf = (placements: ReturnType<typeof unitPlacementsWithScores>): readonly string[] =>
   placements.flatMap(({ unit, candidates }) =>
     candidates.map(({ node, total }) => `${unit} on ${node}: ${total}`)
   );

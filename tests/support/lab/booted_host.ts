@@ -10,7 +10,10 @@ import {
   runLabCommand,
   runOrThrow,
 } from "../../../src/cli/demo/lab/command.ts";
-import { type Namespace, pidsInNetworkNamespace } from "../../../src/cli/demo/lab/namespace.ts";
+import {
+  type LinuxNamespaceSet,
+  pidsInNetworkNamespace,
+} from "../../../src/cli/demo/lab/namespace.ts";
 import type { LabHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import { quoteShellArgument } from "../../../src/base/mod.ts";
@@ -102,7 +105,7 @@ export class BootedHost extends ClusterNode {
   }
 
   /** The host's network namespace, for access from outside the container. */
-  get space(): Namespace {
+  get space(): LinuxNamespaceSet {
     return this.ground.space;
   }
 

@@ -1,7 +1,7 @@
 /** A lab of systemd containers, with a client on their network. */
 import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./holding.ts";
-import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbCommandLine } from "../../../src/cli/demo/lab/child_process.ts";
 import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";
 import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
@@ -15,7 +15,7 @@ export class BootedLab {
     private readonly site: LabInfrastructure,
     /** The hosts n1, n2 and so on, already powered on. */
     readonly hosts: readonly BootedHost[],
-    readonly client: Namespace,
+    readonly client: LinuxNamespaceSet,
     private readonly hb: HbCommandLine,
   ) {}
 

@@ -1,5 +1,5 @@
 /** Captures UDP datagrams and sends arbitrary ones, from lab hosts outside the cluster. */
-import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import { HelperProcess, reportToParentProcess } from "../../../src/cli/demo/lab/child_process.ts";
 import { scriptCommand } from "./script_command.ts";
 
@@ -43,7 +43,7 @@ export class DatagramRecorder {
     { readonly at: number; readonly bytes?: string; readonly listening?: boolean }
   >;
 
-  constructor(space: Namespace, port: number) {
+  constructor(space: LinuxNamespaceSet, port: number) {
     this.#part = new HelperProcess(space.enter(scriptCommand(import.meta.url, String(port))));
   }
 
@@ -74,7 +74,7 @@ export class DatagramRecorder {
  * Sends `datagrams` from the namespace `space` to `address`, and waits until the last one is sent.
  */
 export async function sendDatagrams(
-  space: Namespace,
+  space: LinuxNamespaceSet,
   address: string,
   port: number,
   datagrams: Iterable<Uint8Array>,

@@ -2,7 +2,7 @@
  * Records which node has which IP address over time. It polls each node's kernel, so it does not
  * rely on hb.
  */
-import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import {
   HelperProcess,
   reportToParentProcess,
@@ -51,7 +51,7 @@ export interface AddressOverlap {
 export class AddressMonitor {
   readonly #parts: ReadonlyMap<string, HelperProcess<Addresses>>;
 
-  constructor(nodes: readonly { name: string; space: Namespace }[]) {
+  constructor(nodes: readonly { name: string; space: LinuxNamespaceSet }[]) {
     this.#parts = new Map(
       nodes.map(({ name, space }) => [
         name,

@@ -1,5 +1,5 @@
 /** Puts booted hosts under NetworkManager, with the lab's client as their router. */
-import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
+import { labNetworkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
 import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
 import { pause } from "../../../src/cli/demo/lab/until.ts";
 import type { BootedHost } from "./booted_host.ts";
@@ -9,9 +9,9 @@ import type { BootedLab } from "./booted_lab.ts";
 export const NM_PROFILE = "lan";
 
 /** The lab client's address on the hosts' subnet. The hosts use it as their default gateway. */
-export const GATEWAY = `${networkPrefix(0)}.100`;
+export const GATEWAY = `${labNetworkPrefix(0)}.100`;
 
-const REMOTE_CLIENT = `${networkPrefix(9)}.9`;
+const REMOTE_CLIENT = `${labNetworkPrefix(9)}.9`;
 
 /**
  * The contents of NetworkManager.conf. NetworkManager manages only eth0, and otherwise keeps its

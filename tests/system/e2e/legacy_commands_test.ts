@@ -31,55 +31,58 @@ scenarioServedByN1(
     const { lab, n1, n2, holding } = stage;
     const directory = await makeSymlinks(lab);
     /** Runs a shell command, and returns its output followed by its exit status in brackets. */
-    const types = (node: LabNode, command: string): Promise<string> =>
+    const runInShell = (node: LabNode, command: string): Promise<string> =>
       node.shell(
         `PATH=${directory}:$PATH HB_SOCKET=${node.socket}; export PATH HB_SOCKET; ` +
           `(${command}) 2>&1; echo "[$?]"`,
       );
 
-    const screen = await types(n2, "crm_mon -Afr1");
+    const screen = await runInShell(n2, "crm_mon -Afr1");
     assertMatch(screen, /Online: \[ n1 n2 \][^]*Resource Group: web:[^]*\[0\]\n$/);
     assertMatch(
-      await types(n1, "crm_mon -1 --output-as=xml"),
+      await runInShell(n1, "crm_mon -1 --output-as=xml"),
       /<group id="web" number_resources="2"/,
     );
-    assertMatch(await types(n1, "crm_resource -W -r web-vip"), /is running on: n1\n\[0\]/);
-    assertEquals(await types(n1, "cl_status rscstatus"), "local\n[0]\n");
-    assertEquals(await types(n2, "cl_status nodestatus n1"), "active\n[0]\n");
+    assertMatch(await runInShell(n1, "crm_resource -W -r web-vip"), /is running on: n1\n\[0\]/);
+    assertEquals(await runInShell(n1, "cl_status rscstatus"), "local\n[0]\n");
+    assertEquals(await runInShell(n2, "cl_status nodestatus n1"), "active\n[0]\n");
 
     // hb_standby moves the group to n2 without a ban. In Heartbeat's terms the group is then
     // "foreign" to n1, so `hb_takeover local` finds nothing and `hb_takeover foreign` moves it
     // back.
-    assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
+    assertMatch(await runInShell(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-    assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
-    assertMatch(await types(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
+    assertMatch(await runInShell(n1, "hb_takeover local"), /There are no resources to move/);
+    assertMatch(await runInShell(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
     await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
 
-    assertMatch(await types(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
+    assertMatch(await runInShell(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
     assertEquals(holding.holders(SERVICE_ADDRESS), []);
-    assertMatch(await types(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
-    assertMatch(await types(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
+    assertMatch(await runInShell(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
+    assertMatch(await runInShell(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    assertEquals(await types(n1, "crm_standby -G -q"), "on\n[0]\n");
-    assertMatch(await types(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
+    assertEquals(await runInShell(n1, "crm_standby -G -q"), "on\n[0]\n");
+    assertMatch(await runInShell(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
 
-    const asked = await types(n1, "crm configure rsc_defaults migration-threshold=1");
+    const asked = await runInShell(n1, "crm configure rsc_defaults migration-threshold=1");
     assertMatch(asked, /\n\[0\]\n$/);
-    assertMatch(await types(n2, "crm configure show web-service"), /migration-threshold=1\b/);
-    assertMatch(await types(n1, "crm configure show"), /^group web web-vip web-service/m);
-    const planned = await types(n1, "crm_simulate -SL --node-down n2");
+    assertMatch(await runInShell(n2, "crm configure show web-service"), /migration-threshold=1\b/);
+    assertMatch(await runInShell(n1, "crm configure show"), /^group web web-vip web-service/m);
+    const planned = await runInShell(n1, "crm_simulate -SL --node-down n2");
     assertStringIncludes(planned, "Transition Summary:");
     assertMatch(planned, /web-vip +\( +n1 \)/);
-    assertMatch(await types(n1, `crm_resource --why -r ${GROUP_NAME}`), /is running\n\[0\]/);
+    assertMatch(await runInShell(n1, `crm_resource --why -r ${GROUP_NAME}`), /is running\n\[0\]/);
 
     // The Pacemaker commands that hb puts on the agents' PATH must work too. They query the daemon,
     // or run the hb executable if the daemon cannot answer by itself.
     const agents = n1.socket.replace(/[^/]+$/, "bin");
     assertMatch(
-      await types(n1, `${agents}/crmadmin -D`),
+      await runInShell(n1, `${agents}/crmadmin -D`),
       /^Designated Controller is: n[12]\n\[0\]/,
     );
-    assertMatch(await types(n1, `${agents}/crm_simulate -Ls`), /Transition Summary:[^]*\[0\]\n$/);
+    assertMatch(
+      await runInShell(n1, `${agents}/crm_simulate -Ls`),
+      /Transition Summary:[^]*\[0\]\n$/,
+    );
   },
 );

@@ -1,7 +1,7 @@
 /** Builds an active/passive web cluster on booted hosts with pcs commands alone. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
+import { labNetworkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
@@ -21,7 +21,7 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
       () => host.diagnostics(),
     );
   };
-  const network = networkPrefix(0);
+  const network = labNetworkPrefix(0);
   await n1.copy(HB[0], "/root/hb", 0o755);
   await n1.write(
     "/root/setup.sh",

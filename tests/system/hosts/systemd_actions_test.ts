@@ -3,7 +3,7 @@
  * failures.
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
-import { invocationOf } from "../../../src/engine/executor/mod.ts";
+import { agentInvocationOf } from "../../../src/engine/executor/mod.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { HOST, operation } from "../../unit/engine/executor/agents.ts";
 import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
@@ -70,7 +70,7 @@ hostScenario("stopping a unit leaves none of its processes running", {}, async (
     echo $! >$groups/system.slice/nginx.service/cgroup.procs`);
   const isLeft = async () => (await n1.run("pgrep", "-f", "^sleep 1234")).code === 0;
   assertEquals(await isLeft(), true);
-  const stop = invocationOf(operation("systemd:nginx", "stop"), HOST);
+  const stop = agentInvocationOf(operation("systemd:nginx", "stop"), HOST);
   const [program = "", ...args] = [...stop?.programs ?? [], ...stop?.args ?? []];
   const stopped = await n1.run(program, ...args);
   assertEquals([stopped.code, await isLeft()], [0, false], stopped.output);

@@ -4,9 +4,9 @@
  */
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import {
+  agentInvocationOf,
   type InterpretedAgentResult,
   interpretOutcome,
-  invocationOf,
 } from "../../../src/engine/executor/mod.ts";
 import { monotonicNow } from "../../../src/host/system/clock.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
@@ -51,7 +51,7 @@ async function runAction(
 ): Promise<InterpretedAgentResult> {
   const signalsReadiness = SERVICES[unit]?.startsWith(FORKS) ?? false;
   const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
-  const { programs, args } = invocationOf(run, HOST)!;
+  const { programs, args } = agentInvocationOf(run, HOST)!;
   const { code, output } = await host.run("timeout", "30", ...programs, ...args);
   return interpretOutcome(run.resource.agent, action, exited(code, output));
 }

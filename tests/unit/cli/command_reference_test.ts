@@ -5,8 +5,12 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import type { CommandWithHeading } from "../../../src/cli/command.ts";
-import { commandHelp, EXIT_STATUS_HELP, groupByHeading } from "../../../src/cli/help/help.ts";
-import { manPage } from "../../../src/cli/help/man_page.ts";
+import {
+  EXIT_STATUS_HELP,
+  formatCommandHelp,
+  groupCommandsByHeading,
+} from "../../../src/cli/help/help.ts";
+import { renderCommandManPage } from "../../../src/cli/help/man_page.ts";
 import { allCommands, main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -24,7 +28,7 @@ const referenceOf = (commands: readonly CommandWithHeading[]): string =>
     "",
     ...EXIT_STATUS_HELP,
     "",
-    ...groupByHeading(commands).flatMap(([heading, group]) => [
+    ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
       `| ${heading} | Purpose |`,
       "| --- | --- |",
       ...group.map(({ name, summary }) =>
@@ -32,14 +36,14 @@ const referenceOf = (commands: readonly CommandWithHeading[]): string =>
       ),
       "",
     ]),
-    ...groupByHeading(commands).flatMap(([heading, group]) => [
+    ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
       `## ${heading}`,
       "",
       ...group.flatMap((command) => [
         `### hb ${command.name}`,
         "",
         "```text",
-        ...commandHelp(command),
+        ...formatCommandHelp(command),
         "```",
         "",
       ]),
@@ -57,7 +61,7 @@ Deno.test("the help and the man page list each command under its heading", async
   await main(["help"], world);
   const blocks = world.printed.join("\n").split("\n\n");
   const commands = await allCommands();
-  const sections = manPage(commands, "1").split("\n.SS ");
+  const sections = renderCommandManPage(commands, "1").split("\n.SS ");
   for (const { name, heading } of commands) {
     const under = (parts: readonly string[]): string =>
       parts.find((part) => part.startsWith(`${heading}\n`)) ?? "";
@@ -88,7 +92,10 @@ Deno.test("every example in the help is a valid command line", async () => {
 
 Deno.test("the help and the man page show every example", async () => {
   for (const command of await allCommands()) {
-    const texts = [commandHelp(command).join("\n"), manPage([command], "1").replaceAll("\\-", "-")];
+    const texts = [
+      formatCommandHelp(command).join("\n"),
+      renderCommandManPage([command], "1").replaceAll("\\-", "-"),
+    ];
     for (const { args } of command.examples) {
       for (const text of texts) assertStringIncludes(text, `\n  hb ${command.name} ${args}`);
     }

@@ -2,7 +2,7 @@
  * Fake I/O for command tests. It records the output, and simulates the daemon and files that the
  * test specifies.
  */
-import { type Outcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
+import { type AgentOutcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
 import type { NewFile } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
@@ -166,7 +166,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
   };
 }
 
-export const exitedOutcome = (status: number, output = ""): Outcome => ({
+export const exitedOutcome = (status: number, output = ""): AgentOutcome => ({
   kind: "exited",
   status,
   output,

@@ -1,6 +1,6 @@
 /** The symlinks that `hb install` creates and removes. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { createLinks, removeLinks } from "../../../src/cli/install/links.ts";
+import { createCommandSymlinks, removeCommandSymlinks } from "../../../src/cli/install/links.ts";
 import { STANDALONE_LAYOUT } from "../../../src/cli/install/installed_files.ts";
 import { withEscapedOutput } from "../../../src/cli/world.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -37,23 +37,23 @@ function host(failure: string | null = null) {
 
 Deno.test("hb install symlinks only the tool names that no other program uses, and uninstall removes only those symlinks", async () => {
   const { links, world, job } = host();
-  await createLinks(job);
+  await createCommandSymlinks(job);
   const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];
   assertEquals(names.filter((name) => links.get(`/usr/sbin/${name}`) === HB), names.slice(0, 3));
   assertEquals(world.printed.at(-1), "not linked (another program exists): crm, crm_node, pcs");
-  assertEquals(await removeLinks(job), null);
+  assertEquals(await removeCommandSymlinks(job), null);
   assertEquals(Object.fromEntries(links), EXISTING);
 });
 
 Deno.test("a dry run creates no link", async () => {
   const { links, world, job } = host();
-  await createLinks({ ...job, isTrial: true });
+  await createCommandSymlinks({ ...job, isTrial: true });
   assertMatch(world.printed.join("\n"), /^would be linked in \/usr\/sbin: hb, /);
   assertEquals(Object.fromEntries(links), EXISTING);
 });
 
 Deno.test("hb install warns if it cannot create symlinks because /usr is read-only", async () => {
   const { world, job } = host("read-only file system");
-  await createLinks(job);
+  await createCommandSymlinks(job);
   assertMatch(world.complaints.join("\n"), /^warning: Cannot link \/usr\/sbin\/hb .*read-only/);
 });

@@ -4,7 +4,7 @@ import type { SystemIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
-import { createControlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
+import { createControlApp, FRESH_STATUS_URL_PATH } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -57,7 +57,7 @@ export async function hb(
       now: () => rig.now,
       pause: (length) => Promise.resolve(void rig.run(length)),
       request: async (_socket, method, path, body) => {
-        if (path === CURRENT_STATUS_PATH) {
+        if (path === FRESH_STATUS_URL_PATH) {
           while (tracker.advance(engineOf(rig, name).failoverInput(rig.now), rig.now));
         }
         const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };

@@ -7,9 +7,9 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   checkHost,
   guaranteesOf,
-  liveChangeProblem,
   parseConfig,
   printConfig,
+  reasonToRefuseLiveConfigChange,
   summarizeGuarantee,
 } from "../../../src/config/mod.ts";
 import { type ClusterConfig, nodeName } from "../../../src/model/mod.ts";
@@ -64,8 +64,8 @@ Deno.test("Heartbeat 3 mode fails over after a crash, but most other faults can 
 
 Deno.test("a running cluster can disable Heartbeat 3 mode, but enabling it requires a restart", () => {
   const [plain, member] = [read(BASE), read(`${BASE}\n${COMPAT}`)];
-  assertEquals(liveChangeProblem(member, plain), null);
-  assertMatch(liveChangeProblem(plain, member) ?? "", /systemctl restart hb/);
+  assertEquals(reasonToRefuseLiveConfigChange(member, plain), null);
+  assertMatch(reasonToRefuseLiveConfigChange(plain, member) ?? "", /systemctl restart hb/);
 });
 
 Deno.test("the authkeys file must exist and be readable only by root", () => {

@@ -1,7 +1,11 @@
 /** Detection of fence devices that are configured to fence the wrong node. */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
-import { type ClusterConfig, fenceConflicts, nodeNamedBy } from "../../../src/model/mod.ts";
+import {
+  type ClusterConfig,
+  fenceConflicts,
+  findNodeMatchingPlugName,
+} from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 /**
@@ -53,7 +57,9 @@ Deno.test("a management controller may fence only one node, even if the nodes ha
 Deno.test("nodeNamedBy matches a fence plug's name to a node regardless of case and domain, unless that is ambiguous", () => {
   const nodes = ["n1.example.org", "n10", "db.north", "db.south", "7"];
   assertEquals(
-    ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) => nodeNamedBy(plug, nodes)),
+    ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) =>
+      findNodeMatchingPlugName(plug, nodes)
+    ),
     ["n1.example.org", "n10", "db.south", null, null, null],
   );
 });

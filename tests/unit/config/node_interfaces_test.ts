@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig, printConfig, vipInterface } from "../../../src/config/mod.ts";
-import { linkInterface } from "../../../src/model/mod.ts";
+import { linkInterfaceOnNode } from "../../../src/model/mod.ts";
 
 const parse = (link: string, params: string) =>
   parseConfig(
@@ -29,7 +29,7 @@ Deno.test("links and virtual IPs can use a different interface on each node", ()
   const link = config?.links[0];
   assert(config && link?.kind === "bcast");
   assertEquals<string>(link.name, "bcast:eth0");
-  assertEquals(config.nodes.map(({ name }) => linkInterface(link, name)), ["eth0", "ens192"]);
+  assertEquals(config.nodes.map(({ name }) => linkInterfaceOnNode(link, name)), ["eth0", "ens192"]);
   assertEquals(config.nodes.map(({ name }) => vipInterface(config.resources[0]!.params, name)), [
     "eth0",
     "ens192",

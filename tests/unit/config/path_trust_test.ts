@@ -3,16 +3,16 @@ import { assertEquals } from "@std/assert";
 import {
   explainUntrustedPath,
   isReadableByOthers,
-  type PathFacts,
+  type PathPermissions,
 } from "../../../src/config/host/path_trust.ts";
 
 const ROOT = { uid: 0, gid: 0 };
 
 /**
- * Builds the `PathFacts` of a path from strings such as `/etc 755 0:0`, and prepends a root
+ * Builds the `PathPermissions` of a path from strings such as `/etc 755 0:0`, and prepends a root
  * directory that only root can write to.
  */
-const way = (...lines: readonly string[]): readonly PathFacts[] =>
+const way = (...lines: readonly string[]): readonly PathPermissions[] =>
   ["/ 755 0:0", ...lines].map((line) => {
     const [, path = "", mode = "", uid, gid] = /^(\S+) (\d+) (\d+):(\d+)$/.exec(line) ?? [];
     return { path, mode: parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };

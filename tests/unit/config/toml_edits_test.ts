@@ -8,11 +8,11 @@ import fc from "fast-check";
 import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import {
   type ConfigEdit,
-  insertItem,
-  setValue,
+  insertTomlItem,
+  setTomlValue,
   type TomlTable,
   type TomlValue,
-  unsetValue,
+  unsetTomlValue,
 } from "../../../src/config/mod.ts";
 import { isArray, isTable } from "../../../src/config/toml/document.ts";
 import type { TomlPath } from "../../../src/config/toml/tree.ts";
@@ -219,25 +219,27 @@ function property(
 
 property(
   "setValue replaces one value and keeps all comments",
-  (path, old, value) => typeof old !== "object" && { edit: setValue(path, value), expected: value },
+  (path, old, value) =>
+    typeof old !== "object" && { edit: setTomlValue(path, value), expected: value },
 );
 
 property(
   "setValue adds one key and keeps all comments",
   (path, old, value) =>
     isTable(old) &&
-    { edit: setValue([...path, "new.key"], value), expected: { ...old, "new.key": value } },
+    { edit: setTomlValue([...path, "new.key"], value), expected: { ...old, "new.key": value } },
 );
 
 property("setValue replaces the content of a table or an array", (path, old, value) => {
   const expected = isArray(old) ? [{ added: value }, ...old.slice(1).reverse()] : { added: value };
   return typeof old === "object" &&
-    { edit: setValue(path, expected), expected, mayRemoveComments: true };
+    { edit: setTomlValue(path, expected), expected, mayRemoveComments: true };
 });
 
 property(
   "unsetValue removes one value and only its own comments",
-  (path) => path.length > 0 && { edit: unsetValue(path), expected: null, mayRemoveComments: true },
+  (path) =>
+    path.length > 0 && { edit: unsetTomlValue(path), expected: null, mayRemoveComments: true },
 );
 
 property(
@@ -246,6 +248,6 @@ property(
     if (!isArray(old)) return false;
     const index = speller.pick(...old.keys(), old.length);
     const item = old.every(isTable) ? { value } : value;
-    return { edit: insertItem(path, item, index), expected: old.toSpliced(index, 0, item) };
+    return { edit: insertTomlItem(path, item, index), expected: old.toSpliced(index, 0, item) };
   },
 );

@@ -1,7 +1,7 @@
 /** Tests that a slow or failing meta-data action never silently shortens an agent's timeouts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { actionTimeoutOf, type AgentTraitsMap } from "../../../src/engine/executor/mod.ts";
-import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
+import { AgentTraitsCache } from "../../../src/daemon/agent/metadata.ts";
 import { HOST, resource } from "../engine/executor/agents.ts";
 
 const SLOW = resource("ocf:test:slow");
@@ -17,7 +17,7 @@ const startTimeout = (agents: AgentTraitsMap): number =>
   actionTimeoutOf({ ...SLOW, timeouts: {} }, "start", agents);
 
 interface Loaded {
-  readonly catalog: AgentCatalog;
+  readonly catalog: AgentTraitsCache;
   readonly first: AgentTraitsMap;
   readonly later: Promise<AgentTraitsMap>;
   readonly warnings: readonly string[];
@@ -26,7 +26,7 @@ interface Loaded {
 async function load(dir: string, wait = 60_000): Promise<Loaded> {
   const { promise: later, resolve } = Promise.withResolvers<AgentTraitsMap>();
   const warnings: string[] = [];
-  const catalog = new AgentCatalog(dir, resolve, (text) => warnings.push(text), {
+  const catalog = new AgentTraitsCache(dir, resolve, (text) => warnings.push(text), {
     wait,
     repeat: 200,
   });

@@ -1,6 +1,6 @@
 /** Delivers [[alert]] events to real programs and webhooks. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { Alerts } from "../../../src/daemon/alert/alerts.ts";
+import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -31,7 +31,7 @@ Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert var
   );
   try {
     const problems: string[] = [];
-    const alerts = new Alerts((text) => problems.push(text));
+    const alerts = new AlertDispatcher((text) => problems.push(text));
     const configs = [
       alert(program, { recipients: ["a", "b"] }),
       alert(program, { on: ["fencing"] }),
@@ -50,7 +50,7 @@ Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert var
 
 Deno.test("an alert program that fails, hangs or is missing causes one warning per alert", async () => {
   const problems: string[] = [];
-  const alerts = new Alerts((text) => problems.push(text));
+  const alerts = new AlertDispatcher((text) => problems.push(text));
   alerts.send(lost("n1"), [
     alert("/bin/false"),
     alert("/nowhere", { name: "gone" }),
@@ -74,7 +74,7 @@ Deno.test("sendmail receives one complete message for all addresses", async () =
   await Deno.writeTextFile(sendmail, script, { mode: 0o755 });
   try {
     const problems: string[] = [];
-    const alerts = new Alerts((text) => problems.push(text), { sendmail });
+    const alerts = new AlertDispatcher((text) => problems.push(text), { sendmail });
     alerts.send(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
     const read = () => Deno.readTextFile(file).catch(() => "");
     await eventually(async () => await read() !== "" || problems.length > 0, "the mail");
@@ -101,7 +101,7 @@ Deno.test("a webhook receives all events in order with its headers, and is retri
       },
     );
     const problems: string[] = [];
-    const alerts = new Alerts((text) => problems.push(text), {
+    const alerts = new AlertDispatcher((text) => problems.push(text), {
       pauses: [1, 1, 1],
       authorities: [certificate],
     });
@@ -131,7 +131,10 @@ Deno.test("a webhook request times out without a response, and is not retried af
       : new Response("", { status: 404 });
   });
   const problems: string[] = [];
-  const alerts = new Alerts((text) => problems.push(text), { pauses: [1], authorities: [] });
+  const alerts = new AlertDispatcher((text) => problems.push(text), {
+    pauses: [1],
+    authorities: [],
+  });
   const at = (path: string) => `http://127.0.0.1:${server.addr.port}/${path}`;
   alerts.send(lost("n1"), [
     alert(null, { name: "gone", webhook: at("gone") }),
@@ -155,7 +158,7 @@ Deno.test("a flood of resource alerts does not push a node alert out of the queu
   await Deno.writeTextFile(program, `#!/bin/sh\necho $CRM_alert_kind >>${file}\n`, { mode: 0o755 });
   try {
     const warnings: string[] = [];
-    const alerts = new Alerts((text) => warnings.push(text));
+    const alerts = new AlertDispatcher((text) => warnings.push(text));
     const configs = [alert(program, { on: ["node", "resource"] })];
     for (let count = 0; count < 150; count++) {
       alerts.send({ kind: "resource", facts: {}, text: "started" }, configs);

@@ -1,15 +1,15 @@
 import { assertEquals } from "@std/assert";
-import { arpFrame, arpSenderMac } from "../../../src/daemon/vip/arp.ts";
+import { arpSenderMac, buildArpFrame } from "../../../src/daemon/vip/arp.ts";
 import { formatIpv4 } from "../../../src/host/net/ip.ts";
 import { formatMac } from "../../../src/daemon/vip/packet_socket.ts";
-import { parseIpv4, sharePrefix } from "../../../src/base/mod.ts";
+import { haveSameNetworkPrefix, parseIpv4 } from "../../../src/base/mod.ts";
 
 const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const address = (text: string) => parseIpv4(text)!;
 const hex = (bytes: Uint8Array) => [...bytes].map((b) => b.toString(16).padStart(2, "0")).join("");
 
 Deno.test("a gratuitous ARP frame has the layout of RFC 826", () => {
-  const frame = arpFrame(1, MAC, address("10.0.0.5"), new Uint8Array(6), address("10.0.0.5"));
+  const frame = buildArpFrame(1, MAC, address("10.0.0.5"), new Uint8Array(6), address("10.0.0.5"));
   assertEquals(
     hex(frame),
     "ffffffffffff" + "02fc00000001" + "0806" + "0001" + "0800" + "06" + "04" + "0001" +
@@ -18,8 +18,8 @@ Deno.test("a gratuitous ARP frame has the layout of RFC 826", () => {
 });
 
 Deno.test("an ARP reply identifies the owner of an address, but a probe or a truncated frame does not", () => {
-  const reply = arpFrame(2, MAC, address("10.0.0.5"), MAC, address("10.0.0.9"));
-  const probe = arpFrame(1, MAC, 0, new Uint8Array(6), address("10.0.0.5"));
+  const reply = buildArpFrame(2, MAC, address("10.0.0.5"), MAC, address("10.0.0.9"));
+  const probe = buildArpFrame(1, MAC, 0, new Uint8Array(6), address("10.0.0.5"));
   assertEquals(arpSenderMac(reply, address("10.0.0.5")), formatMac(MAC));
   assertEquals(arpSenderMac(probe, address("10.0.0.5")), null);
   assertEquals(arpSenderMac(reply.subarray(0, 41), address("10.0.0.5")), null);
@@ -36,7 +36,7 @@ Deno.test("parseIpv4 rejects malformed addresses", () => {
 
 Deno.test("sharePrefix compares only the prefix bits of two IPv4 addresses", () => {
   const isIn = (one: string, other: string, prefix: number) =>
-    sharePrefix(address(one), address(other), prefix);
+    haveSameNetworkPrefix(address(one), address(other), prefix);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 24), true);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 25), false);
   assertEquals(isIn("192.168.1.1", "10.0.0.1", 0), true);

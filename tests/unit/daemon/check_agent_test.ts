@@ -1,7 +1,7 @@
 /** Tests the built-in agent `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
 import {
-  type AgentHost,
+  type AgentHostSettings,
   interpretOutcome,
   parseMetadata,
 } from "../../../src/engine/executor/mod.ts";
@@ -23,7 +23,7 @@ interface CheckFixture {
 async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   const values: string[] = [];
-  const host: AgentHost = { ...HOST, stateDir: dir, tools: dir };
+  const host: AgentHostSettings = { ...HOST, stateDir: dir, tools: dir };
   const act: CheckFixture["act"] = async (action, params = {}) => {
     const check = resource("ocf:hb:check", {
       command: `test -e ${dir}/well`,

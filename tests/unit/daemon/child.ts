@@ -3,8 +3,8 @@
  * as JSON lines.
  */
 import {
-  type AgentHost,
-  type Outcome,
+  type AgentHostSettings,
+  type AgentOutcome,
   standaloneOperation,
 } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
@@ -117,7 +117,7 @@ const emit = (said: unknown) => console.log(JSON.stringify(said));
 function runVip(
   { action, params, before }: ChildCommand & { kind: "vip" },
   isCancelled = false,
-): Promise<Outcome> {
+): Promise<AgentOutcome> {
   const resource = (params: unknown) =>
     ({ id: "ip", agent: { class: "hb", type: "vip" }, params }) as ResourceConfig;
   const operation = {
@@ -125,7 +125,7 @@ function runVip(
     before: resource(before),
   };
   return new Promise((resolve) => {
-    const host = { node: nodeName("n1") } as AgentHost;
+    const host = { node: nodeName("n1") } as AgentHostSettings;
     const runner = new AgentRunner(host, (_, outcome) => resolve(outcome));
     runner.run(operation);
     if (isCancelled) runner.cancel(operation.id);

@@ -6,7 +6,7 @@ import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/
 import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
 import { describeUser, groupId } from "../../../src/host/facts/host.ts";
 import type { HttpHandler } from "../../../src/daemon/http/server.ts";
-import { connectionPeerOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import { connectionLimitKeyOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
 async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
@@ -255,7 +255,7 @@ Deno.test("the status port accepts only known Host headers, and accepts local cl
 
 Deno.test("this host may always use the status port, and other clients only if the allow list has them", () => {
   const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseNetwork(text) ?? []);
-  const peer = (remote: string, local = "10.0.0.1") => connectionPeerOf(remote, local, allowed);
+  const peer = (remote: string, local = "10.0.0.1") => connectionLimitKeyOf(remote, local, allowed);
   for (const own of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1", "10.0.0.1"]) {
     assertEquals([own, peer(own)], [own, "this host"]);
   }
@@ -266,5 +266,5 @@ Deno.test("this host may always use the status port, and other clients only if t
   assertEquals(peer("10.0.0.7"), peer("::ffff:10.0.0.7"));
   const peers = ["fd00::1", "fd00:0:0:1::1", "10.0.0.7", "10.0.0.8"].map((each) => peer(each));
   assertEquals(new Set([...peers, "this host", null]).size, 6);
-  assertEquals(typeof connectionPeerOf("192.0.2.8", "10.0.0.1", null), "string");
+  assertEquals(typeof connectionLimitKeyOf("192.0.2.8", "10.0.0.1", null), "string");
 });

@@ -1,7 +1,7 @@
 /** Tests the crash-loop backoff, which delays a start depending on how the previous runs ended. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
-import { type LastDaemonRun, startDelayAfter } from "../../../src/daemon/state/crash_loop.ts";
+import { daemonStartDelayAfter, type LastDaemonRun } from "../../../src/daemon/state/crash_loop.ts";
 
 /**
  * Returns the delay in seconds before each of `runCount` runs, which all last `duration` ms and end
@@ -12,7 +12,7 @@ function waits(runCount: number, duration: number, why: string | null): readonly
   let last: LastDaemonRun | null = null;
   let now = 1_000_000;
   for (let run = 0; run < runCount; run++) {
-    const { count, wait } = startDelayAfter(last, instant(now));
+    const { count, wait } = daemonStartDelayAfter(last, instant(now));
     waited.push(wait / 1000);
     last = { begun: instant(now + wait), count, why };
     now += wait + duration;
@@ -35,6 +35,9 @@ Deno.test("a daemon that is killed right after each start also backs off", () =>
 
 Deno.test("a daemon killed during the restart backoff counts as a failed run, and a run recorded in another boot is ignored", () => {
   const killed = { begun: instant(20_000), count: 9, why: null };
-  assertEquals(startDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
-  assertEquals(startDelayAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait, 0);
+  assertEquals(daemonStartDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
+  assertEquals(
+    daemonStartDelayAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait,
+    0,
+  );
 });

@@ -3,7 +3,11 @@
  * state of the service.
  */
 import { assertEquals } from "@std/assert";
-import { interpretOutcome, invocationOf, type Outcome } from "../../../src/engine/executor/mod.ts";
+import {
+  agentInvocationOf,
+  type AgentOutcome,
+  interpretOutcome,
+} from "../../../src/engine/executor/mod.ts";
 import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
@@ -19,7 +23,7 @@ async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
   }
 }
 
-const describeOutcome = (agent: string, action: AgentAction, outcome: Outcome): string => {
+const describeOutcome = (agent: string, action: AgentAction, outcome: AgentOutcome): string => {
   const { resource } = operation(agent, action);
   const { verdict, status, reason } = interpretOutcome(resource.agent, action, outcome);
   return `${verdict} ${status} ${reason}`.trim();
@@ -118,7 +122,7 @@ Deno.test("systemctl is retried while systemd does not respond, but a failed job
   inFolder(async (dir) => {
     await Deno.writeTextFile(`${dir}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     const call = async (unit: string, action: AgentAction, timeout: number) => {
-      const { programs, args, env } = invocationOf(operation(unit, action), HOST)!;
+      const { programs, args, env } = agentInvocationOf(operation(unit, action), HOST)!;
       const script = args.map((each) => each.replace("/run/systemd/system", dir));
       const invocation = { programs, args: script, env: { ...env, PATH: `${dir}:/usr/bin:/bin` } };
       const outcome = await runProgram(invocation, { timeout });

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
-import { ExternalCheckRounds } from "../../../src/daemon/checks/external/rounds.ts";
+import { ExternalCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
 import { externalCheckTargets } from "../../../src/daemon/checks/external/targets.ts";
 import { readFirewall } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -34,8 +34,8 @@ const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
 class Pair {
   readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
   #results: readonly CheckResult[] = [];
-  readonly rounds: readonly ExternalCheckRounds[] = [n1, n2].map((name, index) => {
-    const rounds = new ExternalCheckRounds(name, {
+  readonly rounds: readonly ExternalCheckRunner[] = [n1, n2].map((name, index) => {
+    const rounds = new ExternalCheckRunner(name, {
       snapshot: () => this.snapshot(name),
       report: (report) => this.rig.sendInput(name, { kind: "externalChecks", report }),
     }, {

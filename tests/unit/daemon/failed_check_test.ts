@@ -1,6 +1,6 @@
 /** Tests how a health check that really fails appears in the status and reaches an alert agent. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { Alerts } from "../../../src/daemon/alert/alerts.ts";
+import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
 import { alertOf, renderStatusText } from "../../../src/views/status/mod.ts";
 import { dummyResource, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
@@ -50,14 +50,17 @@ Deno.test("an alert agent receives one alert for a failed health check", async (
   const directory = await Deno.makeTempDir();
   try {
     const agent = `${directory}/agent`;
-    // The agent fails on purpose, because `Alerts` calls back only on a failure, and the test waits
-    // for that call.
+    // The agent fails on purpose, because `AlertDispatcher` calls back only on a failure, and the
+    // test waits for that call.
     const script =
       '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\nexit 1\n';
     await Deno.writeTextFile(agent, script, { mode: 0o755 });
     const more = [`[[alert]]\nname = "log"\ncommand = "${agent}"`];
     let hasEnded = false;
-    new Alerts(() => hasEnded = true).send(alert, clusterConfig({ nodes: 2, more }).alerts);
+    new AlertDispatcher(() => hasEnded = true).send(
+      alert,
+      clusterConfig({ nodes: 2, more }).alerts,
+    );
     await eventually(() => hasEnded);
     assertEquals(
       await Deno.readTextFile(`${agent}.out`),

@@ -3,7 +3,7 @@
  * come from real agents.
  */
 import { assertEquals } from "@std/assert";
-import { fenceReasonLine } from "../../../src/daemon/fence/call.ts";
+import { extractFenceFailureReason } from "../../../src/daemon/fence/call.ts";
 
 const CASES: Readonly<Record<string, { readonly output: string; readonly line: string }>> = {
   "fencing.py's error is preferred to its usage hint": {
@@ -30,10 +30,10 @@ const CASES: Readonly<Record<string, { readonly output: string; readonly line: s
 
 for (const [name, { output, line }] of Object.entries(CASES)) {
   Deno.test(`extracting the failure reason from a fence agent's output: ${name}`, () => {
-    assertEquals(fenceReasonLine(output), line);
+    assertEquals(extractFenceFailureReason(output), line);
   });
 }
 
 Deno.test("the failure reason from a fence agent's output is truncated to 200 characters", () => {
-  assertEquals(fenceReasonLine("x".repeat(5000)), `${"x".repeat(199)}…`);
+  assertEquals(extractFenceFailureReason("x".repeat(5000)), `${"x".repeat(199)}…`);
 });

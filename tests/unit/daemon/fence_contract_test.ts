@@ -1,7 +1,7 @@
 /** Runs the same cases against every kind of fence device, with real agents. */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
-import type { FenceHost } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
 import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import {
   COMMAND_DEVICES,
@@ -14,7 +14,7 @@ import {
 } from "./fence_devices.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 
-type Case = (kind: FenceDeviceKind, host: FenceHost, dir: string) => Promise<void>;
+type Case = (kind: FenceDeviceKind, host: FenceAgentHostConfig, dir: string) => Promise<void>;
 
 const DONE: FenceOutcome = { kind: "done" };
 

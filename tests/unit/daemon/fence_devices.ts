@@ -10,13 +10,13 @@ import {
 } from "../../../src/model/mod.ts";
 import { fenceDevice } from "../../support/fence_device.ts";
 import type { FenceOperation } from "../../../src/engine/fencing/mod.ts";
-import type { FenceHost } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
 
 export const n2: NodeName = nodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /** Returns a host that searches `dir` first for fence agents and plugins. */
-export const fenceHostIn = (dir: string): FenceHost => ({
+export const fenceHostIn = (dir: string): FenceAgentHostConfig => ({
   cluster: "test",
   node: nodeName("n1"),
   path: [`${dir}/bin`, ...PATH],

@@ -2,9 +2,13 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
-import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
+import { readSavedState, serializeSavedState } from "../../../src/daemon/state/saved_state.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-import { MAX_GENERATION, MAX_SAVED_EPOCH, MAX_SAVED_STAMP } from "../../../src/model/mod.ts";
+import {
+  MAX_GENERATION,
+  MAX_SAVED_EPOCH,
+  MAX_SAVED_LOGICAL_TIMESTAMP,
+} from "../../../src/model/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../support/fuzz.ts";
 
 const WALL = 1_700_000_000_000;
@@ -80,9 +84,11 @@ Deno.test("a mutated state file that is accepted has counters within their bound
       good += 1;
       const { epoch, settings, cleaned } = read.value;
       assert(epoch <= MAX_SAVED_EPOCH);
-      for (const { stamp } of Object.values(settings)) assert(stamp.counter <= MAX_SAVED_STAMP);
-      for (const counter of Object.values(cleaned)) assert(counter <= MAX_SAVED_STAMP);
-      assertEquals(readSavedState(printSavedState(read.value)), read);
+      for (const { stamp } of Object.values(settings)) {
+        assert(stamp.counter <= MAX_SAVED_LOGICAL_TIMESTAMP);
+      }
+      for (const counter of Object.values(cleaned)) assert(counter <= MAX_SAVED_LOGICAL_TIMESTAMP);
+      assertEquals(readSavedState(serializeSavedState(read.value)), read);
     }),
     fuzzRuns(500),
   );

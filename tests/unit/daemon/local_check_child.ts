@@ -2,7 +2,7 @@
  * A child process that runs TCP health checks against two virtual IPs and prints the results. Its
  * network namespace has the address 192.0.2.1 but not 192.0.2.2.
  */
-import { runLocalCheck } from "../../../src/daemon/checks/probe/local_check.ts";
+import { runLocalHealthCheck } from "../../../src/daemon/checks/probe/local_check.ts";
 
 const [present, absent] = ["192.0.2.1", "192.0.2.2"];
 const virtualIps = new Set([present, absent]);
@@ -14,6 +14,6 @@ const cases = [[present, present], ["127.0.0.1", present], ["0.0.0.0", absent], 
 for (const [hostname, target] of cases) {
   using listener = Deno.listen({ hostname, port: 0 });
   const check = { tcp: `${target}:${listener.addr.port}`, timeout: 30_000 };
-  const { verdict, detail } = await runLocalCheck({ check, virtualIps });
+  const { verdict, detail } = await runLocalHealthCheck({ check, virtualIps });
   console.log(`${verdict}: ${detail}`);
 }

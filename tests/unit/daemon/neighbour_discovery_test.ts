@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
 import { internetChecksum } from "../../../src/host/net/ip.ts";
 import {
-  neighbourAdvertiserMac,
-  neighbourAnnouncement,
-  neighbourProbe,
+  buildIpv6DuplicateAddressProbe,
+  buildNeighbourAdvertisement,
+  macFromNeighbourAdvertisement,
 } from "../../../src/daemon/vip/neighbour_discovery.ts";
 import { parseIpv6 } from "../../../src/base/mod.ts";
 
@@ -20,7 +20,7 @@ const checked = (frame: Uint8Array) =>
   );
 
 Deno.test("a neighbor solicitation goes from the unspecified address to the solicited-node group", () => {
-  const { probe } = neighbourProbe(ADDRESS, 1, MAC);
+  const { probe } = buildIpv6DuplicateAddressProbe(ADDRESS, 1, MAC);
   assertEquals(
     hex(probe),
     "3333ff123456" + "02fc00000001" + "86dd" + "60000000" + "0018" + "3a" + "ff" +
@@ -31,7 +31,7 @@ Deno.test("a neighbor solicitation goes from the unspecified address to the soli
 });
 
 Deno.test("an unsolicited neighbor advertisement goes to all nodes with the override flag", () => {
-  const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
+  const [frame] = buildNeighbourAdvertisement(ADDRESS, MAC, false);
   assertEquals(
     hex(frame!),
     "333300000001" + "02fc00000001" + "86dd" + "60000000" + "0020" + "3a" + "ff" +
@@ -43,9 +43,12 @@ Deno.test("an unsolicited neighbor advertisement goes to all nodes with the over
 });
 
 Deno.test("only a complete advertisement for the same address identifies its owner", () => {
-  const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
-  assertEquals(neighbourAdvertiserMac(frame!, ADDRESS), "02:fc:00:00:00:01");
-  assertEquals(neighbourAdvertiserMac(frame!, parseIpv6("fd00::1")!), null);
-  assertEquals(neighbourAdvertiserMac(neighbourProbe(ADDRESS, 1, MAC).probe, ADDRESS), null);
-  assertEquals(neighbourAdvertiserMac(frame!.subarray(0, 77), ADDRESS), null);
+  const [frame] = buildNeighbourAdvertisement(ADDRESS, MAC, false);
+  assertEquals(macFromNeighbourAdvertisement(frame!, ADDRESS), "02:fc:00:00:00:01");
+  assertEquals(macFromNeighbourAdvertisement(frame!, parseIpv6("fd00::1")!), null);
+  assertEquals(
+    macFromNeighbourAdvertisement(buildIpv6DuplicateAddressProbe(ADDRESS, 1, MAC).probe, ADDRESS),
+    null,
+  );
+  assertEquals(macFromNeighbourAdvertisement(frame!.subarray(0, 77), ADDRESS), null);
 });

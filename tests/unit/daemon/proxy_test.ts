@@ -1,6 +1,6 @@
 /** Tests that only webhook requests follow `http_proxy` and the related environment variables. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { Webhooks } from "../../../src/daemon/alert/webhook.ts";
+import { WebhookSender } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
 import { fetchText } from "../../../src/host/net/client.ts";
@@ -36,7 +36,7 @@ testInOwnProcess(
     assertEquals(await fetchText(url, 5000), { ok: true, value: "{}" });
     assertEquals(proxied, []);
 
-    const webhooks = new Webhooks({ pauses: [] });
+    const webhooks = new WebhookSender({ pauses: [] });
     const alert = { webhook: url, headers: {}, timeout: 5000 } as AlertConfig;
     const post = () => webhooks.post(alert, "{}", bootNow());
     const route = `(through the proxy http://${proxyHost} from http_proxy)`;

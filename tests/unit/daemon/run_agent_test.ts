@@ -1,14 +1,14 @@
 /** Runs real agents: those of the package resource-agents, and scripts that the tests write. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import {
-  type AgentHost,
+  type AgentHostSettings,
+  type AgentOutcome,
   interpretOutcome,
   type Operation,
-  type Outcome,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { AgentRunner, queryAgent, runOperation } from "../../../src/daemon/agent/run_agent.ts";
-import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
+import { AgentTraitsCache } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -23,7 +23,7 @@ if (!HAS_AGENTS) {
 }
 
 /** Runs `act` with a host whose scripts and state are in a temporary directory. */
-async function onHost(act: (host: AgentHost, dir: string) => Promise<void>): Promise<void> {
+async function onHost(act: (host: AgentHostSettings, dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
     const host = { ...HOST, stateDir: dir, initDir: dir, heartbeatDir: `${dir}/resource.d` };
@@ -37,7 +37,7 @@ async function script(path: string, body: string): Promise<void> {
   await Deno.writeTextFile(path, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
 }
 
-async function run(operation: Operation, host: AgentHost): Promise<string> {
+async function run(operation: Operation, host: AgentHostSettings): Promise<string> {
   const outcome = await runOperation(operation, host);
   const { verdict, text, reason } = interpretOutcome(
     operation.resource.agent,
@@ -93,7 +93,7 @@ Deno.test({
       const agents = ["Dummy", "Delay", "IPaddr2", "nginx", "Dummy", "NoSuch"]
         .map((type) => resource(`ocf:heartbeat:${type}`));
       const timing = { wait: 20_000, repeat: 60_000 };
-      const catalog = new AgentCatalog(host.stateDir, () => {}, () => {}, timing);
+      const catalog = new AgentTraitsCache(host.stateDir, () => {}, () => {}, timing);
       const traits = await catalog.load([...agents, resource("lsb:nginx")], host);
       await catalog.close();
       const timeouts = { start: 30_000, stop: 30_000, monitor: 30_000 };
@@ -218,7 +218,7 @@ Deno.test("an agent and all its children are killed when it times out", () =>
 Deno.test("a cancelled operation is reported once, even if it is cancelled twice", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60`);
-    const { promise, resolve } = Promise.withResolvers<[number, Outcome]>();
+    const { promise, resolve } = Promise.withResolvers<[number, AgentOutcome]>();
     let reports = 0;
     const runner = new AgentRunner(host, (id, outcome) => {
       reports++;
@@ -298,8 +298,8 @@ testInOwnProcess(
 async function runWithoutDescriptors(
   ms: number,
   asked: Operation,
-  host: AgentHost,
-): Promise<Outcome> {
+  host: AgentHostSettings,
+): Promise<AgentOutcome> {
   const child = new URL("./scarce_child.ts", import.meta.url).pathname;
   const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
   const args = [
@@ -363,7 +363,7 @@ Deno.test("a child in another session is killed when its agent times out", () =>
 Deno.test("a process that a timed-out start left behind is killed only after the stop action, because it may be the service", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "start");
-    const ended: Outcome[] = [];
+    const ended: AgentOutcome[] = [];
     const runner = new AgentRunner(host, (_, outcome) => ended.push(outcome));
     runner.run(operation("lsb:strayer", "start", { id: 1, timeout: 500 }));
     await eventually(() => ended.length === 1, "the start has ended");

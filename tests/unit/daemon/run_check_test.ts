@@ -4,7 +4,7 @@ import { standaloneOperation } from "../../../src/engine/executor/mod.ts";
 import { resumeService } from "../../../src/daemon/agent/resume_service.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
 import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
-import type { CheckRequest } from "../../../src/model/mod.ts";
+import type { HealthCheckRequest } from "../../../src/model/mod.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
@@ -19,7 +19,7 @@ const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
  * Runs an HTTP check against a server that responds with `parts` and keeps the connection open
  * until hb closes it. Returns the check's result and the request that it sent.
  */
-async function exchange(parts: Iterable<string>, options: Partial<CheckRequest> = {}) {
+async function exchange(parts: Iterable<string>, options: Partial<HealthCheckRequest> = {}) {
   using listener = Deno.listen(LOOPBACK);
   const http = `http://localhost:${listener.addr.port}/a?b`;
   const result = runCheck({ http, timeout, ...options });
@@ -40,7 +40,7 @@ function* endless(first: string, repeated: string): Iterable<string> {
 }
 
 Deno.test("an HTTP check evaluates the status and the body", async () => {
-  const cases: readonly [Iterable<string>, Partial<CheckRequest>, string | null][] = [
+  const cases: readonly [Iterable<string>, Partial<HealthCheckRequest>, string | null][] = [
     [["HTTP/1.0 302 Found\nLocation: /b\n\n"], {}, null],
     [["HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 No\r\n\r\n"], {}, "status"],
     [["HTTP/1.1 403\r\n\r\n"], { status: [200, 403] }, null],
@@ -149,7 +149,7 @@ Deno.test("an HTTPS check names the defect of a certificate that curl would acce
 });
 
 Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
-  const run = (command: string[], more: Partial<CheckRequest> = {}) =>
+  const run = (command: string[], more: Partial<HealthCheckRequest> = {}) =>
     runCheck({ command, timeout, ...more });
   assertEquals((await run(["true"])).verdict, "passed");
   const failed = await run(["sh", "-c", 'echo "$0"; exit 3', "password=hunter2"]);

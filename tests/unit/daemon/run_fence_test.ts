@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
-import type { FenceHost } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
 import { FenceRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
@@ -10,7 +10,9 @@ import { eventually } from "../../support/eventually.ts";
 
 const DONE: FenceOutcome = { kind: "done" };
 
-async function inDirectory(act: (dir: string, host: FenceHost) => Promise<void>): Promise<void> {
+async function inDirectory(
+  act: (dir: string, host: FenceAgentHostConfig) => Promise<void>,
+): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${dir}/bin`);
@@ -221,7 +223,7 @@ interface Ended {
   readonly outcome: FenceOutcome;
 }
 
-function watched(host: FenceHost) {
+function watched(host: FenceAgentHostConfig) {
   const ended: Ended[] = [];
   const took: number[] = [];
   const runner = new FenceRunner(host, (id, outcome, length) => {

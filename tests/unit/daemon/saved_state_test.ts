@@ -3,13 +3,13 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import {
   newerStateFormatOf,
-  printSavedState,
   readSavedState,
+  serializeSavedState,
 } from "../../../src/daemon/state/saved_state.ts";
 import {
   MAX_GENERATION,
   MAX_SAVED_EPOCH,
-  MAX_SAVED_STAMP,
+  MAX_SAVED_LOGICAL_TIMESTAMP,
   nodeName,
 } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
@@ -55,7 +55,7 @@ Deno.test("every field of a format 1 state file is read", () => {
   const state = read(FORMAT_1);
   // Format 1 did not yet record the generation that saved the file.
   assertEquals({ format: 1, ...state }, { ...JSON.parse(FORMAT_1), generation: 0 });
-  assertEquals(read(printSavedState(state)), state);
+  assertEquals(read(serializeSavedState(state)), state);
   assertEquals(newerStateFormatOf(FORMAT_1), null);
 });
 
@@ -134,7 +134,7 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
     put((state: { epoch?: number }) => state.epoch = last),
     put((state: { epoch?: number }) => state.epoch = MAX_SAVED_EPOCH + 1),
     FORMAT_1.replace("1700000006", String(last)),
-    FORMAT_1.replace("1700000006", String(MAX_SAVED_STAMP + 1)),
+    FORMAT_1.replace("1700000006", String(MAX_SAVED_LOGICAL_TIMESTAMP + 1)),
     FORMAT_1.replace(/("cleanup\/db\/n1": )1700000007/, `$1${last}`),
     FORMAT_1.replace('"counter": 41', `"counter": ${last}`),
     FORMAT_1.replace(`"generation": ${WALL}`, `"generation": ${last}`),
@@ -149,21 +149,21 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
 
 Deno.test("saved counters at their maximum are read back, and a state with larger counters is still saved as a readable file", () => {
   const { settings, ...rest } = read(FORMAT_1);
-  const stamp = { counter: MAX_SAVED_STAMP, by: nodeName("n1") };
+  const stamp = { counter: MAX_SAVED_LOGICAL_TIMESTAMP, by: nodeName("n1") };
   const state = {
     ...rest,
     epoch: MAX_SAVED_EPOCH,
     settings: { maintenance: { value: "on", stamp } },
   };
-  assertEquals(read(printSavedState(state)), state);
-  const beyond = { value: "off", stamp: { ...stamp, counter: MAX_SAVED_STAMP + 1 } };
+  assertEquals(read(serializeSavedState(state)), state);
+  const beyond = { value: "off", stamp: { ...stamp, counter: MAX_SAVED_LOGICAL_TIMESTAMP + 1 } };
   const next = {
     ...state,
     epoch: MAX_SAVED_EPOCH + 5,
     settings: { ...settings, maintenance: beyond },
-    cleaned: { "cleanup/db/n1": MAX_SAVED_STAMP + 1 },
+    cleaned: { "cleanup/db/n1": MAX_SAVED_LOGICAL_TIMESTAMP + 1 },
   };
-  const again = read(printSavedState(next));
+  const again = read(serializeSavedState(next));
   assertEquals([again.epoch, again.settings, again.cleaned], [MAX_SAVED_EPOCH, settings, {}]);
 });
 

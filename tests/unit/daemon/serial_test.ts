@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { encodeSerialFrames, SerialFrameReader } from "../../../src/daemon/link/serial_frames.ts";
-import type { MessageKind } from "../../../src/daemon/link/transport.ts";
+import type { OutgoingMessageKind } from "../../../src/daemon/link/transport.ts";
 import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";
@@ -107,7 +107,7 @@ async function withNullModem(
   }
 }
 
-const sendText = ({ link }: End, said: string, says: MessageKind = "report") =>
+const sendText = ({ link }: End, said: string, says: OutgoingMessageKind = "report") =>
   link.send(new TextEncoder().encode(said), null, says);
 
 Deno.test({

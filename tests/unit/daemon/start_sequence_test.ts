@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import type { InterpretedAgentResult } from "../../../src/engine/executor/mod.ts";
-import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";
+import { StartSequenceTracker } from "../../../src/daemon/agent/start_sequence.ts";
 import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
 
@@ -14,7 +14,7 @@ import { operation, resource } from "../engine/executor/agents.ts";
  */
 function probedSequence() {
   let now = 0;
-  const sequence = new StartSequence(() => now);
+  const sequence = new StartSequenceTracker(() => now);
   const run = (
     at: number,
     id: string,

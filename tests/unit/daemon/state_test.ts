@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
+import { readSavedState, serializeSavedState } from "../../../src/daemon/state/saved_state.ts";
 import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
@@ -219,7 +219,7 @@ for (
     ["in an invalid format", '{"format":0}'],
     [
       "inconsistent with the schema",
-      printSavedState({ ...STATE, epoch: "seven" as unknown as number }),
+      serializeSavedState({ ...STATE, epoch: "seven" as unknown as number }),
     ],
     ["empty", ""],
     ["binary", "\0\x01\x02"],
@@ -249,7 +249,7 @@ Deno.test("a corrupt generation file is reported, and the generation comes from 
   }));
 
 Deno.test("a saved state survives a round trip through its file format", () => {
-  const read = readSavedState(printSavedState(STATE));
+  const read = readSavedState(serializeSavedState(STATE));
   assert(read.ok);
   assertEquals(read.value, STATE);
 });
@@ -260,7 +260,7 @@ Deno.test('a resource or attribute named "prototype" is saved and read back inta
   const running = resource("ocf:x:y", { prototype: "1", length: "2" });
   const attributes = { prototype: "1", note: "a\n\x9b2J\u202e" };
   const state = { ...STATE, attributes, resources: { prototype: { ...vip, running } } };
-  const text = printSavedState(state as SavedState);
+  const text = serializeSavedState(state as SavedState);
   for (const line of text.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
   const read = readSavedState(text);
   assertEquals(read, { ok: true, value: state as SavedState });

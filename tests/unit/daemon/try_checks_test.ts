@@ -1,15 +1,17 @@
-/** Tests `tryChecks`, which runs a list of health checks on demand, with real programs. */
+/**
+ * Tests `testRunHealthChecks`, which runs a list of health checks on demand, with real programs.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
-import { tryChecks } from "../../../src/daemon/checks/probe/try_checks.ts";
-import type { CheckTrial } from "../../../src/engine/node/mod.ts";
+import { testRunHealthChecks } from "../../../src/daemon/checks/probe/try_checks.ts";
+import type { ProposedHealthCheck } from "../../../src/engine/node/mod.ts";
 
-const trial = (command: readonly string[], fall = 1, timeout = 60_000): CheckTrial => ({
+const trial = (command: readonly string[], fall = 1, timeout = 60_000): ProposedHealthCheck => ({
   check: { command, interval: 1000, timeout, rise: 1, fall },
   virtualIps: new Set(),
 });
 
 Deno.test("tryChecks returns the results in the order in which the checks were given", async () => {
-  const results = await tryChecks([
+  const results = await testRunHealthChecks([
     trial(["sleep", "0.1"]),
     trial(["sh", "-c", "echo no database; exit 2"]),
     trial(["/nonexistent/check"]),
@@ -23,7 +25,7 @@ Deno.test("tryChecks repeats a failed attempt only if the check's `fall` is grea
   const directory = await Deno.makeTempDir();
   try {
     const failsOnce = (name: string) => ["sh", "-c", '! mkdir "$0"', `${directory}/${name}`];
-    const results = await tryChecks([trial(failsOnce("a"), 1), trial(failsOnce("b"), 2)]);
+    const results = await testRunHealthChecks([trial(failsOnce("a"), 1), trial(failsOnce("b"), 2)]);
     assertEquals(results.map(({ verdict }) => verdict), ["failed", "passed"]);
   } finally {
     await Deno.remove(directory, { recursive: true });
@@ -31,7 +33,10 @@ Deno.test("tryChecks repeats a failed attempt only if the check's `fall` is grea
 });
 
 Deno.test("tryChecks cancels running and queued checks when its overall time limit expires", async () => {
-  const results = await tryChecks(Array.from({ length: 20 }, () => trial(["sleep", "60"])), 300);
+  const results = await testRunHealthChecks(
+    Array.from({ length: 20 }, () => trial(["sleep", "60"])),
+    300,
+  );
   assertEquals(results.map(({ cause }) => cause), Array(20).fill("cancelled"));
   assertMatch(results[0]?.detail ?? "", /did not finish within/);
 });

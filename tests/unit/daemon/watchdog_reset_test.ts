@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { takeWatchdogReset } from "../../../src/daemon/fence/watchdog_reset.ts";
+import { detectWatchdogResetOncePerBoot } from "../../../src/daemon/fence/watchdog_reset.ts";
 import { type Event, nodeName } from "../../../src/model/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
@@ -9,13 +9,17 @@ Deno.test("a reboot by the watchdog is reported once per boot, and is the first 
   const bootWith = (status: number): Event | null => {
     Deno.mkdirSync(`${sysfs}/watchdog0`, { recursive: true });
     Deno.writeTextFileSync(`${sysfs}/watchdog0/bootstatus`, `${status}\n`);
-    return takeWatchdogReset(runtime, sysfs);
+    return detectWatchdogResetOncePerBoot(runtime, sysfs);
   };
   try {
-    assertEquals([takeWatchdogReset(runtime, sysfs), bootWith(0), bootWith(1)], [null, null, null]);
+    assertEquals([detectWatchdogResetOncePerBoot(runtime, sysfs), bootWith(0), bootWith(1)], [
+      null,
+      null,
+      null,
+    ]);
     const reset = bootWith(32);
     assert(reset !== null);
-    assertEquals(takeWatchdogReset(runtime, sysfs), null);
+    assertEquals(detectWatchdogResetOncePerBoot(runtime, sysfs), null);
     const noQuorum: Event = { kind: "quorum", held: false, votes: 1, of: 3 };
     for (const events of [[reset], [reset, noQuorum]]) {
       const history = events.map((event, at) => ({

@@ -3,7 +3,7 @@ import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  MAX_STAMP,
+  MAX_LOGICAL_TIMESTAMP,
   mergeSettings,
   nodeName,
   type Settings,
@@ -84,7 +84,7 @@ Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyo
 Deno.test("writeSetting caps the new timestamp at MAX_STAMP if an existing timestamp is out of range", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
-  assertEquals(stamp.counter, MAX_STAMP);
-  const kept = { "standby/n2": of("on", MAX_STAMP) };
+  assertEquals(stamp.counter, MAX_LOGICAL_TIMESTAMP);
+  const kept = { "standby/n2": of("on", MAX_LOGICAL_TIMESTAMP) };
   assertEquals(settingsWithinLimits({ ...forged, ...kept }), kept);
 });

@@ -3,7 +3,7 @@
  * executes itself with the helper's name and arguments in the environment, and the helper reports
  * back in JSON lines.
  */
-import { ReportFile } from "./report_file.ts";
+import { JsonLinesOutputFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
 
 /** The environment variable that makes `hb demo` run the named helper instead of the demo. */
@@ -34,7 +34,8 @@ export const withInheritedRealTimePriority = (
 ): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
 /**
- * Returns the command line that runs hb as the named helper process. Pass it to `Namespace.enter`.
+ * Returns the command line that runs hb as the named helper process. Pass it to
+ * `LinuxNamespaceSet.enter`.
  */
 export function helperCommandLine(
   hb: HbCommandLine,
@@ -73,7 +74,7 @@ export function reportToParentProcess(what: Record<string, unknown>): void {
 /** The lab's handle on a running helper process. */
 export class HelperProcess<Message> {
   readonly #child: Deno.ChildProcess;
-  readonly #reports: ReportFile<Message> = new ReportFile();
+  readonly #reports: JsonLinesOutputFile<Message> = new JsonLinesOutputFile();
 
   constructor(argv: readonly string[]) {
     const [program = "", ...args] = this.#reports.redirect(argv);

@@ -14,7 +14,7 @@ const PARTS: Readonly<Record<string, () => Promise<void>>> = {
  * Runs the demo lab's child program (HTTP probe, port forwarder or web server) that an environment
  * variable names. Returns false if the variable names none.
  */
-export async function runLabHelper(): Promise<boolean> {
+export async function runLabChildProgram(): Promise<boolean> {
   const play = PARTS[Deno.env.get(HELPER_NAME_ENV_VARIABLE) ?? ""];
   if (play === undefined) return false;
   await play();

@@ -41,7 +41,7 @@ export interface LabCluster {
 }
 
 /** Returns the first three octets of the network with this zero-based index. */
-export const networkPrefix = (index: number): string => `10.77.${index}`;
+export const labNetworkPrefix = (index: number): string => `10.77.${index}`;
 
 /** Returns the cluster.toml for all nodes. By default, keepalive is 200 ms and deadtime is 1 s. */
 export function labClusterToml(cluster: LabCluster): string {
@@ -71,7 +71,7 @@ function linkTable(
 ): string {
   const head = `[[link]]\nkind = "${kind}"\ninterface = "eth${index}"\n`;
   if (kind !== "ucast") return head;
-  const addresses = nodes.map((name, at) => `${name} = "${networkPrefix(index)}.${at + 1}"`);
+  const addresses = nodes.map((name, at) => `${name} = "${labNetworkPrefix(index)}.${at + 1}"`);
   return `${head}addresses = { ${addresses.join(", ")} }\n`;
 }
 

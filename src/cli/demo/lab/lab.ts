@@ -1,12 +1,12 @@
 /** A complete lab: the nodes, a client and the networks between them. */
 import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
-import type { Namespace } from "./namespace.ts";
+import type { LinuxNamespaceSet } from "./namespace.ts";
 import { PRIVATE_MOUNTS_SCRIPT } from "./own_files.ts";
 import { type HbCommandLine, helperCommandLine } from "./child_process.ts";
 import { HttpProbe } from "./probe.ts";
 import { addClientHost, LabInfrastructure } from "./site.ts";
-import { WEB_SERVER_PID_FILE, webService } from "./web_service.ts";
+import { buildLabWebService, WEB_SERVER_PID_FILE } from "./web_service.ts";
 
 export interface LabOptions {
   readonly hb: HbCommandLine;
@@ -31,7 +31,7 @@ export class Lab {
     readonly hb: HbCommandLine,
     readonly nodes: readonly LabNode[],
     /** A host on the first network that is not in the cluster. */
-    readonly client: Namespace,
+    readonly client: LinuxNamespaceSet,
     private readonly site: LabInfrastructure,
   ) {}
 
@@ -117,7 +117,7 @@ async function makeNode(
     script: PRIVATE_MOUNTS_SCRIPT,
   });
   const { name, directory } = ground;
-  const service = webService(
+  const service = buildLabWebService(
     name,
     directory,
     helperCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),

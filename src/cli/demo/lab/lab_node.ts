@@ -1,7 +1,7 @@
 /** One node of the lab, with methods that control its daemon, its power and its links. */
 import { ClusterNode } from "./cluster_node.ts";
 import { type CommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
-import { type Namespace, pidsInNetworkNamespace } from "./namespace.ts";
+import { type LinuxNamespaceSet, pidsInNetworkNamespace } from "./namespace.ts";
 import { POWER_LOSS_SCRIPT } from "./own_files.ts";
 import { type HbCommandLine, withRealTimePriority } from "./child_process.ts";
 import type { LabHost } from "./site.ts";
@@ -47,7 +47,7 @@ export class LabNode extends ClusterNode {
     return this.ground.directory;
   }
 
-  get space(): Namespace {
+  get space(): LinuxNamespaceSet {
     return this.ground.space;
   }
 

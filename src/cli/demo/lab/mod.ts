@@ -24,7 +24,7 @@ export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { checkLabSupport } from "./namespace.ts";
 export type { HbCommandLine } from "./child_process.ts";
-export { runLabHelper } from "./child_programs.ts";
+export { runLabChildProgram } from "./child_programs.ts";
 export { HttpProbe, type ProbeResponse } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";
 export { labNow, pause, until } from "./until.ts";

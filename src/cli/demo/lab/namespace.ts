@@ -4,7 +4,7 @@
  */
 import { LabProblem, runLabCommand } from "./command.ts";
 
-export class Namespace {
+export class LinuxNamespaceSet {
   /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */
   readonly net: string;
 
@@ -24,9 +24,9 @@ export class Namespace {
    * alive runs the script `cleanup` with `args` as soon as this process closes the namespace or
    * exits for any reason.
    */
-  static async outermost(cleanup: string, args: readonly string[]): Promise<Namespace> {
+  static async outermost(cleanup: string, args: readonly string[]): Promise<LinuxNamespaceSet> {
     const asUser = !(await mayUnshare([]));
-    return await Namespace.#open(
+    return await LinuxNamespaceSet.#open(
       ["unshare", ...(asUser ? AS_USER : []), ...FLAGS, "sh", "-c"],
       `echo ready; read -r nothing; ${cleanup}`,
       args,
@@ -35,8 +35,8 @@ export class Namespace {
   }
 
   /** Creates a nested namespace and runs `script` in it as root. */
-  async inner(script: string, args: readonly string[]): Promise<Namespace> {
-    return await Namespace.#open(
+  async inner(script: string, args: readonly string[]): Promise<LinuxNamespaceSet> {
+    return await LinuxNamespaceSet.#open(
       [...this.enter(["unshare", ...FLAGS, "sh", "-c"])],
       `set -e; ${script}\necho ready; read -r nothing`,
       args,
@@ -67,7 +67,7 @@ export class Namespace {
     script: string,
     args: readonly string[],
     asUser: boolean,
-  ): Promise<Namespace> {
+  ): Promise<LinuxNamespaceSet> {
     const [program = "", ...rest] = unshare;
     const holder = new Deno.Command(program, {
       args: [...rest, script, "holder", ...args],
@@ -84,7 +84,7 @@ export class Namespace {
     if (first.done) {
       throw new LabProblem("Cannot create a namespace: its first process exited immediately");
     }
-    return new Namespace(holder, asUser);
+    return new LinuxNamespaceSet(holder, asUser);
   }
 }
 

@@ -1,5 +1,5 @@
 /** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
-import type { Namespace } from "./namespace.ts";
+import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
   type HbCommandLine,
   helperArguments,
@@ -84,7 +84,7 @@ function quietly(close: () => void): void {
 export class HttpProbe {
   readonly #part: HelperProcess<ProbeResponse>;
 
-  constructor(client: Namespace, hb: HbCommandLine, address: string, port = 80) {
+  constructor(client: LinuxNamespaceSet, hb: HbCommandLine, address: string, port = 80) {
     this.#part = new HelperProcess(
       client.enter(realTimeHelperCommandLine(hb, "probe", [address, String(port)])),
     );

@@ -2,7 +2,7 @@
  * Forwards a TCP port on the host to an address inside the lab, so that the user's browser can
  * reach it.
  */
-import type { Namespace } from "./namespace.ts";
+import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
   type HbCommandLine,
   helperArguments,
@@ -36,7 +36,7 @@ export class PortForwarder {
    * Listens on the host's 127.0.0.1, on the port `wanted` or, if that is in use, on any free port.
    */
   constructor(
-    space: Namespace,
+    space: LinuxNamespaceSet,
     hb: HbCommandLine,
     path: string,
     to: { readonly hostname: string; readonly port: number },

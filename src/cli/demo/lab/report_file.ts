@@ -5,7 +5,7 @@
  * mistake its own delay for downtime. The file is instead read synchronously to its end on every
  * access.
  */
-export class ReportFile<Report> {
+export class JsonLinesOutputFile<Report> {
   readonly #path: string = Deno.makeTempFileSync({ dir: "/dev/shm", prefix: "hb-lab-" });
   #file: Deno.FsFile | null = Deno.openSync(this.#path);
   readonly #buffer: Uint8Array = new Uint8Array(65_536);

@@ -1,15 +1,15 @@
 /** The network infrastructure of a lab: switches and the hosts that are connected to them. */
 import { type LabNetwork, VethLink } from "./veth_link.ts";
-import { networkPrefix } from "./cluster_file.ts";
+import { labNetworkPrefix } from "./cluster_file.ts";
 import { runOrThrow } from "./command.ts";
-import { Namespace } from "./namespace.ts";
+import { LinuxNamespaceSet } from "./namespace.ts";
 
 /** The namespaces, links and directory of one lab host. */
 export interface LabHost {
   readonly name: string;
   /** The host's private directory. */
   readonly directory: string;
-  readonly space: Namespace;
+  readonly space: LinuxNamespaceSet;
   /** The links of eth0, eth1 and so on. */
   readonly cables: readonly VethLink[];
 }
@@ -31,7 +31,7 @@ export class LabInfrastructure {
   private constructor(
     /** The lab's temporary directory, which `close` removes. */
     readonly directory: string,
-    private readonly outside: Namespace,
+    private readonly outside: LinuxNamespaceSet,
     private readonly networks: readonly LabNetwork[],
   ) {}
 
@@ -42,10 +42,10 @@ export class LabInfrastructure {
 
   static async open(networkCount: number): Promise<LabInfrastructure> {
     const directory = await Deno.makeTempDir({ prefix: "hb-lab-" });
-    const outside = await Namespace.outermost(CLEANUP_SCRIPT, [directory]);
+    const outside = await LinuxNamespaceSet.outermost(CLEANUP_SCRIPT, [directory]);
     const networks = Array.from({ length: networkCount }, (_, index): LabNetwork => ({
       bridge: `sw${index}`,
-      prefix: networkPrefix(index),
+      prefix: labNetworkPrefix(index),
     }));
     for (const { bridge } of networks) {
       await runOrThrow(
@@ -87,7 +87,7 @@ export class LabInfrastructure {
 }
 
 /** Adds a client host to the first network, with an address above those of all nodes. */
-export const addClientHost = async (site: LabInfrastructure): Promise<Namespace> =>
+export const addClientHost = async (site: LabInfrastructure): Promise<LinuxNamespaceSet> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**

@@ -1,6 +1,6 @@
 /** A veth link between a node's interface and a switch, with methods that inject link faults. */
 import { runOrThrow } from "./command.ts";
-import type { Namespace } from "./namespace.ts";
+import type { LinuxNamespaceSet } from "./namespace.ts";
 
 /** One test network: a Linux bridge in the lab's outer namespace, and its subnet. */
 export interface LabNetwork {
@@ -11,8 +11,8 @@ export interface LabNetwork {
 }
 
 export interface VethLinkEnds {
-  readonly outside: Namespace;
-  readonly inside: Namespace;
+  readonly outside: LinuxNamespaceSet;
+  readonly inside: LinuxNamespaceSet;
   readonly network: LabNetwork;
   /** The interface's name in the node: `eth0`. */
   readonly interface: string;

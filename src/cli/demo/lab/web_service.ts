@@ -6,7 +6,7 @@ import { quoteShellArgument } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
 import { helperArguments, withInheritedRealTimePriority } from "./child_process.ts";
 
-export interface WebService {
+export interface LabWebService {
   /** The init script's name: `nginx`. */
   readonly name: string;
   /** The init script's text. */
@@ -22,12 +22,12 @@ export const WEB_SERVER_PID_FILE = "/run/web.pid";
  * Returns the init script and configuration of the web server for `node`: nginx if it is installed,
  * and otherwise hb's built-in server. The configuration and logs go into the node's directory.
  */
-export function webService(
+export function buildLabWebService(
   node: string,
   directory: string,
   own: readonly string[],
   realTime: boolean,
-): WebService {
+): LabWebService {
   const nginx = findProgram("nginx");
   return nginx === null
     ? ownService(directory, own)
@@ -39,7 +39,7 @@ function nginxService(
   node: string,
   directory: string,
   realTime: boolean,
-): WebService {
+): LabWebService {
   const server = realTime
     ? withInheritedRealTimePriority([nginx]).map(quoteShellArgument).join(" ")
     : nginx;
@@ -73,7 +73,7 @@ http {
   };
 }
 
-function ownService(directory: string, own: readonly string[]): WebService {
+function ownService(directory: string, own: readonly string[]): LabWebService {
   const pid = WEB_SERVER_PID_FILE;
   return {
     name: "web-server",

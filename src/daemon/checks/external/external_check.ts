@@ -7,10 +7,10 @@
  * rises. The rule uses no clock, so a slow node cannot cause a false alarm.
  */
 import {
-  type CheckEndpoint,
   type CheckResult,
   type ExternalCheckFailure,
   type HealthCheck,
+  type HealthCheckEndpoint,
   healthCheckName,
   type NodeName,
   truncate,
@@ -19,9 +19,9 @@ import {
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { ExternalCheckTarget } from "./targets.ts";
 
-export interface ExternalCheckHost {
+export interface ExternalCheckIo {
   run(check: HealthCheck): Promise<CheckResult>;
-  advise(endpoint: CheckEndpoint): Promise<string>;
+  advise(endpoint: HealthCheckEndpoint): Promise<string>;
 }
 
 /**
@@ -44,7 +44,7 @@ export class ExternalCheck {
   constructor(
     readonly target: ExternalCheckTarget,
     private readonly self: NodeName,
-    private readonly host: ExternalCheckHost,
+    private readonly host: ExternalCheckIo,
   ) {}
 
   /**

@@ -1,14 +1,14 @@
 /** Explains why other hosts may be unable to reach a TCP port of this host. */
 import {
   clientFirewallZones,
-  type Firewall,
   firewallCmdLine,
+  type FirewalldRules,
   firewallPortOptions,
   type InterfaceFacts,
-  scopesWithPortClosed,
+  ruleSetsWithPortClosed,
 } from "../../../config/mod.ts";
 import type { Result } from "../../../base/mod.ts";
-import type { CheckEndpoint, NodeName } from "../../../model/mod.ts";
+import type { HealthCheckEndpoint, NodeName } from "../../../model/mod.ts";
 
 /**
  * Returns the likely cause and the command that fixes it. `firewall` holds the TCP rules, or is
@@ -16,8 +16,8 @@ import type { CheckEndpoint, NodeName } from "../../../model/mod.ts";
  */
 export function firewallAdvice(
   node: NodeName,
-  { host, port }: CheckEndpoint,
-  firewall: Result<Firewall, string> | null,
+  { host, port }: HealthCheckEndpoint,
+  firewall: Result<FirewalldRules, string> | null,
   interfaces: readonly InterfaceFacts[],
 ): string {
   const otherCauses = "Check other packet filters, the service's access rules and the network";
@@ -32,13 +32,13 @@ export function firewallAdvice(
   const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
   const zones = clientFirewallZones(firewall.value, place.name, subnet);
   const zone = zones.findLast((zone) =>
-    scopesWithPortClosed(firewall.value, { zone, port }).includes("runtime")
+    ruleSetsWithPortClosed(firewall.value, { zone, port }).includes("runtime")
   );
   if (zone === undefined) {
     const where = `in firewalld zone ${zones.join(" and ")}`;
     return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
   }
-  const closed = scopesWithPortClosed(firewall.value, { zone, port });
+  const closed = ruleSetsWithPortClosed(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
     firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).join(" ")
   );

@@ -2,7 +2,7 @@
  * Connects the external checks, in which standby nodes test a service through its virtual IP, to
  * this host's timers, sockets and firewalld.
  */
-import type { CheckEndpoint, ClusterConfig, Millis, NodeName } from "../../../model/mod.ts";
+import type { ClusterConfig, HealthCheckEndpoint, Millis, NodeName } from "../../../model/mod.ts";
 import { runCheck } from "../probe/run_check.ts";
 import { readFirewall } from "../../../host/facts/firewalld.ts";
 import { hostFacts } from "../../../host/facts/host.ts";
@@ -10,7 +10,7 @@ import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { runTool } from "../../../host/process/run_tool.ts";
 import { firewallAdvice } from "./firewall_advice.ts";
-import { type ExternalCheckEngine, ExternalCheckRounds } from "./rounds.ts";
+import { type ExternalCheckEngine, ExternalCheckRunner } from "./rounds.ts";
 
 /**
  * firewall-cmd is slow, so its output is reused for this long while a service stays unreachable
@@ -18,10 +18,10 @@ import { type ExternalCheckEngine, ExternalCheckRounds } from "./rounds.ts";
  */
 const REREAD_AFTER: Millis = 60_000;
 
-type Adviser = (endpoint: CheckEndpoint) => string;
+type Adviser = (endpoint: HealthCheckEndpoint) => string;
 
 export class ExternalCheckMonitor {
-  readonly #rounds: ExternalCheckRounds;
+  readonly #rounds: ExternalCheckRunner;
   readonly #closed = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isRunning = false;
@@ -32,7 +32,7 @@ export class ExternalCheckMonitor {
     private config: ClusterConfig,
     engine: ExternalCheckEngine,
   ) {
-    this.#rounds = new ExternalCheckRounds(self, {
+    this.#rounds = new ExternalCheckRunner(self, {
       snapshot: () => engine.snapshot(),
       report: (report) => {
         if (report.unreachable.length === 0) this.#cached = null;
@@ -67,7 +67,7 @@ export class ExternalCheckMonitor {
     }, pause);
   }
 
-  async #advise(endpoint: CheckEndpoint): Promise<string> {
+  async #advise(endpoint: HealthCheckEndpoint): Promise<string> {
     if (this.#cached === null || bootNow() > this.#cached.expires) {
       this.#cached = { expires: bootNow() + REREAD_AFTER, adviser: this.#inspectHost() };
     }

@@ -4,8 +4,8 @@
  */
 import type { ClusterConfig, ExternalCheckReport, Millis, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ExternalCheck, type ExternalCheckHost } from "./external_check.ts";
-import { externalCheckTargets, servingNode } from "./targets.ts";
+import { ExternalCheck, type ExternalCheckIo } from "./external_check.ts";
+import { externalCheckTargets, nodeRunningServiceAndVip } from "./targets.ts";
 
 /**
  * The minimum time between two rounds of external checks. Each round takes an engine snapshot,
@@ -24,7 +24,7 @@ export interface ExternalCheckEngine {
   report(report: ExternalCheckReport): void;
 }
 
-export class ExternalCheckRounds {
+export class ExternalCheckRunner {
   #checks: readonly ExternalCheck[] = [];
   #count = 0;
   #reported: string = JSON.stringify(this.#results());
@@ -32,7 +32,7 @@ export class ExternalCheckRounds {
   constructor(
     private readonly self: NodeName,
     private readonly engine: ExternalCheckEngine,
-    private readonly host: ExternalCheckHost,
+    private readonly host: ExternalCheckIo,
   ) {}
 
   /** The time between two rounds of external checks. It is infinite if there are no checks. */
@@ -60,7 +60,9 @@ export class ExternalCheckRounds {
       round % Math.ceil(target.check.interval / pause) === 0
     ).values();
     await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
-      for (const check of due) await check.update(servingNode(check.target, views), nodes);
+      for (const check of due) {
+        await check.update(nodeRunningServiceAndVip(check.target, views), nodes);
+      }
     }));
     this.#publish();
   }

@@ -1,11 +1,11 @@
 /** Selects the health checks that name a virtual IP, and finds the node that serves each. */
 import { resourceAddressesOf } from "../../../config/mod.ts";
 import {
-  type CheckEndpoint,
   type ClusterConfig,
   type HealthCheck,
+  type HealthCheckEndpoint,
   healthCheckEndpoint,
-  isServing,
+  isStartedAndNotStopping,
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
@@ -15,7 +15,7 @@ export interface ExternalCheckTarget {
   readonly resource: ResourceId;
   readonly vip: ResourceId;
   readonly check: HealthCheck;
-  readonly endpoint: CheckEndpoint;
+  readonly endpoint: HealthCheckEndpoint;
 }
 
 /**
@@ -43,14 +43,14 @@ export function externalCheckTargets(
  * Returns the node that runs both the service and its virtual IP. Returns null if there is no such
  * node, the address runs on several nodes, or the service is in maintenance mode.
  */
-export function servingNode(
+export function nodeRunningServiceAndVip(
   { resource, vip }: ExternalCheckTarget,
   views: ReadonlyMap<ResourceId, ResourceView>,
 ): NodeName | null {
   const service = views.get(resource);
-  const [active, other] = views.get(vip)?.on.filter(isServing) ?? [];
+  const [active, other] = views.get(vip)?.on.filter(isStartedAndNotStopping) ?? [];
   if (service === undefined || service.maintenance || active === undefined || other) return null;
-  return service.on.some((here) => here.node === active.node && isServing(here))
+  return service.on.some((here) => here.node === active.node && isStartedAndNotStopping(here))
     ? active.node
     : null;
 }

@@ -4,16 +4,16 @@
  * attempt.
  */
 import { AF_INET, AF_INET6, libc } from "../../../host/system/libc.ts";
-import { ownSockets, socketOption } from "../../../host/net/socket.ts";
+import { listOwnSockets, readSocketOption } from "../../../host/net/socket.ts";
 
 const SO_PEERNAME = 28;
 const SHUT_RDWR = 2;
 
 /** Shuts down the socket, which it identifies by its two ports. */
 export function abortHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
-  const [socket, another] = ownSockets().filter(({ fd, address }) =>
+  const [socket, another] = listOwnSockets().filter(({ fd, address }) =>
     portOf(new DataView(address.buffer)) === localAddr.port &&
-    portOf(socketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port
+    portOf(readSocketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port
   );
   if (socket !== undefined && another === undefined) libc().shutdown(socket.fd, SHUT_RDWR);
 }

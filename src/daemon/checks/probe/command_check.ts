@@ -5,9 +5,9 @@
  */
 import { type AgentInvocation, exitReasonOf } from "../../../engine/executor/mod.ts";
 import {
-  type CheckRequest,
   type CheckResult,
   formatMillis,
+  type HealthCheckRequest,
   secretsAmong,
 } from "../../../model/mod.ts";
 import { COMMAND_PATH } from "../../../host/facts/host.ts";
@@ -23,7 +23,7 @@ export interface CommandCheckOptions {
 }
 
 export async function runCommandCheck(
-  { command = [], user, timeout }: CheckRequest,
+  { command = [], user, timeout }: HealthCheckRequest,
   { signal, env = {}, summarize = exitReasonOf }: CommandCheckOptions,
 ): Promise<CheckResult> {
   const secrets = secretsAmong({ ...env, words: command.join(" ") });

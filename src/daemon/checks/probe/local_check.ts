@@ -5,7 +5,7 @@
  * uses `overlap`, or is a clone. Connecting to it would test another node, so hb uses loopback.
  */
 import { Buffer } from "node:buffer";
-import type { CheckAttempt } from "../../../engine/executor/mod.ts";
+import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
 import { type CheckResult, healthCheckEndpoint } from "../../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, isResourceExhaustion } from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
@@ -16,8 +16,8 @@ import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
 
 const certificates = new CertificateCache();
 
-export async function runLocalCheck(
-  { check, virtualIps }: CheckAttempt,
+export async function runLocalHealthCheck(
+  { check, virtualIps }: HealthCheckAttempt,
   signal?: AbortSignal,
 ): Promise<CheckResult> {
   const absent: string[] = [];

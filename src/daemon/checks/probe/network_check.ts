@@ -3,10 +3,10 @@
  * not use fetch(), which pools connections and obeys proxy variables.
  */
 import {
-  type CheckEndpoint,
-  type CheckRequest,
   type CheckResult,
   formatMillis,
+  type HealthCheckEndpoint,
+  type HealthCheckRequest,
   type Millis,
 } from "../../../model/mod.ts";
 import { readText } from "../../../host/file/text_file.ts";
@@ -37,8 +37,8 @@ const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
 const caReads = new SingleFlight<string[]>();
 
 export async function runNetworkCheck(
-  check: CheckRequest,
-  endpoint: CheckEndpoint,
+  check: HealthCheckRequest,
+  endpoint: HealthCheckEndpoint,
   { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkCheckOptions,
 ): Promise<CheckResult> {
   const attempt = new Attempt(check, endpoint, redirect, onHandshake);
@@ -58,8 +58,8 @@ class Attempt {
   readonly #connecting = new AbortController();
 
   constructor(
-    private readonly check: CheckRequest,
-    private readonly endpoint: CheckEndpoint,
+    private readonly check: HealthCheckRequest,
+    private readonly endpoint: HealthCheckEndpoint,
     private readonly redirect: (address: string) => string,
     private readonly onHandshake: (server: TlsServer) => void,
   ) {}

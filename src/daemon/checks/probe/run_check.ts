@@ -1,11 +1,15 @@
 /** Runs one attempt of a health check. */
-import { type CheckRequest, type CheckResult, healthCheckEndpoint } from "../../../model/mod.ts";
+import {
+  type CheckResult,
+  healthCheckEndpoint,
+  type HealthCheckRequest,
+} from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
 import { type NetworkCheckOptions, runNetworkCheck } from "./network_check.ts";
 
 /** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
 export async function runCheck(
-  check: CheckRequest,
+  check: HealthCheckRequest,
   options: NetworkCheckOptions & CommandCheckOptions = {},
 ): Promise<CheckResult> {
   const endpoint = healthCheckEndpoint(check);

@@ -11,7 +11,7 @@ export interface TrackedFileResult {
 const FAULT = -254;
 const reads = new SingleFlight<number>();
 
-export const trackedFileFault = (detail: string): TrackedFileResult => ({
+export const failedTrackedFileResult = (detail: string): TrackedFileResult => ({
   result: { verdict: "failed", cause: "body", detail },
   score: 10 * FAULT,
 });
@@ -25,10 +25,14 @@ export async function checkTrackedFile(path: string, weight: number): Promise<Tr
   try {
     number = await reads.run(path, () => readNumber(path));
   } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) return trackedFileFault((error as Error).message);
+    if (!(error instanceof Deno.errors.NotFound)) {
+      return failedTrackedFileResult((error as Error).message);
+    }
   }
   const detail = `the value is ${number}`;
-  if (weight === 0 ? number !== 0 : number * weight <= FAULT) return trackedFileFault(detail);
+  if (weight === 0 ? number !== 0 : number * weight <= FAULT) {
+    return failedTrackedFileResult(detail);
+  }
   const score = 10 * Math.min(number * weight, 253);
   return { result: { verdict: "passed", cause: null, detail }, score };
 }

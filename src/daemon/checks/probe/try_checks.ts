@@ -3,10 +3,10 @@
  * limit.
  */
 import { type CheckResult, formatMillis, type Millis } from "../../../model/mod.ts";
-import type { CheckTrial } from "../../../engine/node/mod.ts";
+import type { ProposedHealthCheck } from "../../../engine/node/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
-import { runLocalCheck } from "./local_check.ts";
+import { runLocalHealthCheck } from "./local_check.ts";
 
 /**
  * The time limit for test-running all changed health checks. The node that proposes the
@@ -25,8 +25,8 @@ const RETRY_DELAY: Millis = 200;
 /**
  * Runs each changed health check on this node, and returns the results in the order of `trials`.
  */
-export async function tryChecks(
-  trials: readonly CheckTrial[],
+export async function testRunHealthChecks(
+  trials: readonly ProposedHealthCheck[],
   limit: Millis = TIME_LIMIT,
 ): Promise<readonly CheckResult[]> {
   const deadline = bootNow() + limit;
@@ -47,7 +47,7 @@ export async function tryChecks(
  * Repeats a failing health check a few times. Returns the result of the last attempt that finished
  * before the deadline, or null if none did.
  */
-async function tryCheck(trial: CheckTrial, deadline: Millis): Promise<CheckResult | null> {
+async function tryCheck(trial: ProposedHealthCheck, deadline: Millis): Promise<CheckResult | null> {
   let last: CheckResult | null = null;
   for (let attempt = 0; attempt < Math.min(trial.check.fall, MAX_ATTEMPTS); attempt++) {
     if (attempt > 0) await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY));
@@ -55,7 +55,7 @@ async function tryCheck(trial: CheckTrial, deadline: Millis): Promise<CheckResul
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), deadline - bootNow());
     const { signal } = abort;
-    const result = await workQueue.run("monitor", () => runLocalCheck(trial, signal), signal);
+    const result = await workQueue.run("monitor", () => runLocalHealthCheck(trial, signal), signal);
     clearTimeout(timer);
     if (result === null || signal.aborted) break;
     last = result;

@@ -5,7 +5,7 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { ReadinessProblem } from "../../../engine/node/mod.ts";
 import { runCheck } from "../probe/run_check.ts";
-import { isPrivateRunSetupFailure, type PrivateRunDirectory } from "./private_run.ts";
+import { isPrivateRunDirSetupFailure, type PrivateRunDirectory } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
 
@@ -28,7 +28,7 @@ export async function runPreflight(
   if (verdict === "passed") return null;
   // The arguments may contain a password, and every user can read the status.
   const name = `preflight ${command[0]}`;
-  if (isPrivateRunSetupFailure(output)) {
+  if (isPrivateRunDirSetupFailure(output)) {
     return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };
   }
   const address = unassignedAddresses(detail).find((one) => lateAddresses.has(one));

@@ -31,7 +31,7 @@ mount -n --move /tmp /run
 trap - EXIT
 exec "$@"`;
 
-export const PRIVATE_RUN_WRAPPER: Command = [
+export const PRIVATE_RUN_DIR_COMMAND: Command = [
   "unshare",
   "--mount",
   "--propagation=slave",
@@ -45,7 +45,7 @@ export const PRIVATE_RUN_WRAPPER: Command = [
  * True if the output shows that setting up the private /run failed, so the command itself never
  * ran.
  */
-export function isPrivateRunSetupFailure(output: string): boolean {
+export function isPrivateRunDirSetupFailure(output: string): boolean {
   const last = output.trimEnd().split("\n").at(-1) ?? "";
   return last === MOUNTS_FAILED || last.startsWith("unshare: ");
 }
@@ -64,7 +64,7 @@ export class PrivateRunDirectory {
       if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
       return why === null;
     });
-    return await this.#isAvailable ? [...PRIVATE_RUN_WRAPPER, ...command] : command;
+    return await this.#isAvailable ? [...PRIVATE_RUN_DIR_COMMAND, ...command] : command;
   }
 }
 
@@ -75,6 +75,6 @@ async function whyUnavailable(): Promise<string | null> {
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return "/ is not a shared mount, as it is under systemd";
   }
-  const { status, output } = await runTool([...PRIVATE_RUN_WRAPPER, "true"]);
+  const { status, output } = await runTool([...PRIVATE_RUN_DIR_COMMAND, "true"]);
   return status === 0 ? null : output;
 }

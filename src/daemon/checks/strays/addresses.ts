@@ -1,6 +1,6 @@
 /** Finds the virtual IPs that this host has. */
 import { canonicalIpv6, resourceAddressesOf } from "../../../config/mod.ts";
-import type { ResourceConfig, ResourceId, Stray } from "../../../model/mod.ts";
+import type { ResourceConfig, ResourceId, StrayResource } from "../../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
 
@@ -26,12 +26,12 @@ export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): Virtual
 export const findAssignedVirtualIps = (
   owners: VirtualIpOwners,
   interfaces: NetworkInterfaces,
-): readonly Stray[] =>
+): readonly StrayResource[] =>
   owners.size === 0
     ? []
     : [...interfaces.values()].flatMap((link) =>
       [...link.addresses, ...link.ipv6Addresses].flatMap(
-        ({ address, prefix }): readonly Stray[] => {
+        ({ address, prefix }): readonly StrayResource[] => {
           const text = typeof address === "number"
             ? formatIpv4(address)
             : canonicalIpv6(formatIpv6(address));

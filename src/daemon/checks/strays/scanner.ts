@@ -10,7 +10,7 @@ import {
   type ResourceConfig,
   type ResourceId,
   singleInstanceResources,
-  type Stray,
+  type StrayResource,
 } from "../../../model/mod.ts";
 import { statOf } from "../../../host/file/stat.ts";
 import { readInterfaces } from "../../../host/net/interfaces.ts";
@@ -27,7 +27,7 @@ const INTERVAL: Millis = 10_000;
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
-export class StrayScanner {
+export class HostResourceScanner {
   readonly #units = new SystemdUnitScanner((argv, kept) => runTool(argv, SYSTEMCTL_TIMEOUT, kept));
   #resources: readonly ResourceConfig[] = [];
   #watched: ReadonlySet<ResourceId> = new Set();
@@ -36,7 +36,7 @@ export class StrayScanner {
    * The systemd units and virtual IPs that the last successful scan of this host found. They are
    * kept if a scan fails, because a failed scan does not prove that they have stopped.
    */
-  #found: Record<"units" | "addresses", readonly Stray[]> = { units: [], addresses: [] };
+  #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
   #lastReport = "[]";
   #isFailing = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -44,7 +44,7 @@ export class StrayScanner {
 
   constructor(
     private readonly self: NodeName,
-    private readonly report: (findings: readonly Stray[]) => void,
+    private readonly report: (findings: readonly StrayResource[]) => void,
     private readonly warn: (problem: string) => void,
   ) {}
 

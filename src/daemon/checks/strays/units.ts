@@ -1,13 +1,13 @@
 /**
  * Finds the active and the enabled systemd units of resources, and the units that activate them.
  */
-import { parseUnitProperties } from "../../../engine/executor/mod.ts";
+import { parseSystemdUnitProperties } from "../../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   fullSystemdUnitName,
   type ResourceConfig,
   type ResourceId,
-  type Stray,
+  type StrayResource,
 } from "../../../model/mod.ts";
 import type { ToolResult } from "../../../host/process/run_tool.ts";
 
@@ -32,7 +32,9 @@ export class SystemdUnitScanner {
    * @param resources all resources of the cluster, because a socket or timer unit may be a resource
    * itself.
    */
-  async scan(resources: readonly ResourceConfig[]): Promise<Result<readonly Stray[], string>> {
+  async scan(
+    resources: readonly ResourceConfig[],
+  ): Promise<Result<readonly StrayResource[], string>> {
     const managed = resources.flatMap(({ id, agent }) =>
       agent.class === "systemd" ? [{ id, unit: fullSystemdUnitName(agent.type) }] : []
     );
@@ -62,7 +64,7 @@ export class SystemdUnitScanner {
       ["systemctl", "show", PROPERTIES, "--", ...units],
       MAX_OUTPUT,
     );
-    const paragraphs = output.split("\n\n").map(parseUnitProperties);
+    const paragraphs = output.split("\n\n").map(parseSystemdUnitProperties);
     if (status !== 0 || paragraphs.length !== units.length) {
       return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
     }
@@ -77,13 +79,14 @@ export class SystemdUnitScanner {
 export const scanSystemdUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
-): Promise<Result<readonly Stray[], string>> => new SystemdUnitScanner(runTool).scan(resources);
+): Promise<Result<readonly StrayResource[], string>> =>
+  new SystemdUnitScanner(runTool).scan(resources);
 
 function findingsOf(
   resource: ResourceId,
   kind: "unit" | "trigger",
   unit: Properties | undefined,
-): readonly Stray[] {
+): readonly StrayResource[] {
   const name = unit?.get("Id");
   if (unit === undefined || name === undefined) return [];
   const isActive = /^(active|activating|reloading|refreshing)$/.test(unit.get("ActiveState") ?? "");
@@ -96,7 +99,7 @@ function findingsOf(
  * not start at boot. That includes a unit that only has an alias, although systemd calls it
  * "enabled".
  */
-function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
+function bootKinds(name: string, unit: Properties): readonly StrayResource["kind"][] {
   const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];
   switch (unit.get("UnitFileState")) {
     case "enabled":

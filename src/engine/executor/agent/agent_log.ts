@@ -9,10 +9,10 @@ import {
   truncate,
 } from "../../../model/mod.ts";
 import { interpretOutcome } from "./exit_status.ts";
-import type { Operation, Outcome } from "../operation.ts";
+import type { AgentOutcome, Operation } from "../operation.ts";
 import { EXIT_REASON_PREFIX } from "./output.ts";
 import { describeRefusedToolCall, type RefusedToolCall } from "./refused_call.ts";
-import { hasRestartedStrayService } from "./systemd_scripts.ts";
+import { didRestartAlreadyActiveService } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
@@ -48,7 +48,7 @@ export class AgentLog {
   }
 
   /** Returns the messages of a finished operation. The caller has redacted its output. */
-  messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentLogMessage[] {
+  messages(operation: Operation, outcome: AgentOutcome, now: Instant): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
     // Do not log the output for a systemd unit: it only lists the unit's properties, and the
@@ -56,7 +56,7 @@ export class AgentLog {
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";
-      return hasRestartedStrayService(outcome.output) ? [{ level: "warning", text }] : [];
+      return didRestartAlreadyActiveService(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = interpretOutcome(agent, action, outcome).severity !== "none";
     // A built-in agent prints only problems. Skip its output if the operation failed, because the

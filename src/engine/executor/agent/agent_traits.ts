@@ -67,14 +67,16 @@ export function actionTimeoutOf(
  * The timeout of an agent whose meta-data is unknown. It is long, because a stop that is killed too
  * early gets a healthy node fenced.
  */
-export const PROVISIONAL_TIMEOUT: Millis = 300_000;
+export const TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
 
 /**
  * The long timeouts and other defaults that hb assumes for an agent whose meta-data has not been
  * read yet.
  */
-export const PROVISIONAL_TRAITS: AgentTraits = {
-  timeouts: Object.fromEntries(ACTIONS_WITH_TIMEOUT.map((action) => [action, PROVISIONAL_TIMEOUT])),
+export const AGENT_TRAITS_WITHOUT_METADATA: AgentTraits = {
+  timeouts: Object.fromEntries(
+    ACTIONS_WITH_TIMEOUT.map((action) => [action, TIMEOUT_WITHOUT_METADATA]),
+  ),
   reload: null,
 };
 
@@ -119,7 +121,7 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
  * Returns the traits of an init script or a Heartbeat script. These have no meta-data, so the
  * script's text is searched for PID files.
  */
-export const traitsOfScript = (script: string): AgentTraits => ({
+export const agentTraitsOfScript = (script: string): AgentTraits => ({
   timeouts: {},
   reload: null,
   pidFiles: PID_FILE_PATTERNS.flatMap((form) =>

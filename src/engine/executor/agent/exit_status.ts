@@ -1,6 +1,6 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
-import type { Operation, Outcome } from "../operation.ts";
+import type { AgentOutcome, Operation } from "../operation.ts";
 import { exitReasonOf, isRunningPerHeartbeatScript, readSystemdState } from "./output.ts";
 
 export interface InterpretedAgentResult {
@@ -45,7 +45,7 @@ export const isHardFailure = ({ severity }: InterpretedAgentResult): boolean =>
 export function interpretOutcome(
   agent: AgentRef,
   action: AgentAction,
-  outcome: Outcome,
+  outcome: AgentOutcome,
 ): InterpretedAgentResult {
   const meaning = judge(agent, action, outcome);
   return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
@@ -53,7 +53,7 @@ export function interpretOutcome(
 
 type Judgement = Omit<InterpretedAgentResult, "promoted">;
 
-function judge(agent: AgentRef, action: AgentAction, outcome: Outcome): Judgement {
+function judge(agent: AgentRef, action: AgentAction, outcome: AgentOutcome): Judgement {
   switch (outcome.kind) {
     case "timedOut":
       return {
@@ -84,7 +84,7 @@ const isProbeOrMonitor = (action: AgentAction): action is "probe" | "monitor" =>
  */
 function notSpawned(
   action: AgentAction,
-  { why, transient, forbidden }: Outcome & { readonly kind: "notSpawned" },
+  { why, transient, forbidden }: AgentOutcome & { readonly kind: "notSpawned" },
 ): Judgement {
   if (transient) {
     return { verdict: "failed", severity: "soft", status: null, text: "error", reason: why };
@@ -168,9 +168,9 @@ export function ocfStatusesOf(
  * Whether the failed stop of an LSB or Heartbeat script must be verified with the script's `status`
  * action. Many scripts report an error if the service is already stopped.
  */
-export const needsStatusAfterStop = (
+export const needsStatusCheckAfterStop = (
   { resource: { agent }, action }: Operation,
-  outcome: Outcome,
+  outcome: AgentOutcome,
 ): boolean =>
   action === "stop" && (agent.class === "lsb" || agent.class === "heartbeat") &&
   outcome.kind === "exited" && interpretOutcome(agent, action, outcome).verdict === "failed";
@@ -179,7 +179,11 @@ export const needsStatusAfterStop = (
  * Turns a failed stop into "not running" if the following `status` call clearly reports a stopped
  * service. A usage message proves nothing, because it means that the script has no `status` action.
  */
-export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcome): Outcome {
+export function reinterpretStopFromStatusCall(
+  agent: AgentRef,
+  stop: AgentOutcome,
+  status: AgentOutcome,
+): AgentOutcome {
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }

@@ -21,7 +21,7 @@ export interface AgentInvocation {
 /**
  * The host's settings for running agents: their directories, and the values in their environment.
  */
-export interface AgentHost {
+export interface AgentHostSettings {
   readonly cluster: string;
   readonly node: NodeName;
   /** HA_RSCTMP: the directory for agent state that must not survive a reboot. */
@@ -48,13 +48,16 @@ export interface AgentHost {
 }
 
 /** The read-only actions that describe an agent or validate its parameters. */
-export type AgentInquiry = "meta-data" | "validate-all";
+export type AgentQueryAction = "meta-data" | "validate-all";
 
 /**
  * Returns the command for an operation. Null if no program runs, because the agent is built in or
  * its class lacks the action.
  */
-export function invocationOf(operation: Operation, host: AgentHost): AgentInvocation | null {
+export function agentInvocationOf(
+  operation: Operation,
+  host: AgentHostSettings,
+): AgentInvocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
   if (action === "announce" || runsInProcess(agent)) return null;
@@ -90,10 +93,10 @@ export function invocationOf(operation: Operation, host: AgentHost): AgentInvoca
  * Returns the command for `meta-data` or `validate-all`. Null if the agent class does not support
  * it. A systemd unit's properties serve as its meta-data.
  */
-export function inquiryInvocationOf(
+export function agentQueryInvocationOf(
   resource: ResourceConfig,
-  inquiry: AgentInquiry,
-  host: AgentHost,
+  inquiry: AgentQueryAction,
+  host: AgentHostSettings,
 ): AgentInvocation | null {
   const { agent } = resource;
   // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
@@ -154,7 +157,7 @@ function ocf(
   resource: ResourceConfig,
   agent: AgentRef & { class: "ocf" },
   action: string,
-  host: AgentHost,
+  host: AgentHostSettings,
   more: Readonly<Record<string, string>>,
 ): AgentInvocation {
   const params = Object.entries(resource.params)
@@ -188,7 +191,7 @@ function ocf(
  * The environment of every agent class: a fixed PATH, an English locale, and the cluster and node
  * names.
  */
-const commonEnv = ({ cluster, node }: AgentHost): Readonly<Record<string, string>> => ({
+const commonEnv = ({ cluster, node }: AgentHostSettings): Readonly<Record<string, string>> => ({
   PATH,
   LANG: "C.UTF-8",
   HB_CLUSTER: cluster,
@@ -201,7 +204,7 @@ const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
  * The variables with which an OCF agent finds the Pacemaker-compatible tools, and the tools find
  * the daemon.
  */
-const toolsEnv = ({ tools, socket }: AgentHost): Readonly<Record<string, string>> =>
+const toolsEnv = ({ tools, socket }: AgentHostSettings): Readonly<Record<string, string>> =>
   tools === null || socket === null ? {} : {
     PATH: `${tools}:${PATH}`,
     HA_SBIN_DIR: tools,

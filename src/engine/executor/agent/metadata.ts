@@ -1,5 +1,5 @@
 /** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
-import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { isTrue, type Millis } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element, parseLooseXml } from "../../../base/xml/mod.ts";
 
@@ -84,7 +84,7 @@ function readParameter(element: Element): AgentParameter {
     name: attribute(element, "name"),
     required: isTrue(attribute(element, "required")),
     type: attribute(content, "type") || "string",
-    default: getOwn(content?.attributes ?? {}, "default") ?? null,
+    default: getOwnProperty(content?.attributes ?? {}, "default") ?? null,
     unique: isTrue(attribute(element, "unique")) || attribute(element, "unique-group") !== "",
     reloadable: isTrue(attribute(element, "reloadable")),
     secret: isTrue(attribute(element, "private")),
@@ -139,7 +139,7 @@ const MILLIS_IN: Readonly<Record<string, Millis>> = {
 };
 
 const attribute = (element: Element | null, name: string): string =>
-  getOwn(element?.attributes ?? {}, name) ?? "";
+  getOwnProperty(element?.attributes ?? {}, name) ?? "";
 
 /** Returns the text of a child element. If there is one child per language, the first is used. */
 const text = (element: Element, name: string): string => childOf(element, name)?.text?.trim() ?? "";

@@ -2,8 +2,8 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
 import { type AgentActionMetadata, type AgentMetadata, parseMetadata } from "./metadata.ts";
-import type { Outcome } from "../operation.ts";
-import { parseUnitProperties } from "./output.ts";
+import type { AgentOutcome } from "../operation.ts";
+import { parseSystemdUnitProperties } from "./output.ts";
 
 /** The timeout of one query for an agent's meta-data. */
 export const METADATA_TIMEOUT: Millis = 30_000;
@@ -13,7 +13,7 @@ export const hasMetadata = (agent: AgentRef): boolean =>
 
 export function metadataFromOutcome(
   agent: AgentRef,
-  outcome: Outcome,
+  outcome: AgentOutcome,
 ): Result<AgentMetadata, string> {
   if (outcome.kind === "notSpawned") return refuse(outcome.why);
   const query = agent.class === "systemd" ? "systemctl show" : "meta-data";
@@ -31,7 +31,7 @@ export function metadataFromOutcome(
  * for both start and stop.
  */
 function unitMetadata(name: string, output: string): AgentMetadata {
-  const properties = parseUnitProperties(output);
+  const properties = parseSystemdUnitProperties(output);
   const action = (name: string, property: string): AgentActionMetadata => ({
     name,
     timeout: parseTimespan(properties.get(property) ?? properties.get("TimeoutUSec") ?? ""),

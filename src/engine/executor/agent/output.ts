@@ -9,7 +9,7 @@ export interface ServiceState {
 }
 
 /** Parses the output of `systemctl show`. */
-export const parseUnitProperties = (output: string): ReadonlyMap<string, string> =>
+export const parseSystemdUnitProperties = (output: string): ReadonlyMap<string, string> =>
   new Map(
     output.split("\n").map((line) => {
       const [name = "", ...value] = line.trim().split("=");
@@ -29,8 +29,8 @@ const SIGKILL = "9";
  * Whether a systemd unit failed right after it became active. A SIGKILL does not count, because it
  * comes from outside the service.
  */
-export function crashedAtStart(output: string): boolean {
-  const properties = parseUnitProperties(output);
+export function didSystemdUnitCrashAtStart(output: string): boolean {
+  const properties = parseSystemdUnitProperties(output);
   const activeFor = Number(properties.get("ActiveExitTimestampMonotonic")) -
     Number(properties.get("ActiveEnterTimestampMonotonic"));
   const wasKilled = properties.get("Result") === "signal" &&
@@ -48,7 +48,7 @@ export function crashedAtStart(output: string): boolean {
  * loop, so it counts as failed and possibly running.
  */
 export function readSystemdState(output: string): ServiceState {
-  const properties = parseUnitProperties(output);
+  const properties = parseSystemdUnitProperties(output);
   const survivor = properties.get("Survivor");
   if (survivor !== undefined) {
     return { like: 1, reason: `the unit is not active, but its process ${survivor} still runs` };

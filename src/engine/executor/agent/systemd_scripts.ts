@@ -47,7 +47,7 @@ export const wasAwaitingSystemd = (output: string): boolean =>
  * Whether the start script's output shows that it restarted a systemd unit that was already active
  * outside of hb.
  */
-export const hasRestartedStrayService = (output: string): boolean =>
+export const didRestartAlreadyActiveService = (output: string): boolean =>
   output.split("\n").includes(RESTARTED_STRAY);
 
 /**

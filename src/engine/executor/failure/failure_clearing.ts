@@ -14,13 +14,13 @@ import {
 } from "../monitoring/check_failures.ts";
 import { clearFailures, failuresExpireAt, isRedefinedSinceFailure } from "./failures.ts";
 import { interpretOutcome, isHardFailure } from "../agent/exit_status.ts";
-import type { OperationEnd } from "../operation.ts";
+import type { FinishedOperation } from "../operation.ts";
 import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 import { mayRecoverAutomatically, retryStageEndsAt, retryStatusOf } from "./retry_schedule.ts";
 import { cleanupConfirmsStop } from "../stop_evidence.ts";
 
-/** The executor callbacks that `FailureClearing` uses. */
-export interface FailureClearingHooks {
+/** The executor callbacks that `ResourceFailureClearer` uses. */
+export interface FailureClearerCallbacks {
   isRetryEnabled(): boolean;
   /**
    * Marks the resource as changed for the next report, and emits the events. If there are events,
@@ -30,8 +30,8 @@ export interface FailureClearingHooks {
   save(): void;
 }
 
-export class FailureClearing {
-  constructor(private readonly owner: FailureClearingHooks) {}
+export class ResourceFailureClearer {
+  constructor(private readonly owner: FailureClearerCallbacks) {}
 
   /** Clears the failures, and probes the resource again unless it is healthy or busy. */
   cleanUp(record: ResourceRecord, why: FailureClearReason): void {
@@ -77,7 +77,11 @@ export class FailureClearing {
    * from this node and the back-off grows. Any other result clears the failure, and a regular probe
    * follows.
    */
-  noteRepeatedProbe(record: ResourceRecord, { outcome, wall }: OperationEnd, now: Instant): void {
+  noteRepeatedProbe(
+    record: ResourceRecord,
+    { outcome, wall }: FinishedOperation,
+    now: Instant,
+  ): void {
     const meaning = interpretOutcome(definitionForAction(record, "probe").agent, "probe", outcome);
     if (!isHardFailure(meaning) && meaning.verdict !== "failed") {
       return this.cleanUp(record, "verified");

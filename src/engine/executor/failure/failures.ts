@@ -11,7 +11,7 @@ import {
   type OperationFailures,
 } from "../../../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
-import { isSameService, type ResourceRecord } from "../resource_record.ts";
+import { haveSameAgentAndParams, type ResourceRecord } from "../resource_record.ts";
 
 type FailedOperation = Pick<HistoryEntry, "action" | "interval" | "role">;
 
@@ -35,7 +35,7 @@ export const failCountEvent = (record: ResourceRecord): Event => ({
  * @param final true if a retry on this node cannot succeed, which sets the count to INFINITY.
  * @param mayBan if false, the count stays below migration_threshold.
  */
-export function noteFailure(
+export function recordFailure(
   record: ResourceRecord,
   entry: HistoryEntry,
   final: boolean,
@@ -69,7 +69,9 @@ export function digestOfFailingDefinition(
 ): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
   if (used === null) return null;
-  return digestOfResourceDefinition(config !== null && isSameService(used, config) ? config : used);
+  return digestOfResourceDefinition(
+    config !== null && haveSameAgentAndParams(used, config) ? config : used,
+  );
 }
 
 /** Whether the agent, the parameters or the check have changed since the last failure. */

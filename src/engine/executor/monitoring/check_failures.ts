@@ -19,7 +19,7 @@ import {
   type ResourceReport,
   truncate,
 } from "../../../model/mod.ts";
-import { failCountEvent, failcountOf, noteFailure } from "../failure/failures.ts";
+import { failCountEvent, failcountOf, recordFailure } from "../failure/failures.ts";
 import { activeMonitorsOf, expectedRoleOf, isMonitored } from "./monitors.ts";
 import { addToHistory, type ResourceRecord } from "../resource_record.ts";
 
@@ -43,7 +43,7 @@ const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "b
  * several times the usual start time. A service that does not respond at all gets the full timeout,
  * because it may be in a long crash recovery.
  */
-export function shouldAbortStartupWait(
+export function shouldStopWaitingForHealthCheck(
   record: ResourceRecord,
   { interval }: HealthCheck,
   result: CheckResult,
@@ -100,7 +100,9 @@ export const shouldFailOperationOnFailedCheck = (
  * again. Such a start finishes without waiting for the check. If it waited, each retry would delay
  * dependent resources by a full start timeout.
  */
-export const isRetryOfFailedCheck = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
+export const isRetryAfterFailedHealthCheck = (
+  { hasFailedCheck, backoff, retry }: ResourceRecord,
+): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
   (retry?.stage === "due" || backoff.failures > 1);
 
@@ -145,7 +147,7 @@ function countFailure(
   };
   const before = failcountOf(record);
   addToHistory(record, entry);
-  noteFailure(record, entry, false, now, limit);
+  recordFailure(record, entry, false, now, limit);
   const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
   return [
     { kind: "operation", resource: record.id, good: false, ...result, failure },

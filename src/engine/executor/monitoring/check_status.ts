@@ -3,7 +3,10 @@ import { type CheckStatus, type Event, MAX_REASON_LENGTH, truncate } from "../..
 import type { ResourceRecord } from "../resource_record.ts";
 
 /** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
-export function noteCheckStatus(record: ResourceRecord, status: CheckStatus): readonly Event[] {
+export function recordHealthCheckStatus(
+  record: ResourceRecord,
+  status: CheckStatus,
+): readonly Event[] {
   const before = record.check?.state ?? "pending";
   const { state } = status;
   const [name, detail] = [

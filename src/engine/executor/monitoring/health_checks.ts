@@ -26,14 +26,14 @@ import {
 import {
   applyCheckFailure,
   applyCheckRecovery,
-  isRetryOfFailedCheck,
-  shouldAbortStartupWait,
+  isRetryAfterFailedHealthCheck,
   shouldFailOperationOnFailedCheck,
+  shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
-import { noteCheckStatus } from "./check_status.ts";
+import { recordHealthCheckStatus } from "./check_status.ts";
 import { interpretOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
-import type { Operation, OperationEnd, Outcome } from "../operation.ts";
+import type { AgentOutcome, FinishedOperation, Operation } from "../operation.ts";
 import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 
 /** The executor callbacks that `HealthChecks` uses. */
@@ -49,7 +49,7 @@ export interface HealthCheckHooks {
   isPaused(record: ResourceRecord): boolean;
   changed(record: ResourceRecord, events: readonly Event[]): void;
   /** Finishes the start, migration or promotion that waited for the health check to pass. */
-  finish(record: ResourceRecord, end: OperationEnd, now: Instant): void;
+  finish(record: ResourceRecord, end: FinishedOperation, now: Instant): void;
 }
 
 interface Watch {
@@ -74,7 +74,7 @@ interface Startup {
    * The start, migration or promotion that waits for the check to pass, with its agent's result.
    * Null if none waits.
    */
-  readonly waiting: { readonly action: CheckedAction; readonly end: OperationEnd } | null;
+  readonly waiting: { readonly action: CheckedAction; readonly end: FinishedOperation } | null;
   monitorDueAt: Instant;
 }
 
@@ -104,10 +104,10 @@ export class HealthChecks {
    * Delays the result of a successful start, migration or promotion until the health check passes.
    * Returns false if no delay applies; the caller must then finish the operation itself.
    */
-  withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
+  withhold(record: ResourceRecord, done: Operation, end: FinishedOperation, now: Instant): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
-    const waiting = isRetryOfFailedCheck(record) ? null : { action, end };
+    const waiting = isRetryAfterFailedHealthCheck(record) ? null : { action, end };
     if (waiting !== null) return this.awaitStartup(record, timeout - end.took, now, waiting);
     this.owner.finish(record, end, now);
     if (record.running === null) this.awaitStartup(record, timeout - end.took, now);
@@ -135,7 +135,7 @@ export class HealthChecks {
    * Stops waiting for a starting service to pass its health check, and returns the agent's withheld
    * result. Null if no operation was waiting.
    */
-  interrupt(record: ResourceRecord): OperationEnd | null {
+  interrupt(record: ResourceRecord): FinishedOperation | null {
     const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
     if (end !== null) this.reset(record);
     return end;
@@ -185,7 +185,7 @@ export class HealthChecks {
   /**
    * Handles a finished operation that `HealthChecks` began. Returns false for any other operation.
    */
-  finished(end: OperationEnd, now: Instant): boolean {
+  finished(end: FinishedOperation, now: Instant): boolean {
     const watch = this.#attempts.get(end.operation);
     if (watch === undefined) return false;
     this.#update(watch.record, now);
@@ -273,7 +273,7 @@ export class HealthChecks {
    * Handles a monitor that ran while a start or promotion waits for the health check. That
    * operation fails if the service has exited; other monitor failures are tolerated.
    */
-  #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
+  #applyMonitor({ record, startup }: Watch, end: FinishedOperation, now: Instant): void {
     if (startup === null) return;
     startup.monitorDueAt = later(now, lowestDepthMonitor(record)?.interval ?? Infinity);
     const { agent } = definitionForAction(record, "monitor");
@@ -289,14 +289,14 @@ export class HealthChecks {
     watch: Watch,
     startup: Startup,
     result: CheckResult,
-    end: OperationEnd,
+    end: FinishedOperation,
     now: Instant,
   ): void {
     const { record, check } = watch;
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
     const mayStillPass = result.verdict === "passed" ||
-      (now < until && !shouldAbortStartupWait(record, check, result, since(from, now)));
+      (now < until && !shouldStopWaitingForHealthCheck(record, check, result, since(from, now)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);
@@ -324,11 +324,11 @@ export class HealthChecks {
     record: ResourceRecord,
     { from, waiting }: Startup,
     failure: string | null,
-    { wall }: OperationEnd,
+    { wall }: FinishedOperation,
     now: Instant,
   ): void {
     if (waiting === null) return;
-    const outcome: Outcome = failure === null
+    const outcome: AgentOutcome = failure === null
       ? waiting.end.outcome
       : { kind: "exited", status: 1, output: failure, notes: [] };
     const took = Math.round(waiting.end.took + since(from, now));
@@ -338,7 +338,7 @@ export class HealthChecks {
   #apply(
     watch: Watch,
     result: CheckResult,
-    { wall, took }: OperationEnd,
+    { wall, took }: FinishedOperation,
     now: Instant,
     isStarting = false,
   ): void {
@@ -383,7 +383,7 @@ export class HealthChecks {
       detail,
       ...certificate && { certificate },
     };
-    const events = noteCheckStatus(watch.record, status);
+    const events = recordHealthCheckStatus(watch.record, status);
     this.owner.changed(watch.record, failure.length > 0 ? failure : events);
   }
 }
@@ -394,7 +394,7 @@ function applicableCheck({ config, promoted, running }: ResourceRecord): HealthC
   return check !== undefined && (check.role ?? role) === role ? check : null;
 }
 
-const resultOf = (outcome: Outcome): CheckResult =>
+const resultOf = (outcome: AgentOutcome): CheckResult =>
   (outcome.kind === "exited" ? outcome.checkResult : undefined) ??
     { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
 

@@ -63,7 +63,7 @@ export const lowestDepthMonitor = (record: ResourceRecord): MonitorConfig | unde
   activeMonitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
 
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
-export function monitorImmediately(record: ResourceRecord, now: Instant): void {
+export function scheduleImmediateMonitor(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
   // If an operation is in progress, monitor the resource after it ends. This is unnecessary after a
   // start, which launches a new process anyway.

@@ -24,11 +24,11 @@ import {
   type UnitName,
 } from "../../../model/mod.ts";
 import {
-  colocationClosureOf,
   configuredInstancesOf,
   type Placement,
   type ProjectedPlan,
   projectPlanInStages,
+  withColocatedResources,
 } from "../../scheduler/mod.ts";
 import { excludedResources } from "../readiness/exclusions.ts";
 import {
@@ -36,15 +36,15 @@ import {
   explainImpossibleFailover,
   explainNodeDefect,
   explainQuorumLoss,
-  explainUnusedNode,
+  explainWhyNodeIsNotChosen,
 } from "./obstacles.ts";
 import {
-  type FailoverInput,
+  type FailoverPredictionInput,
   healthyAttributes,
   healthyStateAfterLoss,
   stateAfterLoss,
 } from "./hypothetical_states.ts";
-import type { FailoverObstacle, FailoverView, UnitFailover } from "./view.ts";
+import type { FailoverBlocker, FailoverView, UnitFailover } from "./view.ts";
 
 /** A resource in the role that serves clients. */
 interface Service {
@@ -57,7 +57,7 @@ interface Service {
  * Computes whether each running resource could fail over. The generator yields between planning
  * stages, so that the caller can do other work.
  */
-export function* assessFailover(input: FailoverInput): Generator<void, FailoverView> {
+export function* assessFailover(input: FailoverPredictionInput): Generator<void, FailoverView> {
   const services = servicesIn(input);
   const units: UnitFailover[] = [];
   for (const node of input.cluster.nodes) {
@@ -69,7 +69,9 @@ export function* assessFailover(input: FailoverInput): Generator<void, FailoverV
   return { units };
 }
 
-function servicesIn({ view: { units }, cluster: { config, nodes } }: FailoverInput): Service[] {
+function servicesIn(
+  { view: { units }, cluster: { config, nodes } }: FailoverPredictionInput,
+): Service[] {
   const instances = Map.groupBy(
     configuredInstancesOf(config).map(({ resource }) => resource.id),
     baseResourceId,
@@ -94,7 +96,7 @@ const providerOf = (service: Service, nodes: readonly ClusterNodeState[]): NodeN
 function* assessLoss(
   lost: NodeName,
   services: readonly Service[],
-  input: FailoverInput,
+  input: FailoverPredictionInput,
 ): Generator<void, readonly UnitFailover[]> {
   const hypothetical = stateAfterLoss(lost, input);
   const actual = yield* project(hypothetical, services);
@@ -164,13 +166,13 @@ class Loss {
 
   constructor(
     private readonly lost: NodeName,
-    private readonly input: FailoverInput,
+    private readonly input: FailoverPredictionInput,
     private readonly plan: ProjectedPlan,
   ) {
     this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
   }
 
-  nodeObstacles(unit: Unit): readonly FailoverObstacle[] {
+  nodeObstacles(unit: Unit): readonly FailoverBlocker[] {
     return this.#standbys(unit).flatMap((node) => this.#obstacleOn(node, unit) ?? []);
   }
 
@@ -178,12 +180,12 @@ class Loss {
    * Returns the reasons why each unit in `stranded` cannot fail over. If only constraints prevent a
    * unit's failover, it inherits the reasons of another stranded unit that it is colocated with.
    */
-  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
+  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverBlocker[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
     const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
     for (const cause of stranded.difference(dependents)) {
       if (dependents.size === 0) break;
-      const tied = colocationClosureOf(this.input.cluster.config, [cause.name]);
+      const tied = withColocatedResources(this.input.cluster.config, [cause.name]);
       for (const unit of [...dependents].filter(({ name }) => tied.has(name))) {
         obstacles.set(unit, obstacles.get(cause) ?? []);
         dependents.delete(unit);
@@ -198,7 +200,7 @@ class Loss {
     );
   }
 
-  #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
+  #whyImpossible(unit: Unit): readonly FailoverBlocker[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
       return [explainQuorumLoss(lost, input), ...this.nodeObstacles(unit)];
@@ -206,7 +208,7 @@ class Loss {
     const standbys = this.#standbys(unit);
     const obstacles = standbys.flatMap((node) =>
       this.#obstacleOn(node, unit) ??
-        explainUnusedNode(unit, node, this.#objectionTo(node, unit), lost) ??
+        explainWhyNodeIsNotChosen(unit, node, this.#objectionTo(node, unit), lost) ??
         []
     );
     if (obstacles.length > 0 && obstacles.length === standbys.length) return obstacles;
@@ -214,7 +216,7 @@ class Loss {
     return [explainImpossibleFailover(lost, blocked?.reason), ...obstacles];
   }
 
-  #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverObstacle | null {
+  #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
     const { bans = [] } = this.input.cluster;
     return explainExcludedNode(unit, node, this.#objectionTo(node, unit), bans) ??
       explainNodeDefect(unit, node);

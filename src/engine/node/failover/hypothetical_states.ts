@@ -4,19 +4,19 @@ import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
-  detectsIsolation,
   isMember,
   isTwoNodeCluster,
   isWitness,
   type NodeName,
   type ResourceReport,
-  STOPPED_REPORT,
+  STOPPED_RESOURCE_REPORT,
+  usesPingsToDetectIsolation,
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { permanentNodeValues } from "../../settings/mod.ts";
 
-export interface FailoverInput {
+export interface FailoverPredictionInput {
   readonly view: ClusterView;
   readonly cluster: ClusterState;
   /** The versions of the nodes' reports. */
@@ -34,7 +34,7 @@ export interface FailoverInput {
  * The state also disables the retry of failed resources (`retryFailed`). A node on which a resource
  * would be retried only as a last resort does not count as ready to take over.
  */
-export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
+export function stateAfterLoss(lost: NodeName, input: FailoverPredictionInput): ClusterState {
   const { cluster } = input;
   return {
     ...cluster,
@@ -51,11 +51,11 @@ export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterSta
   };
 }
 
-function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
+function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {
   const { config, nodes } = input.cluster;
   // The surviving node counts as isolated if it reaches no ping node, unless the lost node reached
   // none either.
-  const isIsolated = detectsIsolation(config) &&
+  const isIsolated = usesPingsToDetectIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesAfterNodeLoss(lost, input);
   return hasQuorum({
@@ -65,7 +65,10 @@ function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   });
 }
 
-export function votesAfterNodeLoss(lost: NodeName, { cluster, hasArbiter }: FailoverInput): number {
+export function votesAfterNodeLoss(
+  lost: NodeName,
+  { cluster, hasArbiter }: FailoverPredictionInput,
+): number {
   const members = new Set(cluster.nodes.filter(isMember).map(({ name }) => name));
   return cluster.config.nodes.filter(({ name }) => name !== lost && members.has(name))
     .reduce((sum, { votes }) => sum + votes, hasArbiter ? 1 : 0);
@@ -75,7 +78,10 @@ export function votesAfterNodeLoss(lost: NodeName, { cluster, hasArbiter }: Fail
  * Like `stateAfterLoss`, but all other nodes are online and as healthy as `lost` was. A resource
  * that cannot fail over in this state is held back by the configuration, not by a fault.
  */
-export function healthyStateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
+export function healthyStateAfterLoss(
+  lost: NodeName,
+  input: FailoverPredictionInput,
+): ClusterState {
   const cluster = stateAfterLoss(lost, input);
   const { config } = cluster;
   const nodes = cluster.nodes.map((node): ClusterNodeState =>
@@ -101,12 +107,12 @@ export function healthyStateAfterLoss(lost: NodeName, input: FailoverInput): Clu
 const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
   report?.state === "started"
     ? {
-      ...STOPPED_REPORT,
+      ...STOPPED_RESOURCE_REPORT,
       state: "started",
       promoted: report.promoted,
       definition: report.definition,
     }
-    : STOPPED_REPORT;
+    : STOPPED_RESOURCE_REPORT;
 
 /**
  * Returns the attributes that `node` would have if it were healthy: its own permanent attributes,
@@ -115,7 +121,7 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
 export function healthyAttributes(
   node: NodeName,
   active: NodeName,
-  { view: { config, settings }, cluster }: FailoverInput,
+  { view: { config, settings }, cluster }: FailoverPredictionInput,
 ): ClusterNodeState["attributes"] {
   const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
     const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};

@@ -4,7 +4,7 @@
  */
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
-  bansNode,
+  banAppliesToNode,
   type ClusterNodeState,
   CONNECTIVITY_LOSS_TEXTS,
   connectivityOf,
@@ -18,8 +18,8 @@ import {
   type ResourceBan,
   type Unit,
 } from "../../../model/mod.ts";
-import { type FailoverInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
-import type { FailoverObstacle } from "./view.ts";
+import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
+import type { FailoverBlocker } from "./view.ts";
 
 /**
  * Returns the fault or the administrator's command (such as a ban or standby) that bars the unit
@@ -32,13 +32,13 @@ export function explainExcludedNode(
   { name: node }: ClusterNodeState,
   objection: Reason | null,
   bans: readonly ResourceBan[],
-): FailoverObstacle | null {
+): FailoverBlocker | null {
   if (objection?.kind === "otherConfig") return configMismatch(node, reasonText(objection));
   const remedy = objection && remedyFor(objection);
   if (remedy !== null) return { node, reason: reasonText(objection as Reason), remedy };
   const names: readonly (string | undefined)[] = [unit.name, unit.clone?.of];
   const ban = bans.find((one) =>
-    bansNode(one, node) &&
+    banAppliesToNode(one, node) &&
     (names.includes(one.resource) || unit.members.some(({ id }) => id === one.resource))
   );
   return ban === undefined ? null : {
@@ -48,7 +48,7 @@ export function explainExcludedNode(
   };
 }
 
-const configMismatch = (node: NodeName | null, reason: string): FailoverObstacle => ({
+const configMismatch = (node: NodeName | null, reason: string): FailoverBlocker => ({
   node,
   reason,
   remedy: "make the cluster.toml files identical",
@@ -78,7 +78,7 @@ function remedyFor(objection: Reason): string | null {
  * Returns a known defect that would make the unit fail on the node, such as a failed health check,
  * or null. The planner still uses such a node as a last resort.
  */
-export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
+export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverBlocker | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
     if (resources?.[id]?.retry?.cause === "check") {
@@ -105,12 +105,12 @@ export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverO
  * Explains why the planner would not fail the unit over to this node, although no fault or command
  * excludes it. Returns null if no reason is known.
  */
-export function explainUnusedNode(
+export function explainWhyNodeIsNotChosen(
   unit: Unit,
   { name: node, resources }: ClusterNodeState,
   objection: Reason | null,
   lost: NodeName,
-): FailoverObstacle | null {
+): FailoverBlocker | null {
   if (objection !== null) return { node, reason: reasonText(objection), remedy: simulate(lost) };
   if (unit.clone?.meta.promotable !== true) return null;
   const isStopped = unit.members.some(({ id }) => resources?.[id]?.state === "stopped");
@@ -132,7 +132,7 @@ export function explainUnusedNode(
 export function explainImpossibleFailover(
   lost: NodeName,
   blocked: Reason | undefined,
-): FailoverObstacle {
+): FailoverBlocker {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;
     return configMismatch(
@@ -148,7 +148,7 @@ export function explainImpossibleFailover(
 
 const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
 
-export function explainQuorumLoss(lost: NodeName, input: FailoverInput): FailoverObstacle {
+export function explainQuorumLoss(lost: NodeName, input: FailoverPredictionInput): FailoverBlocker {
   const { config, nodes } = input.cluster;
   if (isTwoNodeCluster(config)) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";

@@ -14,9 +14,9 @@ import {
   type Rule,
   since,
 } from "../../../model/mod.ts";
-import { readinessKey } from "../../scheduler/mod.ts";
+import { nodeReadinessComparisonKey } from "../../scheduler/mod.ts";
 import { assessFailover } from "./assess.ts";
-import type { FailoverInput } from "./hypothetical_states.ts";
+import type { FailoverPredictionInput } from "./hypothetical_states.ts";
 import type { FailoverView, UnitFailover } from "./view.ts";
 
 /**
@@ -56,7 +56,7 @@ export class FailoverTracker {
    * Performs at most one stage of the failover assessment. Returns true if another stage is ready
    * to run.
    */
-  advance(input: FailoverInput, now: Instant): boolean {
+  advance(input: FailoverPredictionInput, now: Instant): boolean {
     if (input.cluster.coordinator === null) {
       [this.#view, this.#basis, this.#work, this.#outdatedSince] = [null, [], null, null];
       return false;
@@ -118,7 +118,7 @@ const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
     Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
   );
 
-const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis => [
+const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverPredictionInput): Basis => [
   view.config,
   view.definitions,
   view.settings,
@@ -131,7 +131,7 @@ const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis 
     node.resources === null,
     node.reach,
     node.unfencing,
-    readinessKey(node),
+    nodeReadinessComparisonKey(node),
     node.readiness?.state,
     Object.keys(node.readiness?.inconclusive ?? {}).join(),
     JSON.stringify(node.attributes),

@@ -25,10 +25,10 @@ export interface UnitFailover {
    * The reasons why nodes cannot take over the unit. May be non-empty even if the node `to` is
    * ready.
    */
-  readonly obstacles: readonly FailoverObstacle[];
+  readonly obstacles: readonly FailoverBlocker[];
 }
 
-export interface FailoverObstacle {
+export interface FailoverBlocker {
   /** The node that cannot take over the unit; null if the problem affects the whole cluster. */
   readonly node: NodeName | null;
   /** The cause, as a clause for a message to administrators. */

@@ -2,7 +2,7 @@
  * Rate-limits the events that a remote host can trigger in floods: rejected datagrams, incompatible
  * releases and oversized values. Each is logged at most once a minute.
  */
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import {
   type Event,
   type Instant,
@@ -67,7 +67,7 @@ export class RejectedDatagramLog {
   /** Warnings that may explain an offline node, based on the datagrams rejected within `maxAge`. */
   rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
     return [...this.#byReason].flatMap(([junk, { at, link }]) => {
-      const found = getOwn<string>(DIFFERENT_FILES, junk);
+      const found = getOwnProperty<string>(DIFFERENT_FILES, junk);
       if (found === undefined || since(at, now) >= maxAge) return [];
       return [
         `Packets rejected on ${link}, possibly from a node that appears offline: they ` +
@@ -106,7 +106,7 @@ export class IncompatibleNodes {
 }
 
 /** Reports values that could not be stored or sent because they exceed a size limit. */
-export class OversizeLog {
+export class OversizedValueLog {
   readonly #rateLimiter = new RateLimiter<NodeName>();
 
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}

@@ -30,13 +30,13 @@ import type {
 } from "../../wire/mod.ts";
 import type { TransientAttributes } from "../requests/attributes.ts";
 import type { Effect } from "../effect.ts";
-import { OversizeLog } from "./limited_events.ts";
+import { OversizedValueLog } from "./limited_events.ts";
 import type { NodeInit } from "../node_init.ts";
-import type { OwnState } from "./own_state.ts";
+import type { PublishedNodeState } from "./own_state.ts";
 import {
   areReportedFieldsSame,
   attributeChanges,
-  type LastReport,
+  type LastReportInputs,
   type ReportDelta,
   withoutHistories,
 } from "./report_delta.ts";
@@ -76,7 +76,7 @@ export class Outbox {
    * executor counts.
    */
   #otherChanges = 0;
-  #lastReport: LastReport | null = null;
+  #lastReport: LastReportInputs | null = null;
   /** When the oldest unreported operation began, or null if there is none. */
   #begunAt: Instant | null = null;
   #lastHeartbeatKey: string | null = null;
@@ -105,7 +105,7 @@ export class Outbox {
   #beats = 0;
   /** Why the last report could not be sent, or null if it was sent. */
   #tooLong: string | null = null;
-  readonly #oversize = new OversizeLog("report");
+  readonly #oversize = new OversizedValueLog("report");
 
   constructor(
     private readonly codec: MessageCodec,
@@ -150,7 +150,7 @@ export class Outbox {
    * heartbeat.
    */
   sendDue(
-    ownState: OwnState,
+    ownState: PublishedNodeState,
     attributes: TransientAttributes,
     interval: Millis,
     now: Instant,
@@ -175,7 +175,11 @@ export class Outbox {
    * @param heartbeatFollows if true, the report must not wait, because the heartbeat advertises its
    * version.
    */
-  #reportChanges(ownState: OwnState, heartbeatFollows: boolean, now: Instant): readonly Effect[] {
+  #reportChanges(
+    ownState: PublishedNodeState,
+    heartbeatFollows: boolean,
+    now: Instant,
+  ): readonly Effect[] {
     const { settings, reported, blocked, pending, follows } = ownState;
     const others = JSON.stringify([blocked, pending, follows]);
     const last = this.#lastReport;
@@ -213,7 +217,7 @@ export class Outbox {
    * Periodically rebroadcasts the full report while this node has no DC. Such a node may be unable
    * to receive, so requests for a lost report would not reach it.
    */
-  #repeatReport(ownState: OwnState, now: Instant): readonly Effect[] {
+  #repeatReport(ownState: PublishedNodeState, now: Instant): readonly Effect[] {
     if (ownState.coordinator !== null || !this.isDue(now) || !this.#mayBeVerified) return [];
     this.#beats += 1;
     if (this.#beats < REPEAT_AFTER) return [];
@@ -222,7 +226,11 @@ export class Outbox {
   }
 
   /** Sends the full report to one node, or to all if `to` is null. */
-  sendFullReport(ownState: OwnState, to: NodeName | null, now: Instant): readonly Effect[] {
+  sendFullReport(
+    ownState: PublishedNodeState,
+    to: NodeName | null,
+    now: Instant,
+  ): readonly Effect[] {
     const { settings, reported: { attributes, delays, fencing } } = ownState;
     const all: ReportDelta = { base: 0, executor: 0, settings, attributes, delays, fencing };
     return this.#sendReport(ownState, all, to, now);
@@ -233,7 +241,7 @@ export class Outbox {
   }
 
   #sendReport(
-    ownState: OwnState,
+    ownState: PublishedNodeState,
     { base, executor, settings, ...changed }: ReportDelta,
     to: NodeName | null,
     now: Instant,
@@ -301,7 +309,7 @@ export class Outbox {
   }
 
   /** Repeats the full report and a heartbeat, in case datagrams are lost. */
-  repeat(ownState: OwnState, times: number, now: Instant): readonly Effect[] {
+  repeat(ownState: PublishedNodeState, times: number, now: Instant): readonly Effect[] {
     return Array.from({ length: times }).flatMap(() => [
       ...this.sendFullReport(ownState, null, now),
       ...this.send(this.#buildHeartbeat(ownState, now), null, now),
@@ -314,7 +322,7 @@ export class Outbox {
     if (this.isDue(now)) this.#nextHeartbeatAt = later(now, interval);
   }
 
-  #buildHeartbeat(ownState: OwnState, now: Instant): Heartbeat {
+  #buildHeartbeat(ownState: PublishedNodeState, now: Instant): Heartbeat {
     const { phase, epoch, coordinator, highest, leads, configDigest, succeeds, lent } = ownState;
     const { proxyFor } = this.membership;
     return {
@@ -350,7 +358,7 @@ export class Outbox {
    */
   answer(
     { lost, heartbeat, received }: ResendRequest,
-    ownState: OwnState,
+    ownState: PublishedNodeState,
     from: NodeName,
     now: Instant,
   ): readonly Effect[] {

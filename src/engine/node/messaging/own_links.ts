@@ -15,7 +15,7 @@ interface OwnLink {
   readonly why: string;
 }
 
-export class OwnLinks {
+export class LocalLinkStates {
   readonly #links = new Map<LinkName, OwnLink>();
   /**
    * The last time at which all links were down or this node had no quorum lease. Null if that has

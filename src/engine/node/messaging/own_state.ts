@@ -1,12 +1,12 @@
 /** The state that this node publishes in its heartbeats and reports. */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
-  type FencePending,
   type FollowedDc,
   MAX_REASON_LENGTH,
   type Millis,
   type NodeName,
   type NodeReport,
+  type PendingFencing,
   type Reason,
   reasonText,
   type Settings,
@@ -15,15 +15,15 @@ import {
 } from "../../../model/mod.ts";
 import type { BlockedUnit, Heartbeat } from "../../wire/mod.ts";
 
-export interface OwnState
+export interface PublishedNodeState
   extends Omit<Heartbeat, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
   readonly settings: Settings;
   readonly blocked: readonly BlockedUnit[];
-  readonly pending: readonly FencePending[];
+  readonly pending: readonly PendingFencing[];
   readonly cutOffFor: Millis | null;
-  readonly reported: ReportedFields;
+  readonly reported: NonResourceReportFields;
   readonly follows: FollowedDc | null;
 }
 
@@ -31,7 +31,7 @@ export interface OwnState
  * The fields of a report other than its resources. Each field's value keeps its object identity
  * until its content changes.
  */
-export type ReportedFields = Pick<
+export type NonResourceReportFields = Pick<
   NodeReport,
   | "attributes"
   | "delays"
@@ -89,8 +89,8 @@ export const describeBlockedUnits = (
 export const ownStateOf = (
   { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing, lacksRevision }:
     Leadership,
-  rest: Omit<OwnState, LeadershipField>,
-): OwnState => ({
+  rest: Omit<PublishedNodeState, LeadershipField>,
+): PublishedNodeState => ({
   ...rest,
   epoch,
   coordinator,

@@ -1,11 +1,11 @@
 /** Computes the difference between this node's state and its last report. */
 import type { NodeReport } from "../../../model/mod.ts";
-import type { ReportMessage, SentReport } from "../../wire/mod.ts";
-import type { OwnState, ReportedFields } from "./own_state.ts";
+import type { NodeReportDelta, ReportMessage } from "../../wire/mod.ts";
+import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts";
 
 /** The inputs of the last report, kept to detect changes. */
-export interface LastReport extends Pick<OwnState, "settings"> {
-  readonly reported: ReportedFields;
+export interface LastReportInputs extends Pick<PublishedNodeState, "settings"> {
+  readonly reported: NonResourceReportFields;
   /**
    * A JSON string of the blocked units, the pending fencing actions and the DC that this node
    * follows.
@@ -18,7 +18,7 @@ export interface LastReport extends Pick<OwnState, "settings"> {
 /** The delta-encoded parts of a report: the changes since version `base`. */
 export interface ReportDelta
   extends
-    Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
+    Pick<NodeReportDelta, "attributes" | "delays" | "fencing" | "readiness">,
     Pick<ReportMessage, "settings"> {
   readonly base: number;
   /**
@@ -32,7 +32,7 @@ export interface ReportDelta
 export function attributeChanges(
   before: NodeReport["attributes"],
   now: NodeReport["attributes"],
-): SentReport["attributes"] {
+): NodeReportDelta["attributes"] {
   if (before === now) return {};
   const gone = Object.keys(before).filter((name) => !(name in now)).map((name) => [name, null]);
   const news = Object.entries(now).filter(([name, value]) => before[name] !== value);
@@ -42,7 +42,7 @@ export function attributeChanges(
 /**
  * Shrinks an oversized report by dropping the operation histories, which are only informational.
  */
-export const withoutHistories = (report: SentReport): SentReport => ({
+export const withoutHistories = (report: NodeReportDelta): NodeReportDelta => ({
   ...report,
   resources: Object.fromEntries(
     Object.entries(report.resources).map(([id, resource]) => [
@@ -57,7 +57,10 @@ export const withoutHistories = (report: SentReport): SentReport => ({
  * same object until it changes. The list of state not yet saved to disk (`unsaved`) is ignored,
  * because reporting it is less urgent.
  */
-export const areReportedFieldsSame = (one: ReportedFields, other: ReportedFields): boolean =>
+export const areReportedFieldsSame = (
+  one: NonResourceReportFields,
+  other: NonResourceReportFields,
+): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written && one.readiness === other.readiness &&
   one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&

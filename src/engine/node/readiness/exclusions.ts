@@ -3,7 +3,7 @@
  * start them.
  */
 import {
-  bansNode,
+  banAppliesToNode,
   type ClusterNodeState,
   configPartsByName,
   effectiveMeta,
@@ -13,7 +13,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
-import { bansIn, overridesIn } from "../../settings/mod.ts";
+import { bansIn, runtimeOverridesIn } from "../../settings/mod.ts";
 
 /**
  * Returns the resources that constraints, bans or a stopped target role keep off the node.
@@ -33,7 +33,7 @@ export function excludedResources(
   const allowed = new Set(locations.map(({ resource }) => unitOf(resource)));
   const banned = new Set([
     ...locations.filter(({ where }) => where.score === -INFINITY),
-    ...bansIn(settings, config).filter((ban) => !ban.promoted && bansNode(ban, node)),
+    ...bansIn(settings, config).filter((ban) => !ban.promoted && banAppliesToNode(ban, node)),
     ...config.locations.filter(({ discovery, resource }) =>
       discovery === "exclusive" && !allowed.has(unitOf(resource))
     ),
@@ -50,7 +50,7 @@ export function excludedResources(
   for (const name of banned) {
     for (const { resource } of dependents.get(name) ?? []) banned.add(unitOf(resource));
   }
-  const overrides = { ...overridesIn(settings), restarting: [] };
+  const overrides = { ...runtimeOverridesIn(settings), restarting: [] };
   return new Set(units.flatMap(({ name, members }) => {
     // A disabled group member also stops the members after it.
     const first = banned.has(name) ? 0 : members.findIndex(({ id }) => {

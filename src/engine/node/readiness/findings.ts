@@ -6,7 +6,7 @@ import {
   type ResourceId,
   truncate,
 } from "../../../model/mod.ts";
-import { colocationClosureOf } from "../../scheduler/mod.ts";
+import { withColocatedResources } from "../../scheduler/mod.ts";
 
 /**
  * A reason why this host may be unable to start a resource. `path` has its symbolic links resolved.
@@ -67,11 +67,11 @@ const absentProviders = (
   config.resources.filter(({ id, agent }) =>
     !active.has(id) && [FILE_SYSTEM, BLOCK_DEVICE, INTERFACE].some((one) => one.test(agent.type))
   ).map((resource) => {
-    const tied = colocationClosureOf(config, [resource.id]);
+    const tied = withColocatedResources(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
     const inSets = config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources))
       .filter((names) => names.some((name) => tied.has(name))).flat();
-    return { resource, related: colocationClosureOf(config, [...tied, ...ordered, ...inSets]) };
+    return { resource, related: withColocatedResources(config, [...tied, ...ordered, ...inSets]) };
   });
 
 function explains({ resource, related }: Provider, finding: ReadinessFinding): boolean {

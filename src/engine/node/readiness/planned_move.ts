@@ -1,7 +1,7 @@
 /** Refuses a command that would move a running resource to a node that is not ready for it. */
 import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { activeNodesOf, initialScheduleInput, schedule } from "../../scheduler/mod.ts";
+import { activeNodesOf, computePlan, initialScheduleInput } from "../../scheduler/mod.ts";
 import type { Request } from "../input.ts";
 import { buildReadinessView } from "./view.ts";
 
@@ -52,4 +52,6 @@ export function reasonToRefuseMove(
 }
 
 const targetsOf = (state: ClusterState): ReadonlyMap<UnitName, NodeName | null> =>
-  new Map(schedule(initialScheduleInput(state)).placements.map(({ unit, node }) => [unit, node]));
+  new Map(
+    computePlan(initialScheduleInput(state)).placements.map(({ unit, node }) => [unit, node]),
+  );

@@ -12,7 +12,7 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
-  isFullyActive,
+  isUnitFullyActive,
   isWitness,
   type NodeName,
   type NodeReport,
@@ -186,7 +186,7 @@ export class Readiness {
     return new Set(
       unitsOf(config).flatMap(({ members, clone }) =>
         members.map(({ id }) => id)
-          .filter((id) => isFullyActive([resources[id]], clone?.meta.promotable === true))
+          .filter((id) => isUnitFullyActive([resources[id]], clone?.meta.promotable === true))
       ),
     );
   }

@@ -4,16 +4,16 @@ import {
   type ConfigPart,
   configPartsByName,
   defaultBanId,
-  hasDefaultId,
+  explainBansUnsupported,
+  hasDefaultBanId,
+  haveSameBanScope,
   isBanLiftedFor,
   MAX_NAME_LENGTH,
   MAX_TEXT_LENGTH,
   mergeSettings,
   type ResourceBan,
-  sameBanScope,
   type Settings,
   stripInstanceSuffix,
-  whyBansUnsupported,
 } from "../../../model/mod.ts";
 import {
   amendBan,
@@ -22,10 +22,10 @@ import {
   clearMove,
   pendingMoves,
   setBan,
-  setTimeLimit,
+  setSettingTimeLimit,
 } from "../../settings/mod.ts";
-import type { OverrideRequestView } from "./accept_setting.ts";
-import type { BanRequest, ClearRequest } from "../input.ts";
+import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
+import type { BanRequest, ClearBanRequest } from "../input.ts";
 
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
@@ -40,7 +40,7 @@ const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
  * Finds the resource, group or clone with this name. For a cloned resource or an instance it
  * returns the clone, because agents know only their own name.
  */
-function partNamed(name: string, { config }: OverrideRequestView): ConfigPart | undefined {
+function partNamed(name: string, { config }: RuntimeSettingRequestContext): ConfigPart | undefined {
   const part = configPartsByName(config).get(stripInstanceSuffix(name));
   return part?.parents.find((outer) => config.clones.some((one) => one.name === outer.name)) ??
     part;
@@ -49,13 +49,13 @@ function partNamed(name: string, { config }: OverrideRequestView): ConfigPart | 
 /** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
 export function acceptBan(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
-  view: OverrideRequestView,
+  view: RuntimeSettingRequestContext,
   seconds: number,
 ): Result<Settings, string> | null {
   const { config, self, settings } = view;
   const resource = partNamed(name, view)?.name;
   if (resource === undefined) return null;
-  const unsupported = whyBansUnsupported(view.snapshot().nodes);
+  const unsupported = explainBansUnsupported(view.snapshot().nodes);
   if (unsupported !== null) return refuse(unsupported);
   if (promoted && !config.clones.some((one) => one.name === resource && one.meta.promotable)) {
     return refuse(`${resource} is not a promotable clone, so it has no promoted role`);
@@ -87,10 +87,13 @@ export function acceptBan(
   const current = existing === undefined || isBanLiftedFor(existing, self) ? null : existing;
   // Refuse unless the ban has the scope that the client expects. The new scope is accepted too,
   // because a client repeats a request if it does not know whether the first attempt succeeded.
-  if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
+  if (
+    replaces !== undefined && !haveSameBanScope(current, replaces) &&
+    !haveSameBanScope(current, scope)
+  ) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
   }
-  return ok(setTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
+  return ok(setSettingTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
 }
 
 /**
@@ -98,9 +101,9 @@ export function acceptBan(
  * configured nor banned. A ban with a custom ID may protect data, as DRBD's does, so only a request
  * with that ID lifts it.
  */
-export function acceptClearRequest(
-  { name, id, node, promoted }: ClearRequest,
-  view: OverrideRequestView,
+export function acceptClearBanRequest(
+  { name, id, node, promoted }: ClearBanRequest,
+  view: RuntimeSettingRequestContext,
   seconds: number,
 ): Result<Settings, string> | null {
   const { config, self, settings } = view;
@@ -110,7 +113,7 @@ export function acceptClearRequest(
   const bans = bansIn(settings, config).filter((ban) => names.includes(ban.resource));
   if (part === undefined && bans.length === 0) return null;
   const lifted = bans.filter((ban) =>
-    (id === null ? hasDefaultId(ban) : ban.id === id) &&
+    (id === null ? hasDefaultBanId(ban) : ban.id === id) &&
     (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
   );
   if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);

@@ -17,16 +17,16 @@ import {
 } from "../../../model/mod.ts";
 import {
   isInMaintenance,
-  maintenanceKey,
-  type Override,
-  overridesIn,
-  setOverride,
-  setTimeLimit,
+  maintenanceSettingKey,
+  type RuntimeOverride,
+  runtimeOverridesIn,
+  setRuntimeOverride,
+  setSettingTimeLimit,
 } from "../../settings/mod.ts";
-import type { OverrideRequest } from "../input.ts";
+import type { RuntimeSettingRequest } from "../input.ts";
 import type { Snapshot } from "../snapshot/snapshot.ts";
 
-export interface OverrideRequestView {
+export interface RuntimeSettingRequestContext {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly settings: Settings;
@@ -37,19 +37,19 @@ export interface OverrideRequestView {
  * Returns the new settings or a refusal, or null if no resource, group or clone has that name. The
  * caller must check that a named node is configured.
  */
-export function acceptOverrideRequest(
-  request: OverrideRequest,
-  view: OverrideRequestView,
+export function acceptRuntimeSettingRequest(
+  request: RuntimeSettingRequest,
+  view: RuntimeSettingRequestContext,
   seconds: number,
 ): Result<Settings, string> | null {
   if (request.kind === "maintenance") {
     const set = write(maintenance(request.node, request.on, view), view, seconds);
-    const key = maintenanceKey(request.node);
+    const key = maintenanceSettingKey(request.node);
     const { lasts = null } = request;
     if (lasts !== null && (set[key]?.value ?? null) === null) {
       return refuse("a time limit has no effect because cluster.toml sets maintenance_mode = true");
     }
-    return ok(setTimeLimit(set, key, lasts, view.self, seconds));
+    return ok(setSettingTimeLimit(set, key, lasts, view.self, seconds));
   }
   const part = configPartsByName(view.config).get(request.name);
   if (part === undefined) return null;
@@ -62,11 +62,11 @@ export function acceptOverrideRequest(
  * timestamps do not run ahead of the clock.
  */
 const write = (
-  overrides: readonly Override[],
-  { settings, self }: OverrideRequestView,
+  overrides: readonly RuntimeOverride[],
+  { settings, self }: RuntimeSettingRequestContext,
   seconds: number,
 ): Settings =>
-  overrides.map((override) => setOverride(settings, override, self, seconds)).reduce(
+  overrides.map((override) => setRuntimeOverride(settings, override, self, seconds)).reduce(
     mergeSettings,
     settings,
   );
@@ -78,22 +78,22 @@ const write = (
 function maintenance(
   node: NodeName | null,
   on: boolean,
-  view: OverrideRequestView,
-): readonly Override[] {
+  view: RuntimeSettingRequestContext,
+): readonly RuntimeOverride[] {
   if (node !== null) return [{ kind: "nodeMaintenance", node, value: on ? true : null }];
-  const restarts = on ? overridesIn(view.settings).restarting : [];
+  const restarts = on ? runtimeOverridesIn(view.settings).restarting : [];
   const configured = view.config.options.maintenanceMode;
   return [
     { kind: "maintenance", value: on === configured ? null : on },
-    ...restarts.map((name): Override => ({ kind: "restart", name, value: null })),
+    ...restarts.map((name): RuntimeOverride => ({ kind: "restart", name, value: null })),
   ];
 }
 
 function overridesFor(
-  request: Exclude<OverrideRequest, { readonly kind: "maintenance" }>,
+  request: Exclude<RuntimeSettingRequest, { readonly kind: "maintenance" }>,
   part: ConfigPart,
-  view: OverrideRequestView,
-): Result<readonly Override[], string> {
+  view: RuntimeSettingRequestContext,
+): Result<readonly RuntimeOverride[], string> {
   const { name } = part;
   switch (request.kind) {
     case "target":
@@ -103,7 +103,7 @@ function overridesFor(
     case "manage":
       return request.on ? manageOverrides(part, view) : ok([
         { kind: "managed", name, value: false },
-        ...[part, ...part.parents].map((one): Override => ({
+        ...[part, ...part.parents].map((one): RuntimeOverride => ({
           kind: "restart",
           name: one.name,
           value: null,
@@ -120,8 +120,8 @@ function overridesFor(
  */
 function startOverrides(
   part: ConfigPart,
-  view: OverrideRequestView,
-): Result<readonly Override[], string> {
+  view: RuntimeSettingRequestContext,
+): Result<readonly RuntimeOverride[], string> {
   const stopped = part.parents.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
   if (stopped !== undefined) {
     return refuse(
@@ -129,7 +129,7 @@ function startOverrides(
     );
   }
   return ok(
-    partWithMembers(part, view).map(({ name, configured }): Override => ({
+    partWithMembers(part, view).map(({ name, configured }): RuntimeOverride => ({
       kind: "target",
       name,
       value: configured.targetRole === "stopped" ? "started" : null,
@@ -139,8 +139,8 @@ function startOverrides(
 
 function manageOverrides(
   part: ConfigPart,
-  view: OverrideRequestView,
-): Result<readonly Override[], string> {
+  view: RuntimeSettingRequestContext,
+): Result<readonly RuntimeOverride[], string> {
   const unmanaged = part.parents.findLast((outer) => metaIn(outer, view).managed === false);
   if (unmanaged !== undefined) {
     return refuse(
@@ -148,7 +148,7 @@ function manageOverrides(
     );
   }
   return ok(
-    partWithMembers(part, view).map(({ name, configured }): Override => ({
+    partWithMembers(part, view).map(({ name, configured }): RuntimeOverride => ({
       kind: "managed",
       name,
       value: configured.managed === false ? true : null,
@@ -156,12 +156,15 @@ function manageOverrides(
   );
 }
 
-function restart(part: ConfigPart, view: OverrideRequestView): Result<readonly Override[], string> {
+function restart(
+  part: ConfigPart,
+  view: RuntimeSettingRequestContext,
+): Result<readonly RuntimeOverride[], string> {
   const { name } = part;
   const { targetRole, managed, maintenance } = metaIn(part, view);
   if (targetRole === "stopped") return refuse(`it is disabled; run: hb start ${name}`);
   if (managed === false) return refuse(`it is unmanaged; first run: hb manage ${name}`);
-  const all = overridesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
+  const all = runtimeOverridesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
   if (all) return refuse("the cluster is in maintenance; first run: hb maintenance off");
   if (maintenance === true) return refuse("cluster.toml puts it in maintenance mode");
   const node = nodesRunning(part, view.snapshot()).find((one) =>
@@ -190,8 +193,10 @@ const nodesRunning = (part: ConfigPart, { units }: Snapshot): readonly NodeName[
 const isIn = ({ resources }: ConfigPart, id: ResourceId): boolean =>
   resources.includes(baseResourceId(id));
 
-const metaIn = (part: ConfigPart, { config, settings }: OverrideRequestView): ResourceMeta =>
-  effectiveMeta(part, config.defaults, overridesIn(settings));
+const metaIn = (
+  part: ConfigPart,
+  { config, settings }: RuntimeSettingRequestContext,
+): ResourceMeta => effectiveMeta(part, config.defaults, runtimeOverridesIn(settings));
 
 /**
  * Lists a resource, group or clone (`part`) and its members. Each entry has the meta attributes
@@ -202,7 +207,7 @@ const metaIn = (part: ConfigPart, { config, settings }: OverrideRequestView): Re
  */
 function partWithMembers(
   part: ConfigPart,
-  { config }: OverrideRequestView,
+  { config }: RuntimeSettingRequestContext,
 ): readonly { readonly name: string; readonly configured: ResourceMeta }[] {
   const known = configPartsByName(config);
   const own = { ...config.defaults, ...part.parents.at(-1)?.meta, ...part.parents[0]?.meta };

@@ -9,35 +9,35 @@
  * once. A node never has more attributes than a report can carry.
  */
 import type { PeerReports } from "../../coordinator/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import {
   type Event,
   type Instant,
   isConnectivityAttribute,
   jsonBytes,
-  type LastAttributeWrite,
-  MAX_ATTRIBUTE_BYTES,
-  MAX_ATTRIBUTES,
-  MAX_INSTANCES,
+  type LastAppliedAttributeUpdate,
+  MAX_RESOURCE_INSTANCES,
+  MAX_TRANSIENT_ATTRIBUTE_BYTES,
+  MAX_TRANSIENT_ATTRIBUTES,
   type Millis,
   type NodeName,
   type NodeReport,
 } from "../../../model/mod.ts";
 import { validateAttribute } from "../../settings/mod.ts";
 import type { AttributeWrite } from "../../wire/mod.ts";
-import { type AttributeDelays, Dampening } from "./dampening.ts";
-import { OversizeLog } from "../messaging/limited_events.ts";
+import { AttributeDampening, type AttributeDelays } from "./dampening.ts";
+import { OversizedValueLog } from "../messaging/limited_events.ts";
 
 export type AttributeValues = Readonly<Record<string, string>>;
 
 export class TransientAttributes {
   #own: AttributeValues = {};
   #delays: AttributeDelays | undefined;
-  readonly #dampening = new Dampening();
+  readonly #dampening = new AttributeDampening();
   #written: NodeReport["written"] = {};
   readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
   #serial = 0;
-  readonly #oversize = new OversizeLog("attributes");
+  readonly #oversize = new OversizedValueLog("attributes");
   /**
    * Warnings about saved attributes that were dropped at start-up because they exceed the limits.
    */
@@ -123,9 +123,9 @@ export class TransientAttributes {
     if (problem !== null) return problem;
     if (!isNodeUp) return null;
     const known = this.of(node);
-    const oldDelay = getOwn(this.#delaysOf(node), name) ?? 0;
+    const oldDelay = getOwnProperty(this.#delaysOf(node), name) ?? 0;
     const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
-    if ((getOwn(known, name) ?? null) === value && keepsDelay) return null;
+    if ((getOwnProperty(known, name) ?? null) === value && keepsDelay) return null;
     // This write replaces any pending write of the same attribute, so it inherits that write's
     // dampening delay.
     const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
@@ -134,8 +134,8 @@ export class TransientAttributes {
     if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
     const pending = [...others, write];
-    const hasTooManyPending = pending.length > 2 * MAX_ATTRIBUTES ||
-      jsonBytes(pending) > 2 * MAX_ATTRIBUTE_BYTES;
+    const hasTooManyPending = pending.length > 2 * MAX_TRANSIENT_ATTRIBUTES ||
+      jsonBytes(pending) > 2 * MAX_TRANSIENT_ATTRIBUTE_BYTES;
     if (node !== this.self && hasTooManyPending) {
       return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
         "try again";
@@ -156,7 +156,7 @@ export class TransientAttributes {
     writes: readonly AttributeWrite[],
     now: Instant,
   ): readonly Event[] {
-    const last = lastSerialOf(getOwn(this.#written, from), generation);
+    const last = lastSerialOf(getOwnProperty(this.#written, from), generation);
     const newWrites = writes.filter(({ serial }) => serial > last)
       .toSorted((one, other) => one.serial - other.serial);
     if (newWrites.length === 0) return [];
@@ -190,7 +190,7 @@ export class TransientAttributes {
   confirm({ node, written }: Pick<NodeReport, "node" | "written">): void {
     const pending = this.#pending.get(node);
     if (pending === undefined) return;
-    const last = lastSerialOf(getOwn(written, this.self), this.generation);
+    const last = lastSerialOf(getOwnProperty(written, this.self), this.generation);
     const left = pending.filter(({ serial }) => serial > last);
     if (left.length === 0) this.#pending.delete(node);
     else this.#pending.set(node, left);
@@ -217,7 +217,7 @@ export class TransientAttributes {
  * Returns the serial number of the last applied attribute write, or 0 if that write came from
  * another generation of the sending node.
  */
-const lastSerialOf = (last: LastAttributeWrite | undefined, generation: number): number =>
+const lastSerialOf = (last: LastAppliedAttributeUpdate | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;
 
 function changed(values: AttributeValues, { name, value }: AttributeWrite): AttributeValues {
@@ -230,7 +230,7 @@ function changedDelays(
   delays: AttributeDelays | undefined,
   { name, value, delay }: AttributeWrite,
 ): AttributeDelays | undefined {
-  const before = getOwn(delays ?? {}, name) ?? 0;
+  const before = getOwnProperty(delays ?? {}, name) ?? 0;
   const after = value === null ? 0 : delay ?? before;
   if (after === before) return delays;
   const { [name]: _, ...rest } = delays ?? {};
@@ -249,17 +249,20 @@ function exceededLimit(all: AttributeValues, write: AttributeWrite): string | nu
   // A lost carrier sets one attribute for every virtual IP on the interface, so carrier attributes
   // have a separate, higher limit.
   if (isConnectivityMark([write.name, write.value])) {
-    const isWithinLimit = Object.keys(all).length < MAX_INSTANCES + MAX_ATTRIBUTES;
-    return isWithinLimit ? null : `a node is limited to ${MAX_INSTANCES} carrier attributes`;
+    const isWithinLimit =
+      Object.keys(all).length < MAX_RESOURCE_INSTANCES + MAX_TRANSIENT_ATTRIBUTES;
+    return isWithinLimit
+      ? null
+      : `a node is limited to ${MAX_RESOURCE_INSTANCES} carrier attributes`;
   }
   const values = Object.fromEntries(Object.entries(all).filter((one) => !isConnectivityMark(one)));
   const after = changed(values, write);
-  if (Object.keys(after).length > MAX_ATTRIBUTES) {
-    return `a node is limited to ${MAX_ATTRIBUTES} attributes`;
+  if (Object.keys(after).length > MAX_TRANSIENT_ATTRIBUTES) {
+    return `a node is limited to ${MAX_TRANSIENT_ATTRIBUTES} attributes`;
   }
   const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
-  return bytes <= MAX_ATTRIBUTE_BYTES || bytes < before
+  return bytes <= MAX_TRANSIENT_ATTRIBUTE_BYTES || bytes < before
     ? null
-    : `the attributes of a node are limited to ${MAX_ATTRIBUTE_BYTES} bytes; this change would ` +
+    : `the attributes of a node are limited to ${MAX_TRANSIENT_ATTRIBUTE_BYTES} bytes; this change would ` +
       `need ${bytes}`;
 }

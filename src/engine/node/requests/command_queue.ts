@@ -30,12 +30,12 @@ import {
   type Settings,
 } from "../../../model/mod.ts";
 import {
-  absentNodesWarning,
   type ConfirmationRequirements,
+  findUnconfirmedParty,
   hasReceivedSettings,
-  ignoresQuorum,
-  missingConfirmation,
-  saveProgressOf,
+  isNoQuorumPolicyIgnore,
+  settingsSaveProgressOf,
+  warningIfOfflineNodesMissChange,
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { Input, Request } from "../input.ts";
@@ -179,7 +179,7 @@ export class CommandQueue {
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived, verification } = waiting;
     const { self, readiness } = this.parts;
-    const missing = missingConfirmation(
+    const missing = findUnconfirmedParty(
       this.parts,
       needs,
       (peer) => this.#hasEchoed(peer, arrived),
@@ -222,8 +222,10 @@ export class CommandQueue {
     const { command, needs, arrived, changes, storedAt, isTentative } = stored;
     const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean => hasReceivedSettings(this.parts, peer, changes);
-    const missing = missingConfirmation(this.parts, needs, hasChanges, now);
-    const save = needs.save && !isTentative ? saveProgressOf(this.parts, changes, now) : null;
+    const missing = findUnconfirmedParty(this.parts, needs, hasChanges, now);
+    const save = needs.save && !isTentative
+      ? settingsSaveProgressOf(this.parts, changes, now)
+      : null;
     const awaitsDisks = save?.isPending &&
       (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
     if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
@@ -238,7 +240,11 @@ export class CommandQueue {
     if (needs.save === "advised") return [reply(command, null, save.problem)];
     return [
       save.problem === null
-        ? reply(command, null, absentNodesWarning(command.request, save.savedBy, this.parts))
+        ? reply(
+          command,
+          null,
+          warningIfOfflineNodesMissChange(command.request, save.savedBy, this.parts),
+        )
         : reply(command, save.problem),
     ];
   }
@@ -255,7 +261,7 @@ export class CommandQueue {
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     const reachable = membership.names.filter((peer) => !membership.off(peer));
-    return !leadership.quorum.held && !ignoresQuorum(this.parts) &&
+    return !leadership.quorum.held && !isNoQuorumPolicyIgnore(this.parts) &&
       lifecycle.phase !== "starting" &&
       !hasQuorum(membership.votes(reachable, now));
   }

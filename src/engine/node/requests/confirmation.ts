@@ -29,14 +29,14 @@ export interface ConfirmationRequirements {
   readonly reports?: true;
 }
 
-export const ignoresQuorum = ({ change }: NodeParts): boolean =>
+export const isNoQuorumPolicyIgnore = ({ change }: NodeParts): boolean =>
   change.active.config.noQuorum === "ignore";
 
 /**
  * Returns the party whose confirmation of a command is still missing: "a quorum of nodes", "the DC"
  * or a node's name. Returns null if all have confirmed.
  */
-export function missingConfirmation(
+export function findUnconfirmedParty(
   parts: NodeParts,
   needs: ConfirmationRequirements,
   confirms: (peer: NodeName) => boolean,
@@ -59,7 +59,7 @@ export const hasReceivedSettings = (
   changes: Settings,
 ): boolean => contains(reports.settingsOf(peer), changes);
 
-export interface SaveProgress {
+export interface SettingsSaveProgress {
   readonly savedBy: readonly NodeName[];
   /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
@@ -67,7 +67,11 @@ export interface SaveProgress {
   readonly isPending: boolean;
 }
 
-export function saveProgressOf(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
+export function settingsSaveProgressOf(
+  parts: NodeParts,
+  changes: Settings,
+  now: Instant,
+): SettingsSaveProgress {
   const { self, entries, persistence, reports, runtimeSettings } = parts;
   const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
@@ -102,7 +106,7 @@ export function saveProgressOf(parts: NodeParts, changes: Settings, now: Instant
  * Returns a warning if offline nodes have missed a ban, stop, unmanage or maintenance command and
  * could later form a quorum on their own. Otherwise returns null.
  */
-export function absentNodesWarning(
+export function warningIfOfflineNodesMissChange(
   request: Request,
   savedBy: readonly NodeName[],
   { change, membership, self }: NodeParts,
@@ -126,7 +130,7 @@ export function absentNodesWarning(
 export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
   const setting = parts.runtimeSettings.settings[key];
   return setting?.stamp.by === parts.self &&
-    saveProgressOf(parts, { [key]: setting }, now).problem !== null;
+    settingsSaveProgressOf(parts, { [key]: setting }, now).problem !== null;
 }
 
 /**
@@ -135,7 +139,7 @@ export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant
  */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||
-  (ignoresQuorum(parts) &&
+  (isNoQuorumPolicyIgnore(parts) &&
     [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
 
 const contains = (settings: Settings, changes: Settings): boolean =>

@@ -9,7 +9,7 @@
  * Each change restarts the timer. Unlike Pacemaker, hb withholds a change for at most twice the
  * delay, because a flapping node would otherwise hide another node's failure indefinitely.
  */
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import {
   earliest,
   type Instant,
@@ -40,7 +40,7 @@ interface Entry {
   change: { readonly first: Instant; readonly last: Instant } | null;
 }
 
-export class Dampening {
+export class AttributeDampening {
   readonly #entries = new Map<string, Map<NodeName, Entry>>();
 
   get deadline(): Instant {
@@ -53,7 +53,11 @@ export class Dampening {
       if (!this.#entries.has(name)) this.#entries.set(name, new Map());
     }
     for (const [name, entries] of this.#entries) {
-      const [entry, value, delay] = [entries.get(node), getOwn(values, name), getOwn(delays, name)];
+      const [entry, value, delay] = [
+        entries.get(node),
+        getOwnProperty(values, name),
+        getOwnProperty(delays, name),
+      ];
       if (value !== undefined && delay === undefined) entries.delete(node);
       else if (entry !== undefined) update(entry, value, delay, now);
       else if (value !== undefined && delay !== undefined) {

@@ -13,16 +13,16 @@
  * outranks both.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { bansNode, type Settings } from "../../../model/mod.ts";
+import { banAppliesToNode, type Settings } from "../../../model/mod.ts";
 import { amendBan, banKey, bansIn } from "../../settings/mod.ts";
 import { hasReceivedSettings } from "./confirmation.ts";
-import type { ClearRequest } from "../input.ts";
-import type { OverrideRequestView } from "./accept_setting.ts";
+import type { ClearBanRequest } from "../input.ts";
+import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
 import type { NodeParts } from "../node_parts.ts";
 
 export function acceptBanRemovalStage(
-  { name, id, stage }: ClearRequest,
-  view: NodeParts & OverrideRequestView,
+  { name, id, stage }: ClearBanRequest,
+  view: NodeParts & RuntimeSettingRequestContext,
 ): Result<Settings, string> {
   const { config, self, settings } = view;
   const ban = bansIn(settings, config).find((one) => one.resource === name && one.id === id);
@@ -33,7 +33,7 @@ export function acceptBanRemovalStage(
   }
   if (!ban.lifting) return refuse(`another request has renewed the ban ${id}`);
   const missing = config.nodes.find(({ name: node }) =>
-    node !== self && !bansNode(ban, node) &&
+    node !== self && !banAppliesToNode(ban, node) &&
     !hasReceivedSettings(view, node, { [banKey(ban)]: setting })
   );
   return missing === undefined

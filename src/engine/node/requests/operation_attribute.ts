@@ -1,5 +1,5 @@
 /** Stores the node attribute that a built-in agent returns with its result. */
-import type { OperationEnd } from "../../executor/mod.ts";
+import type { FinishedOperation } from "../../executor/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
 import type { TransientAttributes } from "./attributes.ts";
 
@@ -7,11 +7,11 @@ import type { TransientAttributes } from "./attributes.ts";
  * Stores the node attribute that an operation's result carries, if any. Returns the result, changed
  * to a failure if the attribute cannot be stored.
  */
-export function storeAttribute(
-  end: OperationEnd,
+export function storeAttributeFromOperation(
+  end: FinishedOperation,
   attributes: TransientAttributes,
   self: NodeName,
-): OperationEnd {
+): FinishedOperation {
   const { outcome } = end;
   if (outcome.kind !== "exited" || outcome.attribute === undefined) return end;
   const { name, value } = outcome.attribute;

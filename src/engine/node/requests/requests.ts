@@ -2,9 +2,9 @@
  * Validates administrators' requests, and either refuses them with a reason or writes them to the
  * runtime settings.
  */
-import { closestMatch, getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { closestMatch, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  bansAgainst,
+  bansOfUnitOnNode,
   configPartsByName,
   describeBan,
   type Event,
@@ -34,21 +34,21 @@ import {
   requestMove,
   setClusterProperty,
   setPermanentNodeValue,
+  setSettingTimeLimit,
   setStandby,
-  setTimeLimit,
-  standbyKey,
+  standbySettingKey,
 } from "../../settings/mod.ts";
 import type { NodeGeneration } from "../../wire/mod.ts";
-import { acceptBan, acceptClearRequest } from "./accept_ban.ts";
+import { acceptBan, acceptClearBanRequest } from "./accept_ban.ts";
 import { overrideQuorum } from "./accept_override.ts";
-import { acceptOverrideRequest } from "./accept_setting.ts";
+import { acceptRuntimeSettingRequest } from "./accept_setting.ts";
 import type { Request } from "../input.ts";
 import { acceptBanRemovalStage } from "./lift_ban.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { Snapshot } from "../snapshot/snapshot.ts";
 
-export interface RequestView extends NodeParts, ClusterView {
+export interface RequestContext extends NodeParts, ClusterView {
   readonly generation: number;
   readonly now: Instant;
   /** Computed lazily, because a snapshot is expensive with many resources. */
@@ -73,7 +73,7 @@ export interface AcceptedRequest {
 export function acceptRequest(
   by: string | undefined,
   request: SettingRequest,
-  view: RequestView,
+  view: RequestContext,
   wall: WallTime,
 ): Result<AcceptedRequest, string> {
   const before = transientValue(request, view);
@@ -86,7 +86,7 @@ export function acceptRequest(
   return ok({ settings: recordSettingsAuthor(settings.value, view.settings, by), events });
 }
 
-const transientValue = (request: Request, { attributes }: RequestView): string | undefined =>
+const transientValue = (request: Request, { attributes }: RequestContext): string | undefined =>
   request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
 
 /** The event for a change of a transient attribute, worded like that of a permanent one. */
@@ -102,7 +102,7 @@ function attributeSet(
 
 function accept(
   request: SettingRequest,
-  view: RequestView,
+  view: RequestContext,
   wall: WallTime,
 ): Result<Settings, string> {
   const accepted = acceptOne(request, view, wall);
@@ -113,7 +113,7 @@ function accept(
 
 function acceptOne(
   request: SettingRequest,
-  view: RequestView,
+  view: RequestContext,
   wall: WallTime,
 ): Result<Settings, string> {
   const { config, self, settings } = view;
@@ -123,7 +123,15 @@ function acceptOne(
       const problem = unknownNode(request.node, view);
       if (problem !== null) return problem;
       const set = setStandby(settings, request.node, request.on, self, seconds);
-      return ok(setTimeLimit(set, standbyKey(request.node), request.lasts ?? null, self, seconds));
+      return ok(
+        setSettingTimeLimit(
+          set,
+          standbySettingKey(request.node),
+          request.lasts ?? null,
+          self,
+          seconds,
+        ),
+      );
     }
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
@@ -143,7 +151,7 @@ function acceptOne(
       const isKnown = node === null ||
         bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
       return (isKnown ? null : unknownNode(node, view)) ??
-        acceptClearRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
+        acceptClearBanRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "checkQuorum":
     case "verifyReadiness":
@@ -166,7 +174,7 @@ function acceptOne(
       const problem = node === null ? null : unknownNode(node, view);
       if (problem !== null) return problem;
       const name = request.kind === "maintenance" ? "" : request.name;
-      return acceptOverrideRequest(request, view, seconds) ?? refuse(unknownName(name, view));
+      return acceptRuntimeSettingRequest(request, view, seconds) ?? refuse(unknownName(name, view));
     }
     case "fence": {
       const { node, action } = request;
@@ -179,7 +187,7 @@ function acceptOne(
     case "property": {
       const value = applyIncrement(
         request.value,
-        getOwn(clusterPropertiesIn(view.settings), request.name),
+        getOwnProperty(clusterPropertiesIn(view.settings), request.name),
       );
       if (isRepeatedByAgent(request, value, clusterPropertiesIn(settings))) return ok(settings);
       return setClusterProperty(settings, request.name, value, self, seconds);
@@ -195,7 +203,7 @@ const isRepeatedByAgent = (
   { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
   value: string | null,
   stored: Readonly<Record<string, string>>,
-): boolean => fromAgent === true && (getOwn(stored, name) ?? null) === value;
+): boolean => fromAgent === true && (getOwnProperty(stored, name) ?? null) === value;
 
 type AttributeRequest = Request & { readonly kind: "attribute" };
 
@@ -205,7 +213,7 @@ type AttributeRequest = Request & { readonly kind: "attribute" };
  */
 function acceptAttribute(
   request: AttributeRequest,
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   const { node, name, scope } = request;
@@ -219,20 +227,24 @@ function acceptAttribute(
     return setPermanentNodeValue(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
-  const isDeleted = node === self && value === null && getOwn(attributes.own, name) !== undefined;
+  const isDeleted = node === self && value === null &&
+    getOwnProperty(attributes.own, name) !== undefined;
   const problem = attributes.write(node, name, value, isUp, request.delay);
   if (isDeleted) clearFailuresOnCarrierReturn(name, view.config, view.executor);
   return problem === null ? ok(settings) : refuse(problem);
 }
 
-function currentOf({ node, name, scope }: AttributeRequest, view: RequestView): string | undefined {
+function currentOf(
+  { node, name, scope }: AttributeRequest,
+  view: RequestContext,
+): string | undefined {
   const { settings, config, attributes } = view;
-  if (scope === "reboot") return getOwn(attributes.of(node), name);
+  if (scope === "reboot") return getOwnProperty(attributes.of(node), name);
   if (scope === "utilization") {
-    return getOwn(permanentNodeValues(settings, "utilization", node, {}), name);
+    return getOwnProperty(permanentNodeValues(settings, "utilization", node, {}), name);
   }
   const configured = config.nodes.find((each) => each.name === node)?.attributes ?? {};
-  return getOwn(permanentNodeValues(settings, "attribute", node, configured), name);
+  return getOwnProperty(permanentNodeValues(settings, "attribute", node, configured), name);
 }
 
 /**
@@ -249,7 +261,7 @@ function applyIncrement(value: string | null, current: string | undefined): stri
 function acceptMove(
   name: UnitName,
   to: NodeName | null,
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   const unit = view.units.find((each) =>
@@ -267,7 +279,7 @@ function acceptMove(
 }
 
 /** Returns the reason if the unit cannot move to any node, otherwise null. */
-function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string | null {
+function whyImmovable({ name, clone }: Unit, { snapshot }: RequestContext): string | null {
   if (clone !== null && clone.meta.promotable !== true) {
     return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
       "hb standby NODE";
@@ -287,7 +299,7 @@ function badTarget(
   unit: Unit,
   to: NodeName,
   activeNode: NodeName | null,
-  view: RequestView,
+  view: RequestContext,
 ): string | null {
   const node = view.snapshot().nodes.find(({ name }) => name === to);
   if (node === undefined) return `there is no node ${to}; the nodes are ${nodesOf(view)}`;
@@ -301,15 +313,15 @@ function badTarget(
     movesBackAtOnce(unit, to, view);
 }
 
-function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestView): string | null {
-  const [ban] = bansAgainst(bansIn(settings, config), unit, to);
+function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestContext): string | null {
+  const [ban] = bansOfUnitOnNode(bansIn(settings, config), unit, to);
   return ban === undefined
     ? null
     : `${describeBan(ban.resource, ban)}; first run: ${formatClearBanCommand(ban)}`;
 }
 
 /** Returns the reason if the unit's fail counts ban it from the node, otherwise null. */
-function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestView): string | null {
+function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestContext): string | null {
   const seen = snapshot().units.find((each) => each.name === name);
   for (const { id, migrationThreshold, on } of seen?.resources ?? []) {
     const { failcount = 0, lastFailure = null } = on.find(({ node }) => node === to) ?? {};
@@ -330,7 +342,7 @@ const count = (times: number): string => times === 1 ? "once" : `${times} times`
  * Returns the reason if `auto_failback` would immediately move the unit away from `to`, otherwise
  * null.
  */
-function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | null {
+function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestContext): string | null {
   const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
   if (!view.config.autoFailback || isSticky) return null;
   const online = (name: NodeName) =>
@@ -345,7 +357,7 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | 
     `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
 }
 
-function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestView): string | null {
+function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestContext): string | null {
   const others = view.snapshot().nodes.filter(({ name, standing }) =>
     name !== activeNode && standing === "online"
   );
@@ -360,7 +372,7 @@ function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestView)
 function acceptCleanup(
   name: ResourceId | null,
   node: NodeName | null,
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   const problem = node === null ? null : unknownNode(node, view);
@@ -370,17 +382,17 @@ function acceptCleanup(
   return ok(requestCleanup(view.settings, members, node, view.self, seconds));
 }
 
-function unknownNode(node: NodeName, view: RequestView): Result<never, string> | null {
+function unknownNode(node: NodeName, view: RequestContext): Result<never, string> | null {
   if (view.config.nodes.some(({ name }) => name === node)) return null;
   const meant = closestMatch(node, view.config.nodes.map(({ name }) => name));
   const question = meant === null ? `the nodes are ${nodesOf(view)}` : `did you mean ${meant}?`;
   return refuse(`There is no node ${node}; ${question}`);
 }
 
-const nodesOf = ({ config }: RequestView): string =>
+const nodesOf = ({ config }: RequestContext): string =>
   config.nodes.map(({ name }) => name).join(", ");
 
-function unknownName(name: string, { config }: RequestView): string {
+function unknownName(name: string, { config }: RequestContext): string {
   const names = [...configPartsByName(config).keys()];
   const meant = closestMatch(name, names);
   const question = meant === null
@@ -392,7 +404,7 @@ function unknownName(name: string, { config }: RequestView): string {
 function acceptFence(
   node: NodeName,
   action: FenceAction,
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   const { devices } = view.config.fencing;
@@ -416,7 +428,7 @@ function acceptFence(
  */
 function acceptConfirmation(
   node: NodeName,
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   if (view.leadership.isReachable(node)) {
@@ -432,7 +444,7 @@ function acceptConfirmation(
  */
 function acceptQuorumOverride(
   nodes: readonly NodeName[],
-  view: RequestView,
+  view: RequestContext,
   seconds: number,
 ): Result<Settings, string> {
   let { settings } = view;
@@ -446,7 +458,7 @@ function acceptQuorumOverride(
   return problem === null ? ok(settings) : refuse(problem);
 }
 
-const requesterOf = ({ self, generation }: RequestView): NodeGeneration => ({
+const requesterOf = ({ self, generation }: RequestContext): NodeGeneration => ({
   node: self,
   generation,
 });

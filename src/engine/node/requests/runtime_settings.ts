@@ -13,8 +13,13 @@ import {
   settingsSizeError,
   settingsWithinLimits,
 } from "../../../model/mod.ts";
-import { describeSetting, dueCleanups, isInMaintenance, overridesIn } from "../../settings/mod.ts";
-import { OversizeLog } from "../messaging/limited_events.ts";
+import {
+  describeSetting,
+  dueCleanups,
+  isInMaintenance,
+  runtimeOverridesIn,
+} from "../../settings/mod.ts";
+import { OversizedValueLog } from "../messaging/limited_events.ts";
 
 /**
  * Identifies one write of a runtime setting by the setting's key and the write's logical timestamp.
@@ -35,7 +40,7 @@ export class RuntimeSettings {
   settings: Settings;
   /** Warnings about saved settings that were dropped at start-up because they exceed the limits. */
   readonly droppedAtStart: readonly Event[];
-  readonly #oversize = new OversizeLog("settings");
+  readonly #oversize = new OversizedValueLog("settings");
 
   constructor(
     self: NodeName,
@@ -119,7 +124,7 @@ class Unmanaged {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;
     this.#settings = settings;
-    const overrides = overridesIn(settings);
+    const overrides = runtimeOverridesIn(settings);
     this.#isClusterInMaintenance = overrides.maintenance ?? config.options.maintenanceMode;
     this.#isNodeInMaintenance = isInMaintenance(settings, self);
     const parts = configPartsByName(config);

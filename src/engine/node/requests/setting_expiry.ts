@@ -23,11 +23,15 @@ import {
   since,
   type WallClock,
 } from "../../../model/mod.ts";
-import { expireOverride, type TimedOverride, timedOverrides } from "../../settings/mod.ts";
+import {
+  expireSetting,
+  type TimeLimitedSetting,
+  timeLimitedSettingsIn,
+} from "../../settings/mod.ts";
 import type { ExpiringSettingView } from "../snapshot/snapshot.ts";
 import type { RuntimeSettings } from "./runtime_settings.ts";
 
-interface Expiry extends TimedOverride {
+interface Expiry extends TimeLimitedSetting {
   readonly end: Instant;
   /**
    * The time at which this node has known the setting for its whole duration. The setting has
@@ -36,7 +40,7 @@ interface Expiry extends TimedOverride {
   readonly latest: Instant;
 }
 
-export class SettingExpiry {
+export class RuntimeSettingExpirer {
   #settings: Settings | null = null;
   #known: readonly Expiry[] = [];
 
@@ -54,7 +58,7 @@ export class SettingExpiry {
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)
       .reduce(
-        (all, { key }) => expireOverride(all, key, this.self, 0),
+        (all, { key }) => expireSetting(all, key, this.self, 0),
         this.runtimeSettings.settings,
       );
   }
@@ -98,7 +102,7 @@ export class SettingExpiry {
     if (settings === this.#settings) return this.#known;
     this.#settings = settings;
     const before = this.#known;
-    return this.#known = timedOverrides(settings).map((override) =>
+    return this.#known = timeLimitedSettingsIn(settings).map((override) =>
       before.find(({ key, counter, by, until }) =>
         key === override.key && counter === override.counter && by === override.by &&
         until === override.until
@@ -106,7 +110,7 @@ export class SettingExpiry {
     );
   }
 
-  #learn(override: TimedOverride, now: Instant): Expiry {
+  #learn(override: TimeLimitedSetting, now: Instant): Expiry {
     const left = Math.min(override.length, Math.max(0, override.until - this.wall.at(now)));
     return { ...override, end: later(now, left), latest: later(now, override.length) };
   }

@@ -2,7 +2,12 @@
  * Selects the resources that a node leaves running when it stops its resources because of a
  * shutdown or a loss of quorum.
  */
-import { baseResourceId, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
+import {
+  baseResourceId,
+  type Executor,
+  localStopOrder,
+  type StopStep,
+} from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
 
@@ -43,7 +48,7 @@ function dependenciesOf(
 const ORDERS = new WeakMap<ClusterConfig, readonly StopStep[]>();
 
 const mandatoryStopOrder = (config: ClusterConfig): readonly StopStep[] =>
-  stopOrder({
+  localStopOrder({
     ...config,
     orders: config.orders.filter(({ kind }) => kind === "mandatory"),
     orderSets: config.orderSets.filter(({ kind }) => kind === "mandatory"),

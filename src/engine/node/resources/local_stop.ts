@@ -11,9 +11,9 @@ import {
   deriveExecutorSettings,
   Executor,
   type ExecutorEffect,
-  type OperationEnd,
+  type FinishedOperation,
+  localStopOrder,
   type SavedResources,
-  stopOrder,
   type StopStep,
 } from "../../executor/mod.ts";
 import {
@@ -27,7 +27,7 @@ import { leaseExemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
 import { RuntimeSettings } from "../requests/runtime_settings.ts";
 
-export class LocalStop {
+export class LeftoverResourceStopper {
   readonly #executor: Executor;
   readonly #order: readonly StopStep[];
   readonly #isSpared: (id: ResourceId) => boolean;
@@ -50,7 +50,7 @@ export class LocalStop {
       this.#before,
       () => "",
     );
-    this.#order = stopOrder(config);
+    this.#order = localStopOrder(config);
     this.#virtualIps = new Set(
       config.resources.filter(({ agent }) => isIpAddressAgent(agent)).map(({ id }) => id),
     );
@@ -74,7 +74,7 @@ export class LocalStop {
     this.#hasMetadata = true;
   }
 
-  finished(end: OperationEnd, now: Instant): void {
+  finished(end: FinishedOperation, now: Instant): void {
     this.#executor.finished(end, now);
   }
 

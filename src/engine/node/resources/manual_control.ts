@@ -18,13 +18,13 @@
  * service that an administrator has stopped.
  */
 import { createHash } from "node:crypto";
-import { type Executor, UNMONITORED_TAG } from "../../executor/mod.ts";
+import { type Executor, MANUAL_CONTROL_UNMONITORED } from "../../executor/mod.ts";
 import type { PeerReports } from "../../coordinator/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
-  isKnownToRun,
+  isKnownToHaveRun,
   type NodeName,
   type NodeReport,
   type ResourceId,
@@ -43,7 +43,7 @@ const UNMANAGED = "*";
 
 type Resources = NodeReport["resources"];
 
-export class ManualControl {
+export class ManualChangeDetector {
   #inputs: readonly unknown[] = [];
   /** The nodes in maintenance, with their resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
@@ -88,7 +88,7 @@ export class ManualControl {
       report,
       ({ resources }) =>
         (Object.keys(resources) as ResourceId[]).filter((id) =>
-          resources[id]?.manualControl === UNMONITORED_TAG
+          resources[id]?.manualControl === MANUAL_CONTROL_UNMONITORED
         ),
     );
     return [
@@ -161,7 +161,7 @@ export class ManualControl {
  */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&
-  (isKnownToRun(resource) || (resource.state === "unknown" && resource.definition !== null));
+  (isKnownToHaveRun(resource) || (resource.state === "unknown" && resource.definition !== null));
 
 const limitsIn = (config: ClusterConfig) =>
   new Map(configuredInstancesOf(config).map(({ resource, limit }) => [resource.id, limit]));

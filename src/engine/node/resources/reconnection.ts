@@ -5,7 +5,7 @@
  * later. A service that binds to the address then fails to start, and is banned from the node.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { carrierAttribute, type ClusterConfig } from "../../../model/mod.ts";
+import { carrierAttributeName, type ClusterConfig } from "../../../model/mod.ts";
 
 /**
  * If a virtual IP has regained its carrier, clears the failed starts of the group members after it.
@@ -18,7 +18,7 @@ export function clearFailuresOnCarrierReturn(
   executor: Pick<Executor, "noteReady">,
 ): void {
   for (const { members } of groups) {
-    const index = members.findIndex((id) => carrierAttribute(id) === attribute);
+    const index = members.findIndex((id) => carrierAttributeName(id) === attribute);
     if (index >= 0) executor.noteReady(new Set(members.slice(index + 1)));
   }
 }

@@ -4,7 +4,7 @@
  * those obsolete records, and would not fence the node although it runs resources.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
-import { isTestimonySufficient, type NodeEntriesDependencies } from "../node_entries.ts";
+import { type NodeEntriesDependencies, wouldNoticeAbsentNodeReturn } from "../node_entries.ts";
 
 export class RejoiningNodes {
   /**
@@ -47,7 +47,7 @@ export class RejoiningNodes {
       if (this.#rejoined.get(node) === current) return [];
       const outdated = [...connected.keys()].filter((one) => one !== node && mayTestify(one, node));
       const absent = membership.names.filter((name) => !connected.has(name));
-      if (outdated.length > 0 && isTestimonySufficient([...outdated, ...absent], config)) {
+      if (outdated.length > 0 && wouldNoticeAbsentNodeReturn([...outdated, ...absent], config)) {
         return node;
       }
       // Remember the node as rejoined only if this node has quorum. Without quorum, unreachable

@@ -13,7 +13,7 @@ import {
   type NodeName,
   type NodeReport,
   startsAtBoot,
-  type Stray,
+  type StrayResource,
 } from "../../../model/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
@@ -29,8 +29,8 @@ export class StrayResourceTracker {
    * The services and addresses that the last periodic check of this host found, but that hb does
    * not run here.
    */
-  #suspects: readonly Stray[] = [];
-  readonly #reported = new Map<NodeName, readonly Stray[]>();
+  #suspects: readonly StrayResource[] = [];
+  readonly #reported = new Map<NodeName, readonly StrayResource[]>();
 
   constructor(
     private readonly self: NodeName,
@@ -42,11 +42,11 @@ export class StrayResourceTracker {
    * The services and addresses on this node that are outside hb's control, or undefined if there
    * are none. The array is replaced only if its content changes.
    */
-  get report(): readonly Stray[] | undefined {
+  get report(): readonly StrayResource[] | undefined {
     return this.#reported.get(this.self);
   }
 
-  noteScan(findings: readonly Stray[], now: Instant): readonly Event[] {
+  noteScan(findings: readonly StrayResource[], now: Instant): readonly Event[] {
     const suspects = this.#unexplained(findings);
     // While a start is running, report no new service as running outside hb's control. systemd may
     // start other hb-managed units as dependencies of that start, before hb starts them itself.
@@ -80,7 +80,7 @@ export class StrayResourceTracker {
    * Returns the services and addresses found on this host that are outside hb's control. Two
    * resources may share a systemd unit, so a running unit is expected if either resource runs here.
    */
-  #unexplained(findings: readonly Stray[]): readonly Stray[] {
+  #unexplained(findings: readonly StrayResource[]): readonly StrayResource[] {
     if (findings.length === 0) return findings;
     const running = new Set(this.executor.notStopped());
     const inUse = new Set(
@@ -92,7 +92,7 @@ export class StrayResourceTracker {
     );
   }
 
-  #update(node: NodeName, strays: readonly Stray[]): readonly Event[] {
+  #update(node: NodeName, strays: readonly StrayResource[]): readonly Event[] {
     const before = this.#reported.get(node) ?? [];
     const events = [
       ...without(before, strays).map((stray): Event => ({ kind: "strayCleared", node, stray })),
@@ -104,15 +104,21 @@ export class StrayResourceTracker {
   }
 }
 
-const keyOf = (stray: Stray): string =>
+const keyOf = (stray: StrayResource): string =>
   `${stray.resource} ${stray.kind} ${stray.name} ${stray.interface}`;
 
-function among(strays: readonly Stray[], others: readonly Stray[]): readonly Stray[] {
+function among(
+  strays: readonly StrayResource[],
+  others: readonly StrayResource[],
+): readonly StrayResource[] {
   const keys = new Set(others.map(keyOf));
   return strays.filter((stray) => keys.has(keyOf(stray)));
 }
 
-function without(strays: readonly Stray[], others: readonly Stray[]): readonly Stray[] {
+function without(
+  strays: readonly StrayResource[],
+  others: readonly StrayResource[],
+): readonly StrayResource[] {
   const keys = new Set(others.map(keyOf));
   return strays.filter((stray) => !keys.has(keyOf(stray)));
 }

@@ -19,10 +19,10 @@ import {
   isWitness,
   later,
   type Millis,
+  mustStopWithoutQuorum,
   NEVER,
   type NodeName,
   singleInstanceResources,
-  stopsWithoutQuorum,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
@@ -82,7 +82,8 @@ export class VirtualIpTakeoverGuard {
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
     if (
-      !isTwoNodeCluster(config) || !stopsWithoutQuorum(config) || isFencingEnabled(config.fencing)
+      !isTwoNodeCluster(config) || !mustStopWithoutQuorum(config) ||
+      isFencingEnabled(config.fencing)
     ) return undefined;
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&

@@ -10,7 +10,11 @@
  * released until the peers have stopped counting it.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
-import { ARBITER_LOAN_FRACTION, type Membership, totalVotesOf } from "../../membership/mod.ts";
+import {
+  ARBITER_VOTE_SHARING_FRACTION,
+  type Membership,
+  totalVotesOf,
+} from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -98,7 +102,7 @@ export class ArbiterVotePolicy {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
     if (!this.#isNeededByOthers(config)) return null;
     this.#lentAt = now;
-    return since(now, until) * ARBITER_LOAN_FRACTION;
+    return since(now, until) * ARBITER_VOTE_SHARING_FRACTION;
   }
 
   /** True if a peer may still be counting the arbiter's vote that this node shared with it. */

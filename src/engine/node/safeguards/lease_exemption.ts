@@ -19,9 +19,9 @@ import { intersectsEveryQuorum, type PeerReports } from "../../coordinator/mod.t
 import { isTwoNodeCluster, type Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
+  mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
-  stopsWithoutQuorum,
 } from "../../../model/mod.ts";
 import {
   leaseExemptionOf,
@@ -169,7 +169,7 @@ export class LeaseExemption {
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||
-      !stopsWithoutQuorum(config);
+      !mustStopWithoutQuorum(config);
   }
 }
 

@@ -39,21 +39,21 @@ export function handleDaemonPause(node: WakeContext, now: Instant): readonly Eve
   const length = unsafeHeartbeatGap(node, now);
   if (length === null) return [];
   const why = `this node stalled for ${Math.round(length)} ms`;
-  return [{ kind: "paused", length }, ...stopAndRejoin(why, node, now)];
+  return [{ kind: "paused", length }, ...stopResourcesAndRejoin(why, node, now)];
 }
 
 /**
  * True if this daemon was paused for so long that its peers may have taken over.
  * `handleDaemonPause` would then stop all resources.
  */
-export const hasStalled = (node: WakeContext, now: Instant): boolean =>
+export const wasPausedPastTakeoverLimit = (node: WakeContext, now: Instant): boolean =>
   isLate(node, now) && unsafeHeartbeatGap(node, now) !== null;
 
 const isLate = ({ expected, config }: WakeContext, now: Instant): boolean =>
   since(expected, now) > config.keepalive / 2;
 
 /** Stops the resources, discards all knowledge of the peers, and rejoins as after a start. */
-export function stopAndRejoin(
+export function stopResourcesAndRejoin(
   why: string,
   { entries, membership, safeguards, reports, lifecycle }: PeerKnowledge,
   now: Instant,

@@ -5,10 +5,10 @@
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
 import {
+  DampenedPingCounts,
   type EndedGeneration,
   type Leadership,
   type PeerReports,
-  PingScores,
 } from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
@@ -30,28 +30,28 @@ import {
   MAX_REASON_LENGTH,
   maxWatchdogResetDelay,
   type Millis,
+  mustStopWithoutQuorum,
   NEVER,
   type NodeName,
   type SbdReport,
-  stopsWithoutQuorum,
   truncate,
   type WallTime,
-  type WatchdogReport,
+  type WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
 import { ArbiterVotePolicy, type ArbiterVotePolicyInput } from "./arbiter_need.ts";
 import type { DeadlineSources } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
 import type { Input } from "../input.ts";
-import type { ReportedFields } from "../messaging/own_state.ts";
+import type { NonResourceReportFields } from "../messaging/own_state.ts";
 import type { NodeEntries } from "../node_entries.ts";
-import { WatchdogFeeding } from "./watchdog_feeding.ts";
+import { WatchdogFeeder } from "./watchdog_feeding.ts";
 
 export type SafeguardInput = Extract<
   Input,
   { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
 >;
 
-export interface SafeguardsView extends ArbiterVotePolicyInput {
+export interface SafeguardsContext extends ArbiterVotePolicyInput {
   /** True if a resource should have stopped on this node by now, but has not. */
   readonly overdue: boolean;
 }
@@ -67,8 +67,8 @@ interface Parts {
 export class Safeguards {
   readonly #fenceExecutor: FenceExecutor;
   readonly #pings: PingNodes;
-  readonly #pingScores: PingScores;
-  readonly #watchdog: WatchdogFeeding;
+  readonly #pingScores: DampenedPingCounts;
+  readonly #watchdog: WatchdogFeeder;
   readonly #arbiterNeed: ArbiterVotePolicy;
   #arbiter: ArbiterLease | null = null;
   /** This node's fence attempts that `#recordOwnFencings` has already processed. */
@@ -102,8 +102,8 @@ export class Safeguards {
     );
     this.#seen = this.#fenceExecutor.report.attempts;
     this.#pings = new PingNodes(config.pings, now);
-    this.#pingScores = new PingScores(config);
-    this.#watchdog = new WatchdogFeeding(now);
+    this.#pingScores = new DampenedPingCounts(config);
+    this.#watchdog = new WatchdogFeeder(now);
     this.#arbiterNeed = new ArbiterVotePolicy(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
   }
@@ -217,7 +217,7 @@ export class Safeguards {
    * Updates the fencing records, ping scores, arbiter and watchdog. Must run after the DC election,
    * because the arbiter and the watchdog depend on quorum and on the DC.
    */
-  settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
+  settle({ config, leaves, overdue, runs }: SafeguardsContext, now: Instant): void {
     const { leadership } = this.parts;
     this.#recordOwnFencings(config, now);
     this.#updatePingScores(now);
@@ -273,7 +273,7 @@ export class Safeguards {
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;
-    const runsWithoutLease = !stopsWithoutQuorum(config) || isTwoNodeCluster(config);
+    const runsWithoutLease = !mustStopWithoutQuorum(config) || isTwoNodeCluster(config);
     return runsWithoutLease || watchdog?.armed !== true
       ? null
       : maxWatchdogResetDelay(watchdog.timeout);
@@ -287,7 +287,7 @@ export class Safeguards {
     return this.#fenceExecutor.report;
   }
 
-  get reported(): Pick<ReportedFields, "fencing" | "watchdog" | "sbd" | "pings"> {
+  get reported(): Pick<NonResourceReportFields, "fencing" | "watchdog" | "sbd" | "pings"> {
     return {
       fencing: this.#fenceExecutor.report,
       watchdog: this.#watchdog.report,
@@ -319,7 +319,7 @@ export class Safeguards {
 }
 
 /** Truncates the watchdog's error message, because peers reject longer texts. */
-const clipped = (report: WatchdogReport): WatchdogReport =>
+const clipped = (report: WatchdogDeviceStatus): WatchdogDeviceStatus =>
   report.problem === null
     ? report
     : { ...report, problem: truncate(report.problem, MAX_REASON_LENGTH) };

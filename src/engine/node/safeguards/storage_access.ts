@@ -16,7 +16,7 @@ import type {
 } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 
-export class StorageAccess {
+export class StorageFencingTracker {
   /** The peers' finished attempts to fence this node, as last seen. */
   #attempts: ReadonlySet<string> = new Set();
 

@@ -8,11 +8,11 @@ import {
   later,
   type Millis,
   NEVER,
-  type WatchdogReport,
+  type WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
 
-export interface WatchdogFeedingView {
+export interface WatchdogFeederInput {
   readonly config: ClusterConfig;
   /** True if a resource should have stopped on this node by now, but has not. */
   readonly overdue: boolean;
@@ -23,11 +23,11 @@ export interface WatchdogFeedingView {
 /** How many times the watchdog is fed per timeout, so that one or two late feedings do no harm. */
 const FEEDINGS = 4;
 
-export class WatchdogFeeding {
+export class WatchdogFeeder {
   /**
    * The device's last known state. Null if no watchdog is configured or its state is not known yet.
    */
-  report: WatchdogReport | null = null;
+  report: WatchdogDeviceStatus | null = null;
   #nextAt: Instant;
   #interval: Millis | null = null;
   #isDue = false;
@@ -40,7 +40,7 @@ export class WatchdogFeeding {
     return this.#interval === null ? NEVER : this.#nextAt;
   }
 
-  settle({ config, overdue, quorum, hadQuorum }: WatchdogFeedingView, now: Instant): void {
+  settle({ config, overdue, quorum, hadQuorum }: WatchdogFeederInput, now: Instant): void {
     const { watchdog } = config;
     this.#interval = watchdog === null ? null : watchdog.timeout / FEEDINGS;
     if (watchdog === null) {

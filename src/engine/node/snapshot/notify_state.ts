@@ -1,9 +1,9 @@
 /** Derives keepalived's states for `[[notify]]` scripts from this node's snapshot. */
 import {
-  carrierAttribute,
+  carrierAttributeName,
   type ConfigPart,
   INFINITY,
-  isFullyActive,
+  isUnitFullyActive,
   type LocationConstraint,
   type NotifyState,
   type Rule,
@@ -46,7 +46,7 @@ export function createNotifyStateObserver(
   const local = (view: ResourceView | undefined) =>
     view?.on.find(({ node }) => node === snapshot.node);
   const isFaulty = (view: ResourceView | undefined): boolean =>
-    view !== undefined && (attributes.has(carrierAttribute(view.id)) ||
+    view !== undefined && (attributes.has(carrierAttributeName(view.id)) ||
       (local(view)?.failcount ?? 0) >= (view.migrationThreshold || INFINITY));
   const isIsolated = snapshot.phase !== "starting" && snapshot.links.every(({ up }) => !up);
 
@@ -66,7 +66,7 @@ export function createNotifyStateObserver(
     const bans = matches.filter(({ score }) => score <= -INFINITY);
     const stateOf = (): NotifyObservation["state"] => {
       const reports = members.map(local);
-      if (isFullyActive(reports, false)) return "MASTER";
+      if (isUnitFullyActive(reports, false)) return "MASTER";
       if (reports.some((report) => report?.state !== "stopped")) return "unsettled";
       if (snapshot.phase === "leaving") return "STOP";
       const isBanned = bans.some(({ rule }) => hasValues(rule, attributes));

@@ -13,7 +13,6 @@ import type {
   FenceConflict,
   FenceDeviceName,
   FenceDeviceReport,
-  FencePending,
   HistoryEntry,
   LinkName,
   Millis,
@@ -21,6 +20,7 @@ import type {
   NodeState,
   OperationFailures,
   Overrides,
+  PendingFencing,
   PingName,
   Release,
   ResourceBan,
@@ -30,14 +30,14 @@ import type {
   Role,
   Score,
   StopEvidence,
-  Stray,
+  StrayResource,
   UnitName,
-  WatchdogReport,
+  WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
 import type {
   ConfigChangeStatus,
-  DistributedFileView,
-  RevisionsView,
+  ConfigRevisionsView,
+  ConfigValidationView,
 } from "../../reconfiguration/mod.ts";
 import type { SplitBrain } from "../../settings/mod.ts";
 import type { ReadinessView } from "../readiness/view.ts";
@@ -76,12 +76,12 @@ export interface Snapshot {
   readonly level: number;
   readonly config: ConfigChangeStatus;
   /** The cluster.toml that `hb apply` last distributed, or null. */
-  readonly given: DistributedFileView | null;
+  readonly given: ConfigValidationView | null;
   /**
    * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
    * of an older hb.
    */
-  readonly revisions?: RevisionsView;
+  readonly revisions?: ConfigRevisionsView;
   readonly nodes: readonly NodeView[];
   readonly units: readonly UnitView[];
   /**
@@ -204,13 +204,13 @@ export interface NodeView {
   /**
    * The state of the node's watchdog device. Null if none is configured or its state is unknown.
    */
-  readonly watchdog: WatchdogReport | null;
+  readonly watchdog: WatchdogDeviceStatus | null;
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
   /** The results of the node's external health checks. Absent if none fails. */
   readonly externalChecks?: ExternalCheckReport;
   /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
-  readonly strays?: readonly Stray[];
+  readonly strays?: readonly StrayResource[];
   /**
    * Whether the node could start each resource. Absent for a witness, an offline node and an older
    * hb.
@@ -242,7 +242,7 @@ export interface FencingView {
   /** The fence attempts of all nodes, newest first. */
   readonly history: readonly FenceAttempt[];
   /** The nodes that are waiting to be fenced. */
-  readonly pending: readonly FencePending[];
+  readonly pending: readonly PendingFencing[];
   /** Nodes that cannot start resources because they are not unfenced. Absent if there are none. */
   readonly notUnfenced?: readonly { readonly node: NodeName; readonly why: string }[];
 }
@@ -301,7 +301,7 @@ export interface UnitView extends DesiredState {
   readonly isGroup: boolean;
   /** Null if the unit is not a clone. */
   readonly clone: CloneView | null;
-  /** The nodes on which the unit, or an instance of it, is fully active (`isFullyActive`). */
+  /** The nodes on which the unit, or an instance of it, is fully active (`isUnitFullyActive`). */
   readonly holders: readonly NodeName[];
   /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
   readonly holder: NodeName | null;

@@ -7,9 +7,9 @@ import {
   type FenceAgentRef,
   fenceConflicts,
   formatHeldTakeoverWarning,
+  type GenerationEndReason,
   type Instant,
   isFencingEnabled,
-  type NodeEnding,
   type NodeName,
   type NodeState,
   reasonText,
@@ -28,8 +28,8 @@ import {
   fenceRequestsIn,
   isInMaintenance,
   isStandby,
-  overridesIn,
   permanentNodeValues,
+  runtimeOverridesIn,
   splitBrainsIn,
 } from "../../settings/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
@@ -60,7 +60,7 @@ type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
 export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const { self, config, leadership } = sources;
-  const overrides = overridesIn(sources.settings);
+  const overrides = runtimeOverridesIn(sources.settings);
   const maintenance = overrides.maintenance ?? config.options.maintenanceMode;
   const resources = new Map(
     config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
@@ -229,7 +229,7 @@ function viewSelf(seen: ObservedNodeState, sources: SnapshotSources): NodeView {
  * `ending` is the saved record of the peer's shutdown or fencing. It preserves the peer's status
  * across a restart of this node's daemon.
  */
-function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
+function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";
   if (ending === "left" || (peer.kind === "silent" && peer.cause === "left")) return "left";
   return ending === "fenced" || ending === "off" ? "silent" : peer.kind;

@@ -2,7 +2,7 @@
  * Builds the snapshot's units: their active nodes, what blocks them, and their resources' states on
  * each node.
  */
-import { baseResourceId, type CloneTraits, resourceInstancesOf } from "../../executor/mod.ts";
+import { baseResourceId, type CloneSettings, resourceInstancesOf } from "../../executor/mod.ts";
 import { redactAgent } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -10,9 +10,9 @@ import {
   configPartsByName,
   disabledDependencyFinder,
   effectiveMeta,
-  isFullyActive,
+  isUnitFullyActive,
   type NodeName,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   type Overrides,
   type ResourceConfig,
   type ResourceId,
@@ -67,7 +67,7 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
 /** The instance IDs of a resource. A unique clone has one for each instance. */
 interface Instances {
   readonly ids: ResourceId[];
-  readonly traits: CloneTraits | null;
+  readonly traits: CloneSettings | null;
 }
 
 function viewUnit(
@@ -82,7 +82,7 @@ function viewUnit(
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
   const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
-  const overlapping = overlappingMembersOf(unit, sources.config);
+  const overlapping = overlapEnabledMembersOf(unit, sources.config);
   return {
     name: unit.name,
     isGroup: unit.isGroup,
@@ -123,12 +123,12 @@ function activeNodesOf(
   return config.nodes.map(({ name }) => name).filter((name) => {
     const reports = resources.get(name) ?? {};
     return instances.some((instance) =>
-      isFullyActive(instance.map((id) => reports[id]), promotable)
+      isUnitFullyActive(instance.map((id) => reports[id]), promotable)
     );
   });
 }
 
-function viewClone({ clone }: Unit, traits: CloneTraits | null): CloneView | null {
+function viewClone({ clone }: Unit, traits: CloneSettings | null): CloneView | null {
   if (clone === null || traits === null) return null;
   const { unique, max, notify, promoted } = traits;
   return {

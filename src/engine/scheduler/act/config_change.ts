@@ -16,7 +16,7 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName, RecurringOperationState, ResourceStateOnNode } from "../input.ts";
 import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
 import { newAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
-import { rescheduleRecurring, scheduleCancel } from "./recurring.ts";
+import { rescheduleRecurringOperation, scheduleRecurringCancellation } from "./recurring.ts";
 
 const BECAUSE = "resource definition change";
 
@@ -141,12 +141,12 @@ function applyRecurring(
   if (sinceStop) return false;
   const recurring = { resource, node, task, interval };
   if (resource.maintenance || node.maintenance) {
-    scheduleCancel(working, recurring);
+    scheduleRecurringCancellation(working, recurring);
     return false;
   }
   const configured = findOperation(resource.input, task, interval);
   if (configured === undefined || configured.enabled === false) {
-    if (working.input.options.stopOrphanActions) scheduleCancel(working, recurring);
+    if (working.input.options.stopOrphanActions) scheduleRecurringCancellation(working, recurring);
     return true;
   }
   if (same) return false;
@@ -155,6 +155,6 @@ function applyRecurring(
     triggerUnfencing(working, resource, node, "Device parameters changed");
     return true;
   }
-  rescheduleRecurring(working, recurring);
+  rescheduleRecurringOperation(working, recurring);
   return true;
 }

@@ -12,7 +12,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { createPrimitiveActions } from "./primitive.ts";
-import { actionsOf, newResourcePseudoAction, orderActions } from "../graph/mod.ts";
+import { newResourcePseudoAction, orderActions, resourceActionsForTask } from "../graph/mod.ts";
 import { createNotificationPseudoActions } from "./notifications.ts";
 
 /** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
@@ -139,7 +139,7 @@ function orderInstances(clone: Clone): void {
 }
 
 function onlyRequired(instance: Resource, task: string): GraphAction | null {
-  const required = actionsOf(instance, task).filter(({ optional }) => !optional);
+  const required = resourceActionsForTask(instance, task).filter(({ optional }) => !optional);
   return required.length === 1 ? required[0] ?? null : null;
 }
 

@@ -14,7 +14,7 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { actionsOf, latestAction, orderActions } from "../graph/mod.ts";
+import { findLatestResourceAction, orderActions, resourceActionsForTask } from "../graph/mod.ts";
 import { notifyAfterFencing } from "./notifications.ts";
 
 /** Orders the actions of all resources around the fencing of a node. */
@@ -73,7 +73,7 @@ function implyStops(
   const stops = actionsOn(primitive, "stop", node);
   if (stops.length === 0) return;
   const awaits = needsFencing(primitive);
-  const wholeStop = latestAction(topLevelResourceOf(primitive), "stop", null);
+  const wholeStop = findLatestResourceAction(topLevelResourceOf(primitive), "stop", null);
   for (const stop of stops) {
     stop.pseudo = stop.runnable = true;
     if (awaits) {
@@ -99,4 +99,4 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
  * has no node yet is bound to `node`.
  */
 const actionsOn = (primitive: Primitive, task: string, node: SchedulerNode): GraphAction[] =>
-  actionsOf(primitive, task).filter((action) => (action.node ??= node) === node);
+  resourceActionsForTask(primitive, task).filter((action) => (action.node ??= node) === node);

@@ -74,13 +74,15 @@ function collectState(facts: NotificationFacts, entry: InstanceOnNode): void {
 
 function collectAction(facts: NotificationFacts, instance: Primitive, action: GraphAction): void {
   const { task, node, optional, runnable } = action;
-  if (optional || node === null || !isNotifiableTask(task)) return;
+  if (optional || node === null || !isCloneNotificationTask(task)) return;
   // A stop on an unclean node counts even if it is unrunnable, because fencing implies it.
   if (!runnable && !(task === "stop" && node.unclean)) return;
   facts.doing[task].push({ instance, node });
 }
 
-export const isNotifiableTask = (task: string): task is NotificationPseudoActions["operation"] =>
+export const isCloneNotificationTask = (
+  task: string,
+): task is NotificationPseudoActions["operation"] =>
   task === "start" || task === "stop" || task === "promote" || task === "demote";
 
 /**

@@ -15,10 +15,10 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { latestAction, newAction, orderActions } from "../graph/mod.ts";
+import { findLatestResourceAction, newAction, orderActions } from "../graph/mod.ts";
 import {
   collectNotificationFacts,
-  isNotifiableTask,
+  isCloneNotificationTask,
   type NotificationFacts,
   notificationMetaAttributes,
 } from "./notification_facts.ts";
@@ -134,7 +134,9 @@ function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts)
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {
-      if (action.optional || action.node === null || !isNotifiableTask(action.task)) continue;
+      if (action.optional || action.node === null || !isCloneNotificationTask(action.task)) {
+        continue;
+      }
       for (const [name, value] of notice.meta) action.meta.set(name, value);
     }
     if (needless) continue;
@@ -149,7 +151,7 @@ function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts)
  */
 function notifyStopOrDemote(notice: Notice, instance: Primitive): void {
   if (instance.role === "stopped") return;
-  const stop = latestAction(instance, "stop", null);
+  const stop = findLatestResourceAction(instance, "stop", null);
   for (const node of instance.runningOn) {
     if (stop?.pseudo && node.unclean) continue;
     notifyBefore(notice, instance, node);
@@ -166,7 +168,7 @@ function notifyStopOrDemote(notice: Notice, instance: Primitive): void {
 function notifyStartOrPromote(notice: Notice, instance: Primitive): void {
   const node = instance.assignedTo;
   if (instance.nextRole === "stopped" || node === null) return;
-  const start = latestAction(instance, "start", null);
+  const start = findLatestResourceAction(instance, "start", null);
   if (notice.points.operation !== "start" || start === null || start.optional) {
     notifyBefore(notice, instance, node);
   }

@@ -12,7 +12,7 @@ import {
 import { abortDanglingMigrations, canMigrate, scheduleMigration } from "./migration.ts";
 import { newAction } from "../graph/mod.ts";
 import { nextRoleTowards, type RoleChangeContext, scheduleRoleChange } from "./role_step.ts";
-import { scheduleRecurring } from "./recurring.ts";
+import { scheduleRecurringOperations } from "./recurring.ts";
 
 /**
  * Creates every action that the primitive may need. Unneeded actions stay optional. Source:
@@ -47,7 +47,7 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
   const steps: RoleChangeContext = { working, primitive, stopUnexpected };
   restart(steps, current, needStop || severed || recover, needPromote);
   changeRole(steps);
-  scheduleRecurring(working, primitive);
+  scheduleRecurringOperations(working, primitive);
   if (migrating) scheduleMigration(working, primitive, current);
 }
 

@@ -10,7 +10,7 @@ import {
   resourceDiscoveryOf,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
-  singleNodeOf,
+  soleNodeOfResource,
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
@@ -63,7 +63,7 @@ function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): voi
     return;
   }
   const instance = clone.children.find((one) => isKnown(one, node)) ??
-    clone.children.find((one) => singleNodeOf(one, "next") === node) ?? clone.children[0];
+    clone.children.find((one) => soleNodeOfResource(one, "next") === node) ?? clone.children[0];
   if (instance !== undefined) probeResource(working, instance, node);
 }
 

@@ -11,11 +11,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  actionsOf,
   actionsOnNode,
   newAction,
   newOrdering,
   orderActions,
+  resourceActionsForTask,
   triggerUnfencing,
 } from "../graph/mod.ts";
 import type { Millis, OperationOptions, Role } from "../../../model/mod.ts";
@@ -32,7 +32,7 @@ export interface RecurringOperation {
  * Creates the resource's recurring operations: those for its next role on its assigned node, and
  * those for the role `stopped` on the other nodes.
  */
-export function scheduleRecurring(working: WorkingSet, resource: Primitive): void {
+export function scheduleRecurringOperations(working: WorkingSet, resource: Primitive): void {
   if (resource.blocked || resource.maintenance) return;
   const { assignedTo: node, nextRole, managed } = resource;
   const start = node !== null && !node.maintenance && (nextRole !== "stopped" || !managed)
@@ -182,7 +182,8 @@ function orderAfterStops(
 
 const findRecurring = (
   { resource, node, task, interval }: RecurringOperation,
-): GraphAction | undefined => actionsOf(resource, task, interval).find((one) => one.node === node);
+): GraphAction | undefined =>
+  resourceActionsForTask(resource, task, interval).find((one) => one.node === node);
 
 /** Creates an action that cancels a recurring operation on a node. */
 function newCancel(working: WorkingSet, recurring: RecurringOperation): GraphAction {
@@ -194,14 +195,20 @@ function newCancel(working: WorkingSet, recurring: RecurringOperation): GraphAct
 /**
  * Cancels a recurring operation that is no longer wanted, ordered after any stop of the resource.
  */
-export function scheduleCancel(working: WorkingSet, recurring: RecurringOperation): void {
+export function scheduleRecurringCancellation(
+  working: WorkingSet,
+  recurring: RecurringOperation,
+): void {
   const action = newCancel(working, recurring);
   const { resource } = recurring;
   newOrdering(working, { resource, task: "stop" }, { action }, ORDERING_FLAGS.optional);
 }
 
 /** Reschedules a recurring operation whose definition has changed (pcmk__reschedule_recurring). */
-export function rescheduleRecurring(working: WorkingSet, recurring: RecurringOperation): void {
+export function rescheduleRecurringOperation(
+  working: WorkingSet,
+  recurring: RecurringOperation,
+): void {
   const { resource, node } = recurring;
   triggerUnfencing(working, resource, node, "Device parameters changed (reschedule)");
   newAction(working, { ...recurring, optional: true }).reschedule = true;

@@ -4,11 +4,11 @@
  */
 import {
   type AssignmentState,
-  copyScores,
+  copyNodeScores,
   hasEligibleNode,
   haveSameAttributeValue,
   recordColocationScores,
-  replaceScores,
+  replaceNodeScores,
 } from "./assignment.ts";
 import {
   type ChildResource,
@@ -22,7 +22,7 @@ import {
   type Resource,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "../state/mod.ts";
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { colocationEffectOf } from "./new_colocation.ts";
@@ -122,7 +122,7 @@ function applyToScores(
   { score, nodeAttribute }: Colocation,
 ): void {
   if (place === null && score < 0) return;
-  const scores = copyScores(a, dependent.allowed.scores);
+  const scores = copyNodeScores(a, dependent.allowed.scores);
   for (const node of a.working.nodes) {
     const old = scores[node.index] as number;
     if (old === SCORE_NOT_ALLOWED) continue;
@@ -138,7 +138,7 @@ function applyToScores(
   }
   // An optional colocation never keeps a resource from running.
   const mandatory = Math.abs(score) >= INFINITY;
-  if (mandatory || hasEligibleNode(a, scores)) replaceScores(dependent, scores);
+  if (mandatory || hasEligibleNode(a, scores)) replaceNodeScores(dependent, scores);
 }
 
 /**
@@ -220,7 +220,7 @@ function restrictToNodesOf(
 ): void {
   const found = new Map<number, number>();
   for (const instance of [...instances].reverse()) {
-    const place = singleNodeOf(instance, "next");
+    const place = soleNodeOfResource(instance, "next");
     if (place === null || found.has(place.index)) continue;
     found.set(place.index, assignedScoreOf(a, instance));
   }
@@ -260,7 +260,7 @@ function applyWithPromotable(
   const { scores } = dependent.allowed;
   const meant: ChildResource[] = [];
   for (const instance of clone.children) {
-    const place = singleNodeOf(instance, "next");
+    const place = soleNodeOfResource(instance, "next");
     if (place === null || highestRoleOf(instance, "next") !== primaryRole) continue;
     meant.push(instance);
     if (score >= INFINITY) continue;

@@ -74,13 +74,13 @@ export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean
  * also counts the copy with `recordScoreTableCopy`, because Pacemaker's tie-breaking node order
  * changes each time it copies its hash table of scores.
  */
-export function copyScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
+export function copyNodeScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
   const copy = scores.slice();
   if (working.input.options.placementStrategy !== "default") recordScoreTableCopy(scores, copy);
   return copy;
 }
 
-export function replaceScores(resource: Resource, scores: Int32Array): void {
+export function replaceNodeScores(resource: Resource, scores: Int32Array): void {
   resource.allowed = { ...resource.allowed, scores };
 }
 

@@ -1,5 +1,5 @@
 /** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
-import { type AssignmentState, copyScores, replaceScores } from "./assignment.ts";
+import { type AssignmentState, copyNodeScores, replaceNodeScores } from "./assignment.ts";
 import {
   addScoreOnAllNodes,
   childrenOf,
@@ -10,7 +10,7 @@ import {
   type Primitive,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "../state/mod.ts";
 import { addPromotionScores } from "./promotion_score.ts";
 import { assignResource } from "./assign.ts";
@@ -111,20 +111,20 @@ function assignInstance(
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
   const { a, clone, counts } = d;
-  if (!instance.unassigned) return singleNodeOf(instance, "next");
+  if (!instance.unassigned) return soleNodeOfResource(instance, "next");
   if (instance.assigning) return null;
   inheritColocations(d, instance);
   if (preferred !== null && (instance.allowed.scores[preferred.index] as number) < 0) return null;
-  banFull(d, instance);
-  const before = preferred === null ? null : copyScores(a, instance.allowed.scores);
+  banUnavailableNodes(d, instance);
+  const before = preferred === null ? null : copyNodeScores(a, instance.allowed.scores);
   const members = preferred === null ? [] : childrenOf(instance).map((member) => ({
     member: member as Primitive,
-    scores: copyScores(a, member.allowed.scores),
+    scores: copyNodeScores(a, member.allowed.scores),
   }));
   const chosen = assignResource(a, instance, preferred);
   if (chosen === null) return null;
   if (before !== null && chosen !== preferred) {
-    replaceScores(instance, before);
+    replaceNodeScores(instance, before);
     if (instance.kind === "primitive") undoAssignment(instance);
     else if (a.working.input.ensureConvergence) unassignGroupInstance(instance, members);
     return null;
@@ -146,7 +146,7 @@ function unassignGroupInstance(
 ): void {
   if (members.some(({ member }) => member.assignedTo === null)) return;
   for (const { member, scores } of members) {
-    replaceScores(member, scores);
+    replaceNodeScores(member, scores);
     undoAssignment(member);
   }
   group.unassigned = true;
@@ -170,7 +170,7 @@ function inheritColocations({ clone, all }: Distribution, instance: ChildResourc
 }
 
 /** Bans the instance from the nodes that cannot run it or have reached clone-node-max. */
-function banFull({ a, clone, counts }: Distribution, instance: ChildResource): void {
+function banUnavailableNodes({ a, clone, counts }: Distribution, instance: ChildResource): void {
   const { scores } = clone.allowed;
   for (const node of a.working.nodes) {
     if (instance.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;

@@ -7,11 +7,11 @@ import { addScores, INFINITY } from "../../../model/mod.ts";
 import { type Colocation, type Group, type Resource, SCORE_NOT_ALLOWED } from "../state/mod.ts";
 import {
   type AssignmentState,
-  copyScores,
+  copyNodeScores,
   hasEligibleNode,
   nodeClassesByAttribute,
   recordColocationScores,
-  replaceScores,
+  replaceNodeScores,
 } from "./assignment.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
@@ -62,10 +62,10 @@ function addColocatedScores(
   if (a.merging[resource.index] === 1) return scores;
   a.merging[resource.index] = 1;
   a.merges += 1;
-  // The extra `copyScores` mirrors Pacemaker, whose tie-breaking node order depends on how often
-  // the score table was copied.
+  // The extra `copyNodeScores` mirrors Pacemaker, whose tie-breaking node order depends on how
+  // often the score table was copied.
   const merged = isNonemptyGroup(resource)
-    ? addColocatedScores(a, firstOf(resource), copyScores(a, scores), merging)
+    ? addColocatedScores(a, firstOf(resource), copyNodeScores(a, scores), merging)
     : addOwnScores(a, resource, scores, merging);
   return followOthers(a, resource, scores, merged, merging);
 }
@@ -85,7 +85,7 @@ export function scoresWithColocationPrimaries(a: AssignmentState, resource: Reso
   a.merging[resource.index] = 1;
   const own = isNonemptyGroup(resource)
     ? scoresWithColocationPrimaries(a, lastOf(resource))
-    : copyScores(a, resource.allowed.scores);
+    : copyNodeScores(a, resource.allowed.scores);
   return followOthers(a, resource, null, own, merging);
 }
 
@@ -141,7 +141,7 @@ function addOwnScores(
   scores: Int32Array,
   { attribute, factor, positive }: MergeOptions,
 ): Int32Array {
-  const merged = copyScores(a, scores);
+  const merged = copyNodeScores(a, scores);
   const places = nodeClassesByAttribute(a, attribute);
   const best = places === null ? null : bestScoreByNodeClass(a, allowed.scores, places);
   for (let node = 0; node < merged.length; node += 1) {
@@ -227,6 +227,6 @@ export function addColocationDependentScores(
     revertible: true,
   });
   if (scores === before) return;
-  replaceScores(resource, scores);
+  replaceNodeScores(resource, scores);
   recordColocationScores(a, resource, before, colocation);
 }

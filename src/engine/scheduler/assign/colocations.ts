@@ -2,7 +2,7 @@
 import { findConstraintResource, type Resource, type WorkingSet } from "../state/mod.ts";
 import {
   type ColocationConstraint,
-  type ColocationSets,
+  type ColocationSetConstraint,
   INFINITY,
   type ResourceSet,
 } from "../../../model/mod.ts";
@@ -35,7 +35,7 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
  * Creates the colocations of a constraint with resource sets: within each sequential set, and
  * between adjacent sets. If a set names an unknown resource, its remaining members are skipped.
  */
-function unpackSets(working: WorkingSet, constraint: ColocationSets): void {
+function unpackSets(working: WorkingSet, constraint: ColocationSetConstraint): void {
   let last: ResourceSet | null = null;
   for (const set of constraint.sets) {
     if (set.sequential) unpackSet(working, constraint, set);
@@ -44,7 +44,11 @@ function unpackSets(working: WorkingSet, constraint: ColocationSets): void {
   }
 }
 
-function unpackSet(working: WorkingSet, constraint: ColocationSets, set: ResourceSet): void {
+function unpackSet(
+  working: WorkingSet,
+  constraint: ColocationSetConstraint,
+  set: ResourceSet,
+): void {
   const { id, role } = set;
   const { influence } = constraint;
   const score = set.score ?? constraint.score;
@@ -67,7 +71,7 @@ function unpackSet(working: WorkingSet, constraint: ColocationSets, set: Resourc
  */
 function relateSets(
   working: WorkingSet,
-  { id, score, influence }: ColocationSets,
+  { id, score, influence }: ColocationSetConstraint,
   dependents: ResourceSet,
   primaries: ResourceSet,
 ): void {

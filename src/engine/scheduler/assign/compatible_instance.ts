@@ -6,7 +6,7 @@ import {
   isBlocked,
   type Resource,
   type SchedulerNode,
-  singleNodeOf,
+  soleNodeOfResource,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { Role } from "../../../model/mod.ts";
@@ -24,7 +24,7 @@ export function findCompatibleCloneInstance(
   role: Role | null,
   when: "now" | "next",
 ): ChildResource | null {
-  const place = singleNodeOf(resource, when);
+  const place = soleNodeOfResource(resource, when);
   if (place !== null) return instanceOn(clone, place, role, when);
   for (const node of sortNodesByPreference(working, resource.allowed.scores, null)) {
     const instance = instanceOn(clone, node, role, when);
@@ -44,7 +44,7 @@ function instanceOn(
   when: "now" | "next",
 ): ChildResource | null {
   return clone.children.find((child) =>
-    singleNodeOf(child, when) === node &&
+    soleNodeOfResource(child, when) === node &&
     (role === null || role === "unknown" || highestRoleOf(child, when) === role) &&
     !isBlocked(child)
   ) ?? null;

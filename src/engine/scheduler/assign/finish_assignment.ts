@@ -1,5 +1,5 @@
 /** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
-import { clearFlag, type FlagChangeListener } from "../graph/mod.ts";
+import { clearActionFlag, type FlagChangeListener } from "../graph/mod.ts";
 import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import {
   OCF_EXIT_STATUS,
@@ -8,7 +8,7 @@ import {
   type SchedulerNode,
 } from "../state/mod.ts";
 import type { Score } from "../../../model/mod.ts";
-import { addCapacity, consumeCapacity } from "./utilization.ts";
+import { addNodeCapacity, consumeCapacity } from "./utilization.ts";
 
 /**
  * A flag change listener that does nothing. During assignment, flags are not yet propagated between
@@ -58,7 +58,7 @@ export function undoAssignment(resource: Primitive): void {
   const at = old.assigned.indexOf(resource);
   if (at !== -1) old.assigned.splice(at, 1);
   old.count -= 1;
-  addCapacity(old.capacity, resource.input.utilization);
+  addNodeCapacity(old.capacity, resource.input.utilization);
 }
 
 function stop(resource: Primitive, because: string | null): void {
@@ -73,8 +73,8 @@ function stop(resource: Primitive, because: string | null): void {
 function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
   for (const action of actions) {
     const watches = action.interval !== 0 && action.expects !== OCF_EXIT_STATUS.notRunning;
-    if (action.task === "stop") clearFlag(action, "optional", touch);
-    else if (action.task === "start" || watches) clearFlag(action, "runnable", touch);
+    if (action.task === "stop") clearActionFlag(action, "optional", touch);
+    else if (action.task === "start" || watches) clearActionFlag(action, "runnable", touch);
   }
 }
 

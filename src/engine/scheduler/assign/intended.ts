@@ -8,11 +8,11 @@ import {
   type Primitive,
   primitivesOf,
   type SchedulerNode,
-  singleNodeOf,
+  soleNodeOfResource,
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { IntendedNodes } from "../input.ts";
+import type { PreviouslyChosenNodes } from "../input.ts";
 
 /**
  * Chooses among the target nodes that an earlier plan gave the resource: the first eligible one in
@@ -47,12 +47,15 @@ export function intendedNode(
  * still eligible for promotion.
  */
 export function isIntendedPromotion(working: WorkingSet, instance: ChildResource): boolean {
-  const place = singleNodeOf(instance, "next");
+  const place = soleNodeOfResource(instance, "next");
   return place !== null && instance.sortIndex >= 0 &&
     intendedOf(working, instance)?.promoted.has(place.name) === true;
 }
 
-function intendedOf({ input }: WorkingSet, resource: ChildResource): IntendedNodes | undefined {
+function intendedOf(
+  { input }: WorkingSet,
+  resource: ChildResource,
+): PreviouslyChosenNodes | undefined {
   const [first] = primitivesOf(resource);
   return input.intended?.get(first?.id ?? "") ??
     input.intended?.get(topLevelResourceOf(resource).id);

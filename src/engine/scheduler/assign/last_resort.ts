@@ -15,10 +15,10 @@ import {
   type Primitive,
   type Resource,
   type SchedulerNode,
-  singleNodeOf,
+  soleNodeOfResource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { type AssignmentState, copyScores, isEligibleNode } from "./assignment.ts";
+import { type AssignmentState, copyNodeScores, isEligibleNode } from "./assignment.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
@@ -34,7 +34,7 @@ export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primit
   const rankOn = rankingOf(working, resource);
   const fit = working.nodes.filter((node) => isEligibleNode(a, resource.allowed, node));
   const best = Math.min(...fit.map(rankOn));
-  const limited = copyScores(a, scores);
+  const limited = copyNodeScores(a, scores);
   for (const node of fit) if (rankOn(node) > best) limited[node.index] = -INFINITY;
   return limited;
 }
@@ -57,7 +57,7 @@ export function hasWorseRankThanAssignedNode(
  * with a lower rank are promoted first.
  */
 export function lastResortRankForPromotion(working: WorkingSet, instance: ChildResource): number {
-  const node = singleNodeOf(instance, "next");
+  const node = soleNodeOfResource(instance, "next");
   if (!working.input.lastResorts?.size || node === null) return 0;
   const followers = instance.parent?.withThis.filter(({ primaryRole }) =>
     primaryRole === "promoted"

@@ -28,4 +28,4 @@ export { mergeSorted } from "./glib_order.ts";
 export { hasWorseRankThanAssignedNode } from "./last_resort.ts";
 export { newColocation } from "./new_colocation.ts";
 export { applyIndependentNodeScores, unpackPlacementConstraints } from "./node_criteria.ts";
-export { allocationScores } from "./score_lines.ts";
+export { allocationScoreLinesOf } from "./score_lines.ts";

@@ -4,10 +4,10 @@
  */
 import {
   type AssignmentState,
-  copyScores,
+  copyNodeScores,
   hasEligibleNode,
   isEligibleNode,
-  replaceScores,
+  replaceNodeScores,
 } from "./assignment.ts";
 import {
   addScoreOnAllNodes,
@@ -63,11 +63,11 @@ export function assignPrimitive(
 function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colocation): void {
   const { score, dependentRole, primary } = colocation;
   const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
-  const before = revertible ? copyScores(a, resource.allowed.scores) : null;
+  const before = revertible ? copyNodeScores(a, resource.allowed.scores) : null;
   assignResource(a, primary, null);
   applyColocationScores(a, resource, primary, colocation);
   if (before !== null && !hasEligibleNode(a, resource.allowed.scores)) {
-    replaceScores(resource, before);
+    replaceNodeScores(resource, before);
   }
 }
 

@@ -2,7 +2,7 @@
  * Chooses which instances of a promotable clone to promote, after all instances are assigned.
  * Source: pcmk__set_instance_roles.
  */
-import { type AssignmentState, replaceScores } from "./assignment.ts";
+import { type AssignmentState, replaceNodeScores } from "./assignment.ts";
 import {
   addScoreOnAllNodes,
   childrenOf,
@@ -14,7 +14,7 @@ import {
   roleRank,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "../state/mod.ts";
 import { recordPromotionScoreLine } from "./score_lines.ts";
 import { promotionScore } from "./promotion_score.ts";
@@ -34,7 +34,7 @@ export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
   sortByPromotionPriority(a, clone);
   let count = 0;
   for (const instance of clone.children) {
-    recordPromotionScoreLine(a, instance, singleNodeOf(instance, "next"), instance.sortIndex);
+    recordPromotionScoreLine(a, instance, soleNodeOfResource(instance, "next"), instance.sortIndex);
     const node = promotionNode(a, clone, instance, promoted, count);
     if (node === null) {
       leaveUnpromoted(instance, whyUnpromoted(a, instance));
@@ -52,7 +52,7 @@ export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
  */
 function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildResource): void {
   if (highestRoleOf(instance, "now") === "started") startUnpromoted(instance);
-  const place = singleNodeOf(instance, "next");
+  const place = soleNodeOfResource(instance, "next");
   if (place === null) return;
   const wanted = highestRoleOf(instance, "next");
   switch (wanted) {
@@ -130,7 +130,7 @@ function sortByPromotionPriority(a: AssignmentState, clone: Clone): void {
 
 function addPrioritiesToNodeScores({ children, allowed: { scores } }: Clone): void {
   for (const instance of children) {
-    const place = singleNodeOf(instance, "next");
+    const place = soleNodeOfResource(instance, "next");
     if (instance.sortIndex < 0 || place === null) continue;
     const old = scores[place.index] as number;
     if (old !== SCORE_NOT_ALLOWED) scores[place.index] = addScores(instance.sortIndex, old);
@@ -142,12 +142,15 @@ function applyPromotedColocations(a: AssignmentState, clone: Clone): void {
     if (colocation.dependentRole !== "promoted") continue;
     const revertible = colocation.score < INFINITY;
     const { scores } = clone.allowed;
-    replaceScores(clone, mergeColocationScores(a, "primary", colocation, scores, { revertible }));
+    replaceNodeScores(
+      clone,
+      mergeColocationScores(a, "primary", colocation, scores, { revertible }),
+    );
   }
   for (const colocation of [...clone.withThis]) {
     if (colocation.primaryRole !== "promoted" || !dependentInfluencesPrimary(colocation)) continue;
     const { scores } = clone.allowed;
-    replaceScores(
+    replaceNodeScores(
       clone,
       mergeColocationScores(a, "dependent", colocation, scores, { revertible: true }),
     );
@@ -155,7 +158,7 @@ function applyPromotedColocations(a: AssignmentState, clone: Clone): void {
 }
 
 function setSortIndexFromNodeScore(clone: Clone, instance: ChildResource): void {
-  const place = singleNodeOf(instance, "next");
+  const place = soleNodeOfResource(instance, "next");
   if (!instance.managed && instance.nextRole === "promoted") {
     instance.sortIndex = INFINITY;
   } else if (place !== null && instance.sortIndex >= 0) {
@@ -195,7 +198,7 @@ function eligiblePromotionNode(
   for (const child of childrenOf(resource)) {
     if (eligiblePromotionNode(usable, clone, child, promoted) === null) return null;
   }
-  const place = singleNodeOf(resource, "next");
+  const place = soleNodeOfResource(resource, "next");
   if (place === null) return null;
   if (!resource.managed) {
     if (highestRoleOf(resource, "now") !== "promoted") return null;
@@ -208,7 +211,7 @@ function eligiblePromotionNode(
 }
 
 function whyUnpromoted({ working }: AssignmentState, instance: ChildResource): string {
-  const place = singleNodeOf(instance, "next");
+  const place = soleNodeOfResource(instance, "next");
   return place !== null && promotionScore(working, instance, place) === null
     ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`
     : "is not chosen for promotion";

@@ -17,7 +17,8 @@ import { formatScore, type Score } from "../../../model/mod.ts";
  * Returns the node scores in the output format of `crm_simulate -s`. Empty unless `collectScores`
  * is set.
  */
-export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
+export const allocationScoreLinesOf = (working: WorkingSet): readonly string[] =>
+  working.scoreLines;
 
 /** Records the current node scores of a resource and of its children. */
 export function recordAllocationScoreLines(

@@ -26,7 +26,7 @@ export function consumeCapacity(capacity: Map<string, number>, used: Amounts): v
   }
 }
 
-export function addCapacity(capacity: Map<string, number>, used: Amounts): void {
+export function addNodeCapacity(capacity: Map<string, number>, used: Amounts): void {
   for (const [name, amount] of used) capacity.set(name, (capacity.get(name) ?? 0) + amount);
 }
 
@@ -86,7 +86,7 @@ function addNeed(
   if (!resource.unassigned) return;
   switch (resource.kind) {
     case "primitive":
-      return addCapacity(sum, resource.input.utilization);
+      return addNodeCapacity(sum, resource.input.utilization);
     case "group":
       return addGroupNeed(resource, all, sum);
     case "clone":

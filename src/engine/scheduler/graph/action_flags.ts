@@ -3,7 +3,11 @@
  * `runnable` blocks it.
  */
 import type { Clone, GraphAction, Group, SchedulerNode } from "../state/mod.ts";
-import { instanceTaskOfCloneAction, latestAction, memberTaskOf } from "./find_action.ts";
+import {
+  findLatestResourceAction,
+  instanceTaskOfCloneAction,
+  memberTaskOfCollectiveTask,
+} from "./find_action.ts";
 
 /**
  * Called after a flag of the action has changed, so that `FlagPropagation` can track the change.
@@ -13,7 +17,7 @@ export type FlagChangeListener = (action: GraphAction) => void;
 export type ActionFlag = "optional" | "runnable" | "migrateRunnable";
 
 /** Clears a flag. Returns true if it was set. */
-export function clearFlag(
+export function clearActionFlag(
   action: GraphAction,
   flag: ActionFlag,
   touch: FlagChangeListener,
@@ -28,13 +32,13 @@ export function clearFlag(
  * Clears a flag of `action`. `because` is the action that caused the change. It is recorded as the
  * reason if it belongs to another resource.
  */
-export function clearFlagWithReason(
+export function clearActionFlagWithReason(
   action: GraphAction,
   flag: ActionFlag,
   because: GraphAction,
   touch: FlagChangeListener,
 ): void {
-  if (!clearFlag(action, flag, touch) || action.resource === because.resource) return;
+  if (!clearActionFlag(action, flag, touch) || action.resource === because.resource) return;
   if (action.reason === null && flag !== "optional") action.awaits = because;
   const change = flag === "optional" ? "required" : "unrunnable";
   const whose = because.resource === null ? "" : ` ${because.resource.id}`;
@@ -55,7 +59,7 @@ export const ownActionFlags = (action: GraphAction): number =>
  * group's or clone's action derives its flags from its children's actions. Source: Pacemaker's
  * method `action_flags`.
  */
-export function actionFlags(
+export function effectiveActionFlags(
   action: GraphAction,
   node: SchedulerNode | null,
   touch: FlagChangeListener,
@@ -83,20 +87,20 @@ function groupFlags(
 ): number {
   let optional = true;
   let runnable = true;
-  const task = memberTaskOf(action.task);
+  const task = memberTaskOfCollectiveTask(action.task);
   for (const member of group.children) {
-    const part = latestAction(member, task, node);
+    const part = findLatestResourceAction(member, task, node);
     if (part === null) {
       if (task !== "stop" && task !== "demote") runnable = false;
       continue;
     }
     if (!part.optional) {
-      if (optional) clearFlag(action, "optional", touch);
+      if (optional) clearActionFlag(action, "optional", touch);
       optional = false;
     }
     if (task !== action.task && runnable && !part.runnable) {
       runnable = false;
-      clearFlag(action, "runnable", touch);
+      clearActionFlag(action, "runnable", touch);
     }
   }
   return (optional ? ACTION_FLAG_BITS.optional : 0) | (runnable ? ACTION_FLAG_BITS.runnable : 0);
@@ -117,15 +121,15 @@ function cloneFlags(
   const task = instanceTaskOfCloneAction(action);
   for (const instance of clone.children) {
     const place = instance.kind === "primitive" ? node : null;
-    const part = latestAction(instance, task, place);
+    const part = findLatestResourceAction(instance, task, place);
     if (part === null) continue;
-    const flags = actionFlags(part, node, touch);
+    const flags = effectiveActionFlags(part, node, touch);
     if ((flags & ACTION_FLAG_BITS.optional) === 0) {
-      if (optional) clearFlag(action, "optional", touch);
+      if (optional) clearActionFlag(action, "optional", touch);
       optional = false;
     }
     if ((flags & ACTION_FLAG_BITS.runnable) !== 0) runnable = true;
   }
-  if (!runnable && node === null) clearFlag(action, "runnable", touch);
+  if (!runnable && node === null) clearActionFlag(action, "runnable", touch);
   return (optional ? ACTION_FLAG_BITS.optional : 0) | (runnable ? ACTION_FLAG_BITS.runnable : 0);
 }

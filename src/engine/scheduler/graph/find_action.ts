@@ -3,7 +3,7 @@
  * pseudo task that marks its completion, such as `running`.
  */
 import type { GraphAction, Resource, SchedulerNode } from "../state/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 
 /**
  * Visits the items in reverse. Pacemaker prepends to its lists, so it visits the newest item first.
@@ -16,7 +16,7 @@ export function forEachNewestFirst<Item>(
 }
 
 /** The most recently created action for this task, on `node` if one is given. */
-export function latestAction(
+export function findLatestResourceAction(
   resource: Resource,
   task: string,
   node: SchedulerNode | null,
@@ -30,7 +30,11 @@ export function latestAction(
 }
 
 /** All of the resource's actions for this task and interval, in creation order. */
-export function actionsOf(resource: Resource, task: string, interval = 0): GraphAction[] {
+export function resourceActionsForTask(
+  resource: Resource,
+  task: string,
+  interval = 0,
+): GraphAction[] {
   const found: GraphAction[] = [];
   for (const action of resource.actions) {
     if (action.task === task && action.interval === interval) found.push(action);
@@ -43,10 +47,11 @@ export const actionsOnNode = (
   resource: Resource,
   task: string,
   node: SchedulerNode,
-): GraphAction[] => actionsOf(resource, task).filter((one) => one.node === node);
+): GraphAction[] => resourceActionsForTask(resource, task).filter((one) => one.node === node);
 
 /** The probes of a resource, which are monitors with interval 0. */
-export const probesOf = (resource: Resource): GraphAction[] => actionsOf(resource, "monitor");
+export const probeActionsOf = (resource: Resource): GraphAction[] =>
+  resourceActionsForTask(resource, "monitor");
 
 const COMPLETION_TASKS: Readonly<Record<string, string>> = {
   start: "running",
@@ -66,11 +71,12 @@ const MEMBER_TASKS: Readonly<Record<string, string>> = {
  * Returns the pseudo task that marks the completion of a group's or clone's task, such as `running`
  * for `start`. Null if there is none.
  */
-export const completionTaskOf = (task: string): string | null =>
-  getOwn(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
+export const completionPseudoTaskOf = (task: string): string | null =>
+  getOwnProperty(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
 
 /** The member task that corresponds to a group's or clone's task, such as `start` for `running`. */
-export const memberTaskOf = (task: string): string => getOwn(MEMBER_TASKS, task) ?? task;
+export const memberTaskOfCollectiveTask = (task: string): string =>
+  getOwnProperty(MEMBER_TASKS, task) ?? task;
 
 /**
  * For a notification pseudo action, the task that it announces. For any other action, its own task.
@@ -88,5 +94,5 @@ export function instanceTaskOfCloneAction(action: GraphAction): string {
   const point = notifiedOrOwnTaskOf(action);
   const resource = action.resource;
   const child = resource !== null && resource.kind === "clone" ? resource.children[0] : undefined;
-  return child?.kind === "group" ? point : memberTaskOf(point);
+  return child?.kind === "group" ? point : memberTaskOfCollectiveTask(point);
 }

@@ -18,9 +18,9 @@
 export {
   ACTION_FLAG_BITS,
   type ActionFlag,
-  actionFlags,
-  clearFlag,
-  clearFlagWithReason,
+  clearActionFlag,
+  clearActionFlagWithReason,
+  effectiveActionFlags,
   type FlagChangeListener,
   ownActionFlags,
 } from "./action_flags.ts";
@@ -33,14 +33,14 @@ export {
   triggerUnfencing,
 } from "./fence_action.ts";
 export {
-  actionsOf,
   actionsOnNode,
-  completionTaskOf,
+  completionPseudoTaskOf,
+  findLatestResourceAction,
   forEachNewestFirst,
   instanceTaskOfCloneAction,
-  latestAction,
   notifiedOrOwnTaskOf,
-  probesOf,
+  probeActionsOf,
+  resourceActionsForTask,
 } from "./find_action.ts";
 export { findOrCreateNodeAction, findOrCreatePseudoAction } from "./create_action.ts";
 export { newAction, newResourcePseudoAction } from "./new_action.ts";

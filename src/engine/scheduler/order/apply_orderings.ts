@@ -9,7 +9,12 @@ import {
 } from "../state/mod.ts";
 import { FlagPropagation } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
-import { actionsOf, forEachNewestFirst, newAction, orderActions } from "../graph/mod.ts";
+import {
+  forEachNewestFirst,
+  newAction,
+  orderActions,
+  resourceActionsForTask,
+} from "../graph/mod.ts";
 import { blockColocationDependents } from "./block_dependents.ts";
 import { orderProbes } from "./probe_order.ts";
 import { breakUtilizationOrderingCycles } from "./plan.ts";
@@ -45,7 +50,7 @@ function firstActions(
 ): readonly GraphAction[] {
   const { firstTask: task, firstInterval: interval, thenResource } = ordering;
   if (task === null) return [];
-  const found = actionsOf(resource, task, interval);
+  const found = resourceActionsForTask(resource, task, interval);
   if (found.length > 0 || resource === thenResource || isDone(resource, task)) return found;
   // Create the missing action without a node. It is unrunnable, so it blocks the actions that need
   // it.

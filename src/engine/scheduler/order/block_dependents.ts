@@ -1,7 +1,7 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
 import type { FlagPropagation } from "./flag_propagation.ts";
 import { type GraphAction, type Resource, topLevelResourceOf } from "../state/mod.ts";
-import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
+import { clearActionFlag, findLatestResourceAction, forEachNewestFirst } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
@@ -15,7 +15,7 @@ export function blockColocationDependents(s: FlagPropagation, action: GraphActio
   const top = topLevelResourceOf(resource);
   if (top.kind !== "primitive") {
     for (const child of top.children) {
-      const other = latestAction(child, task, null);
+      const other = findLatestResourceAction(child, task, null);
       if (other === null || other.runnable) return;
     }
   }
@@ -29,7 +29,7 @@ export function blockColocationDependents(s: FlagPropagation, action: GraphActio
 
 function block(s: FlagPropagation, resource: Resource, task: string, because: string): void {
   forEachNewestFirst(resource.actions, (action) => {
-    if (action.task !== task || !clearFlag(action, "runnable", s.touch)) return;
+    if (action.task !== task || !clearActionFlag(action, "runnable", s.touch)) return;
     action.reason ??= because;
     blockColocationDependents(s, action);
     s.update(action);

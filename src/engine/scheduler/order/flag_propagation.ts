@@ -9,7 +9,7 @@ import type {
   SchedulerNode,
   WorkingSet,
 } from "../state/mod.ts";
-import { ACTION_FLAG_BITS, actionFlags, ownActionFlags } from "../graph/mod.ts";
+import { ACTION_FLAG_BITS, effectiveActionFlags, ownActionFlags } from "../graph/mod.ts";
 
 /** Bit flags for which of an ordering's two actions changed. */
 export const CHANGED_ACTION_BITS = { nothing: 0, first: 1, then: 2 } as const;
@@ -94,7 +94,7 @@ export class FlagPropagation {
     if (last !== undefined && last.node === node && last.state === this.stateOf(action)) {
       return last.flags;
     }
-    const flags = actionFlags(action, node, this.touch);
+    const flags = effectiveActionFlags(action, node, this.touch);
     known.set(action, { node, flags, state: this.stateOf(action) });
     return flags;
   }

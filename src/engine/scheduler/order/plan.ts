@@ -7,7 +7,7 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { actionFlags, forEachNewestFirst } from "../graph/mod.ts";
+import { effectiveActionFlags, forEachNewestFirst } from "../graph/mod.ts";
 import { createNotifications } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
@@ -25,7 +25,7 @@ function addResource(working: WorkingSet, resource: Resource): void {
 }
 
 function addClone(working: WorkingSet, clone: Clone): void {
-  forEachNewestFirst(clone.actions, (action) => actionFlags(action, null, () => {}));
+  forEachNewestFirst(clone.actions, (action) => effectiveActionFlags(action, null, () => {}));
   createNotifications(working, clone);
   for (const instance of clone.children) addResource(working, instance);
   forEachNewestFirst(clone.actions, add);

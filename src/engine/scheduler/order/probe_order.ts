@@ -11,7 +11,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import { actionsOf, orderActions, probesOf } from "../graph/mod.ts";
+import { orderActions, probeActionsOf, resourceActionsForTask } from "../graph/mod.ts";
 import { findCompatibleCloneInstance } from "../assign/mod.ts";
 
 /** Adds the orderings for all scheduled probes. */
@@ -19,7 +19,7 @@ export function orderProbes(working: WorkingSet): void {
   const probes = new Map<Resource, readonly GraphAction[]>();
   for (const resource of working.byId.values()) {
     if (resource.kind !== "primitive") continue;
-    const own = probesOf(resource);
+    const own = probeActionsOf(resource);
     if (own.length > 0) probes.set(resource, own);
   }
   if (probes.size === 0) return;
@@ -80,8 +80,8 @@ function restartsAfter(
 }
 
 function undoing({ task }: GraphAction, resource: Primitive): readonly GraphAction[] {
-  if (task === "start") return actionsOf(resource, "stop");
-  if (task === "promote") return actionsOf(resource, "demote");
+  if (task === "start") return resourceActionsForTask(resource, "stop");
+  if (task === "promote") return resourceActionsForTask(resource, "demote");
   return [];
 }
 
@@ -140,7 +140,7 @@ function followersOf(ordering: Ordering): readonly GraphAction[] {
   const { thenAction, thenResource, thenTask, thenInterval } = ordering;
   if (thenAction !== null) return [thenAction];
   if (thenResource === null || thenTask === null) return [];
-  return actionsOf(thenResource, thenTask, thenInterval);
+  return resourceActionsForTask(thenResource, thenTask, thenInterval);
 }
 
 /**

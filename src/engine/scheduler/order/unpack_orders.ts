@@ -2,7 +2,12 @@
  * Turns order constraints, including those with resource sets, into orderings
  * (pcmk__unpack_ordering).
  */
-import type { OrderConstraint, OrderedAction, OrderSets, ResourceSet } from "../../../model/mod.ts";
+import type {
+  OrderConstraint,
+  OrderedAction,
+  OrderSetConstraint,
+  ResourceSet,
+} from "../../../model/mod.ts";
 import {
   findConstraintResource,
   ORDERING_FLAGS,
@@ -49,7 +54,7 @@ function inverse(action: OrderedAction): OrderedAction {
  * Returns whether an order constraint also applies in reverse. One of kind `serialize` never does,
  * because it only prevents concurrent actions.
  */
-const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSets): Symmetry =>
+const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSetConstraint): Symmetry =>
   symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
 
 /**
@@ -151,7 +156,7 @@ interface OrderedSet {
  * Creates the orderings of a constraint with resource sets: within each set, and between adjacent
  * sets. If a set names an unknown resource, the rest of the constraint is skipped.
  */
-function orderSets(working: WorkingSet, sets: OrderSets): void {
+function orderSets(working: WorkingSet, sets: OrderSetConstraint): void {
   let last: OrderedSet | null = null;
   const symmetry = symmetryOf(sets);
   for (const input of sets.sets) {
@@ -178,7 +183,7 @@ function unpackSet(working: WorkingSet, input: ResourceSet): OrderedSet | null {
 
 function orderWithin(
   working: WorkingSet,
-  sets: OrderSets,
+  sets: OrderSetConstraint,
   set: OrderedSet,
   symmetry: Symmetry,
 ): void {
@@ -209,7 +214,7 @@ const pairs = (members: readonly Resource[]): [Resource, Resource][] =>
 
 function orderBetween(
   working: WorkingSet,
-  sets: OrderSets,
+  sets: OrderSetConstraint,
   first: OrderedSet,
   then: OrderedSet,
   symmetry: Symmetry,

@@ -10,10 +10,15 @@ import {
   ORDERING_FLAGS,
   type Resource,
   type SchedulerNode,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "../state/mod.ts";
 import { blockColocationDependents } from "./block_dependents.ts";
-import { completionTaskOf, latestAction, orderActions, ownActionFlags } from "../graph/mod.ts";
+import {
+  completionPseudoTaskOf,
+  findLatestResourceAction,
+  orderActions,
+  ownActionFlags,
+} from "../graph/mod.ts";
 import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
 /**
@@ -102,7 +107,7 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
 function nodeOf(action: GraphAction): SchedulerNode | null {
   const { resource } = action;
   return resource?.kind === "group" && action.task === "start"
-    ? singleNodeOf(resource, "next")
+    ? soleNodeOfResource(resource, "next")
     : action.node;
 }
 
@@ -124,12 +129,12 @@ function completionActionFor(first: GraphAction, then: GraphAction): GraphAction
   if (resource === null || resource.kind === "primitive" || then.resource === null) return first;
   if (resource === then.resource || containsResource(resource, then.resource)) return first;
   if (first.interval > 0 || first.task === "notify" || first.task === "notified") return first;
-  const end = completionTaskOf(first.task);
+  const end = completionPseudoTaskOf(first.task);
   if (end === null) return first;
   if (resource.notify && resource.parent === null) {
     return (resource.kind === "clone" ? notifiedOf(resource.notifications, end) : null) ?? first;
   }
-  return end === first.task ? first : latestAction(resource, end, null) ?? first;
+  return end === first.task ? first : findLatestResourceAction(resource, end, null) ?? first;
 }
 
 type Notifications = Extract<Resource, { kind: "clone" }>["notifications"];

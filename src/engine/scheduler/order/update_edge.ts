@@ -1,5 +1,5 @@
 /** Applies each `ORDERING_FLAGS` flag of one edge to its two actions. */
-import { ACTION_FLAG_BITS, type ActionFlag, clearFlag } from "../graph/mod.ts";
+import { ACTION_FLAG_BITS, type ActionFlag, clearActionFlag } from "../graph/mod.ts";
 import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
   type GraphAction,
@@ -7,7 +7,11 @@ import {
   ORDERING_FLAGS,
   type Resource,
 } from "../state/mod.ts";
-import { isInterleaved, type OrderingUpdate, updateOrderedActions } from "./update_related.ts";
+import {
+  isInterleavedOrdering,
+  type OrderingUpdate,
+  updateOrderedActions,
+} from "./update_related.ts";
 
 const BOTH = ACTION_FLAG_BITS.optional | ACTION_FLAG_BITS.runnable;
 
@@ -95,7 +99,7 @@ const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !==
  * that changed the action, and otherwise `CHANGED_ACTION_BITS.nothing`.
  */
 const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
-  clearFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
+  clearActionFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
 
 function countRunnable(then: GraphAction): number {
   then.requiredBefore.runnable += 1;
@@ -111,7 +115,7 @@ function countRunnable(then: GraphAction): number {
  */
 function tiesInstances(first: GraphAction, then: GraphAction): boolean {
   if (then.resource?.kind !== "clone") return false;
-  return then.resource.children[0]?.kind === "group" || isInterleaved(first, then);
+  return then.resource.children[0]?.kind === "group" || isInterleavedOrdering(first, then);
 }
 
 /**

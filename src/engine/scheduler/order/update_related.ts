@@ -9,14 +9,14 @@ import {
   type Resource,
   roleRank,
   type SchedulerNode,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "../state/mod.ts";
 import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
   ACTION_FLAG_BITS,
-  clearFlagWithReason,
+  clearActionFlagWithReason,
+  findLatestResourceAction,
   instanceTaskOfCloneAction,
-  latestAction,
   notifiedOrOwnTaskOf,
   orderActions,
   ownActionFlags,
@@ -62,7 +62,7 @@ function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
   const { resource } = then;
   if (resource === null || resource.kind === "primitive") return changed;
   for (const member of resource.children) {
-    const part = latestAction(member, then.task, node);
+    const part = findLatestResourceAction(member, then.task, node);
     if (part !== null) changed |= updateOrderedActions(s, member, { ...relation, then: part });
   }
   return changed;
@@ -71,11 +71,11 @@ function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
 function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
   const { first, then, node } = relation;
   if (then.resource === null) return CHANGED_ACTION_BITS.nothing;
-  if (isInterleaved(first, then)) return updateInterleaved(s, relation);
+  if (isInterleavedOrdering(first, then)) return updateInterleaved(s, relation);
   let changed = updatePair(s, relation);
   if (then.resource.kind === "primitive") return changed;
   for (const instance of then.resource.children) {
-    const part = latestAction(instance, then.task, node);
+    const part = findLatestResourceAction(instance, then.task, node);
     if (part === null) continue;
     if ((s.flagsOf(part, node) & ACTION_FLAG_BITS.runnable) === 0) continue;
     const now = updateOrderedActions(s, instance, { ...relation, then: part });
@@ -89,7 +89,7 @@ function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
  * Whether each instance depends only on the other clone's instance on the same node (interleave).
  * For stops and demotes the setting of `first` applies; otherwise that of `then`.
  */
-export function isInterleaved(first: GraphAction, then: GraphAction): boolean {
+export function isInterleavedOrdering(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
   if (first.resource === then.resource) return false;
   const point = notifiedOrOwnTaskOf(then);
@@ -115,8 +115,8 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number
       }
       continue;
     }
-    const firstPart = latestAction(beside, task, node);
-    const thenPart = latestAction(instance, then.task, node);
+    const firstPart = findLatestResourceAction(beside, task, node);
+    const thenPart = findLatestResourceAction(instance, then.task, node);
     if (firstPart === null || thenPart === null) continue;
     if (orderActions(firstPart, thenPart, type)) {
       s.touch(thenPart);
@@ -148,25 +148,25 @@ function updatePair(
       break;
     case ORDERING_FLAGS.impliesFirst:
       if (then.optional) break;
-      if (!optional) clearFlagWithReason(first, "optional", then, s.touch);
+      if (!optional) clearActionFlagWithReason(first, "optional", then, s.touch);
       if ((flags & ACTION_FLAG_BITS.migrateRunnable) !== 0 && !then.migrateRunnable) {
-        clearFlagWithReason(first, "migrateRunnable", then, s.touch);
+        clearActionFlagWithReason(first, "migrateRunnable", then, s.touch);
       }
       break;
     case ORDERING_FLAGS.impliesFirstIfPromoted:
       if (then.optional || then.resource?.role !== "promoted") break;
-      clearFlagWithReason(first, "optional", then, s.touch);
-      if (!then.migrateRunnable) clearFlagWithReason(first, "migrateRunnable", then, s.touch);
+      clearActionFlagWithReason(first, "optional", then, s.touch);
+      if (!then.migrateRunnable) clearActionFlagWithReason(first, "migrateRunnable", then, s.touch);
       break;
     case ORDERING_FLAGS.migration:
       if (!then.migrateRunnable || !then.runnable) {
-        clearFlagWithReason(first, "runnable", then, s.touch);
+        clearActionFlagWithReason(first, "runnable", then, s.touch);
       }
-      if (!then.optional) clearFlagWithReason(first, "optional", then, s.touch);
+      if (!then.optional) clearActionFlagWithReason(first, "optional", then, s.touch);
       break;
     case ORDERING_FLAGS.insteadOfThen:
       if (first.runnable) break;
-      clearFlagWithReason(then, "migrateRunnable", first, s.touch);
+      clearActionFlagWithReason(then, "migrateRunnable", first, s.touch);
       if (then.pseudo) {
         then.pseudo = false;
         s.touch(then);
@@ -174,12 +174,12 @@ function updatePair(
       break;
     case ORDERING_FLAGS.needsFirst:
       if (!then.runnable || runnable) break;
-      clearFlagWithReason(then, "runnable", first, s.touch);
-      clearFlagWithReason(then, "migrateRunnable", first, s.touch);
+      clearActionFlagWithReason(then, "runnable", first, s.touch);
+      clearActionFlagWithReason(then, "migrateRunnable", first, s.touch);
       break;
     case ORDERING_FLAGS.impliesThen:
       if (!optional && !first.migrateRunnable) {
-        clearFlagWithReason(then, "optional", first, s.touch);
+        clearActionFlagWithReason(then, "optional", first, s.touch);
       }
       break;
     case ORDERING_FLAGS.restart:
@@ -209,10 +209,10 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
     const role = highestRoleOf(resource, "now");
     if (role === "stopped" && task === "stop") return;
     const started = roleRank(role) >= roleRank("started") && task === "start";
-    if (started && then.node !== null && singleNodeOf(resource, "now") === then.node) return;
+    if (started && then.node !== null && soleNodeOfResource(resource, "now") === then.node) return;
   }
-  clearFlagWithReason(then, "optional", first, s.touch);
-  clearFlagWithReason(then, "runnable", first, s.touch);
+  clearActionFlagWithReason(then, "optional", first, s.touch);
+  clearActionFlagWithReason(then, "runnable", first, s.touch);
 }
 
 /**
@@ -225,8 +225,10 @@ function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filt
   const stuck = (filter & ACTION_FLAG_BITS.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;
-  if (first.runnable) clearFlagWithReason(first, "optional", then, s.touch);
-  if (!then.optional) clearFlagWithReason(first, "optional", then, s.touch);
-  if (!then.migrateRunnable) clearFlagWithReason(first, "migrateRunnable", then, s.touch);
-  if (!first.optional && !first.runnable) clearFlagWithReason(then, "runnable", first, s.touch);
+  if (first.runnable) clearActionFlagWithReason(first, "optional", then, s.touch);
+  if (!then.optional) clearActionFlagWithReason(first, "optional", then, s.touch);
+  if (!then.migrateRunnable) clearActionFlagWithReason(first, "migrateRunnable", then, s.touch);
+  if (!first.optional && !first.runnable) {
+    clearActionFlagWithReason(then, "runnable", first, s.touch);
+  }
 }

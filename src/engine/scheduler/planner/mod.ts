@@ -51,9 +51,9 @@
  * they print. `prediction/projection` runs the stages to assess failover readiness.
  */
 export {
-  colocationClosureOf,
   type ConfiguredInstance,
   configuredInstancesOf,
+  withColocatedResources,
 } from "./input/configured_input.ts";
 export { cycleRetryDelay, inputForCycleRetry, isPausedByCycle } from "./rules/cycles.ts";
 export { currentSchedulerInput, forecastPlan } from "./prediction/forecast.ts";
@@ -63,7 +63,7 @@ export { hasExternalChange, nextScheduleInput, type PreviousPlan } from "./input
 export { type ProjectedPlan, projectPlanInStages } from "./prediction/projection.ts";
 export { constraintClosureOf } from "./input/related_resources.ts";
 export { activeNodesOf, isActiveStatus, resourceStatusOn } from "./input/resource_status.ts";
-export { schedule, scheduleInStages } from "./schedule.ts";
+export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { withSimulatedEvents } from "./prediction/scenario.ts";
-export { readinessKey } from "./rules/unready_nodes.ts";
+export { nodeReadinessComparisonKey } from "./rules/unready_nodes.ts";

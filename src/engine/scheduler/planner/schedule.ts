@@ -4,12 +4,12 @@ import type { UnitName } from "../../../model/mod.ts";
 import type { BlockedTask } from "../input.ts";
 import { runSchedulerInStages, runToCompletion } from "../run.ts";
 import type { BlockedUnit, PlannedAction, Transition } from "../transition_plan.ts";
-import { type ColocationBlock, filterActions } from "./output/action_filter.ts";
+import { type ColocationBlock, removeUnsafePlannedActions } from "./output/action_filter.ts";
 import { ActionReasons } from "./output/action_reasons.ts";
 import { blockedUnits } from "./output/blocked.ts";
 import { isIdlePlan, isNotificationAction } from "./prediction/state_after_plan.ts";
-import { overlapCopiesIn, overlappingUnits, withoutOverlapCopies } from "./rules/overlap.ts";
-import { withoutCircularMigrations, withoutWaitingInstances } from "./rules/corrected_input.ts";
+import { overlapCopiesIn, unitsWithOverlapMembers, withoutOverlapCopies } from "./rules/overlap.ts";
+import { deferBlockedCloneInstances, withoutCircularMigrations } from "./rules/corrected_input.ts";
 import { cycleRetryDelay, isBestStateOfCycle } from "./rules/cycles.ts";
 import { plannedFencesOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
@@ -18,8 +18,8 @@ import { findStartsUndoneByLaterPlans, targetsPinningUnstableMoves } from "./rul
 import { type LiveSchedulerInput, liveSchedulerInput } from "./input/scheduler_input.ts";
 import { gratuitousArpActions, withStopsOfSplitBrainCopies } from "./rules/multiple_active.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
-import { placementsOf } from "./output/placements.ts";
-import { type BusyPredicate, extractPlan } from "./output/read_plan.ts";
+import { unitPlacementsWithScores } from "./output/placements.ts";
+import { extractPlan, type MustWaitPredicate } from "./output/read_plan.ts";
 import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
 import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "./input/schedule_input.ts";
@@ -29,11 +29,11 @@ import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
  * Plans the actions that bring the cluster to its wanted state. The plan is empty if it is already
  * there.
  */
-export const schedule = (input: ScheduleInput): Transition =>
-  runToCompletion(scheduleInStages(input));
+export const computePlan = (input: ScheduleInput): Transition =>
+  runToCompletion(computePlanInStages(input));
 
 /** Like `schedule`, but yields between stages, so that the caller can send heartbeats. */
-export function* scheduleInStages(input: ScheduleInput): Generator<void, Transition> {
+export function* computePlanInStages(input: ScheduleInput): Generator<void, Transition> {
   const { schedulerInput: _, ...transition } = yield* computeCheckedPlan(input);
   return transition;
 }
@@ -82,14 +82,14 @@ const isSameAction = (one: BlockedTask, other: BlockedTask): boolean =>
 /** Computes a single plan, without checking that the sequence of plans converges. */
 function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const known = withReportsAdaptedToDcConfig(reported);
-  const overlapping = overlappingUnits(known);
+  const overlapping = unitsWithOverlapMembers(known);
   const copies = overlapCopiesIn(known, overlapping);
   const input = withFailCountsHiddenForRetry(withoutOverlapCopies(known, copies));
   const unrestricted = liveSchedulerInput(input);
   yield;
   const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
   let [finalInput, working] = [live, first];
-  for (const withoutFlaw of [withoutWaitingInstances, withoutCircularMigrations]) {
+  for (const withoutFlaw of [deferBlockedCloneInstances, withoutCircularMigrations]) {
     yield;
     const corrected = withoutFlaw(working, finalInput);
     if (corrected === null) continue;
@@ -97,11 +97,11 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     working = yield* runSchedulerInStages(corrected, true);
   }
   yield;
-  const placements = placementsOf(working, input);
+  const placements = unitPlacementsWithScores(working, input);
   const reasons = new ActionReasons(input, placements);
   const read = extractPlan(working, busyIn(known), (action) => reasons.of(action));
   const planned = withStopsOfSplitBrainCopies(read.actions, input);
-  const { actions: filtered, blocked, separated } = filterActions(
+  const { actions: filtered, blocked, separated } = removeUnsafePlannedActions(
     planned,
     read.stalled,
     live,
@@ -134,7 +134,7 @@ function unitsIn(actions: readonly PlannedAction[], input: ScheduleInput): Reado
   );
 }
 
-const busyIn = ({ nodes }: ScheduleInput): BusyPredicate => (id, name, wanted) => {
+const busyIn = ({ nodes }: ScheduleInput): MustWaitPredicate => (id, name, wanted) => {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || !resourceStatusOn(node, { id }).busy) return false;
   return (wanted !== "stop" && wanted !== "demote") || !isAwaitingHealthCheck(node, id);

@@ -10,11 +10,11 @@ import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
  */
 type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 
-export type ResolvedMeta =
+export type ResolvedMetaAttributes =
   & Readonly<Required<Omit<ResourceMeta, ContextDependent>>>
   & Readonly<Pick<ResourceMeta, ContextDependent>>;
 
-const DEFAULTS: ResolvedMeta = {
+const DEFAULTS: ResolvedMetaAttributes = {
   priority: 0,
   critical: true,
   colocated: true,
@@ -40,8 +40,8 @@ const DEFAULTS: ResolvedMeta = {
  * Merges a resource's `own` meta attributes over the `inherited` ones of its parent, the configured
  * `defaults`, and Pacemaker's defaults.
  */
-export const resolveMeta = (
+export const resolveMetaAttributes = (
   own: ResourceMeta,
   inherited: ResourceMeta | null,
   defaults: ResourceMeta,
-): ResolvedMeta => ({ ...DEFAULTS, ...defaults, ...inherited, ...own });
+): ResolvedMetaAttributes => ({ ...DEFAULTS, ...defaults, ...inherited, ...own });

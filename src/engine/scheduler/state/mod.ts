@@ -11,7 +11,7 @@
  */
 export { GraphAction, type IncomingEdge, OCF_EXIT_STATUS, type OutgoingEdge } from "./action.ts";
 export { effectiveFailcount, findOperation, totalFailcount } from "./failures.ts";
-export { type ResolvedMeta, resolveMeta } from "./meta.ts";
+export { type ResolvedMetaAttributes, resolveMetaAttributes } from "./meta.ts";
 export { findConstraintResource, nameInOperationHistory, ResourceHistoryNames } from "./names.ts";
 export { isNodeAvailable, type SchedulerNode } from "./node.ts";
 export { type Ordering, ORDERING_FLAGS } from "./ordering.ts";
@@ -20,7 +20,7 @@ export {
   highestRoleOf,
   isBlocked,
   resourceDiscoveryOf,
-  singleNodeOf,
+  soleNodeOfResource,
 } from "./resource_queries.ts";
 export {
   isFenceDevice,

@@ -1,5 +1,5 @@
 /** A primitive, group, clone or clone instance during one scheduler run (pe_resource_t). */
-import type { ResolvedMeta } from "./meta.ts";
+import type { ResolvedMetaAttributes } from "./meta.ts";
 import type { Role, Score, TicketConstraint } from "../../../model/mod.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { GraphAction } from "./action.ts";
@@ -28,7 +28,7 @@ interface ResourceBase {
   readonly index: number;
   parent: Group | Clone | null;
   /** The meta attributes, with inherited values and defaults filled in. */
-  readonly meta: ResolvedMeta;
+  readonly meta: ResolvedMetaAttributes;
   /**
    * The resource's priority. While the instances to promote are being chosen, it temporarily holds
    * an instance's promotion score.

@@ -15,7 +15,7 @@ import { needsFencing } from "./requirement.ts";
  * The node on which the whole resource runs (`now`) or will run (`next`). Null if there is none or
  * there are several.
  */
-export function singleNodeOf(resource: Resource, when: "now" | "next"): SchedulerNode | null {
+export function soleNodeOfResource(resource: Resource, when: "now" | "next"): SchedulerNode | null {
   const found = singleNodeOrSeveral(resource, when);
   return found === "several" ? null : found;
 }

@@ -9,8 +9,8 @@ import {
   type Group,
   newNodeScores,
   type Primitive,
-  type ResolvedMeta,
-  resolveMeta,
+  type ResolvedMetaAttributes,
+  resolveMetaAttributes,
   type Resource,
   SCORE_NOT_ALLOWED,
   type WorkingSet,
@@ -46,7 +46,7 @@ function unpackResource(w: WorkingSet, input: ResourceInput, parent: Parent): Re
 }
 
 export function unpackPrimitive(w: WorkingSet, input: PrimitiveInput, parent: Parent): Primitive {
-  const meta = resolveMeta(input.meta, parent?.meta ?? null, input.defaults);
+  const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
   return enlist(w, {
     ...baseOf(w, input, meta, parent),
     kind: "primitive",
@@ -64,7 +64,7 @@ export function unpackPrimitive(w: WorkingSet, input: PrimitiveInput, parent: Pa
 }
 
 function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
-  const meta = resolveMeta(input.meta, parent?.meta ?? null, input.defaults);
+  const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
   const group: Group = enlist(w, {
     ...baseOf(w, input, meta, parent),
     kind: "group",
@@ -79,7 +79,7 @@ function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
 }
 
 function unpackClone(w: WorkingSet, input: CloneInput): Clone {
-  const own = resolveMeta(input.meta, null, input.defaults);
+  const own = resolveMetaAttributes(input.meta, null, input.defaults);
   const unique = own.globallyUnique && canBeUnique(input.child);
   // Clones default to a stickiness of 1, so that instances do not swap nodes needlessly.
   const meta = { ...own, globallyUnique: unique, stickiness: own.stickiness ?? 1 };
@@ -141,7 +141,7 @@ const numberIn = (parent: Parent): string =>
     ? `:${parent.children.length}`
     : parent?.id.slice(parent.baseId.length) ?? "";
 
-function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMeta, parent: Parent) {
+function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMetaAttributes, parent: Parent) {
   const { options } = w.input;
   const maintenance = options.maintenanceMode || meta.maintenance;
   const size = w.nodes.length;
@@ -213,7 +213,7 @@ function isPromotable(meta: ResourceMeta, parent: Parent): boolean {
 /** The effective `requires` of a resource. Source: Pacemaker Explained, `requires`. */
 function requirementOf(
   input: PrimitiveInput,
-  { requires }: ResolvedMeta,
+  { requires }: ResolvedMetaAttributes,
   { options }: SchedulerInput,
 ): Primitive["requires"] {
   const device = input.agent.class === "stonith";

@@ -15,7 +15,7 @@ import {
   type ParsedResourceSet,
   readResourceSets,
   readRoleFilter,
-  resolveReference,
+  resolveConstraintReference,
   toResourceSet,
 } from "./resource_set.ts";
 
@@ -43,8 +43,8 @@ export function readColocation(
   const withRsc = element.attributes["with-rsc"];
   const role = readRoleFilter(element.attributes["rsc-role"]);
   const withRole = readRoleFilter(element.attributes["with-rsc-role"]);
-  const dependent = resolveReference(names, rsc, { role });
-  const primary = resolveReference(names, withRsc, { role: withRole });
+  const dependent = resolveConstraintReference(names, rsc, { role });
+  const primary = resolveConstraintReference(names, withRsc, { role: withRole });
   if (dependent === null || primary === null) {
     const missing = dependent === null ? rsc : withRsc;
     reading.warn(

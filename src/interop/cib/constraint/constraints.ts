@@ -3,10 +3,10 @@ import type {
   ColocationConstraint,
   LocationConstraint,
   OrderConstraint,
-  OrderSets,
+  OrderSetConstraint,
   TicketConstraint,
 } from "../../../model/mod.ts";
-import { type Constraints, evaluateRule } from "../../../engine/scheduler/mod.ts";
+import { evaluateRule, type SchedulerConstraints } from "../../../engine/scheduler/mod.ts";
 import { childOf, type Element } from "../element.ts";
 import { readRules } from "../rule_element.ts";
 import { readColocation } from "./colocation.ts";
@@ -14,11 +14,11 @@ import { type ConstraintReadContext, readLocation } from "./location.ts";
 import { readOrder } from "./order.ts";
 import { readTicketConstraint } from "./ticket.ts";
 
-export function readConstraints(spec: ConstraintReadContext): Constraints {
+export function readConstraints(spec: ConstraintReadContext): SchedulerConstraints {
   const locations: LocationConstraint[] = [];
   const colocations: ColocationConstraint[] = [];
   const orders: OrderConstraint[] = [];
-  const orderSets: OrderSets[] = [];
+  const orderSets: OrderSetConstraint[] = [];
   const tickets: TicketConstraint[] = [];
   const { reading, names } = spec;
   for (const element of childOf(reading.configuration, "constraints")?.children ?? []) {

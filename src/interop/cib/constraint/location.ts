@@ -1,5 +1,5 @@
 /** Reads `rsc_location` elements. Each yields one constraint per resource and rule. */
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import type { LocationConstraint, Role } from "../../../model/mod.ts";
 import type { HealthScores } from "../../../engine/scheduler/mod.ts";
 import { childrenOf, type Element } from "../element.ts";
@@ -7,7 +7,11 @@ import type { CibReadContext } from "../reading.ts";
 import { expandSubmatches, type PatternSubmatches, readRule } from "../rule_element.ts";
 import { readKeyword, readRole, readScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
-import { readResourceSets, resolveReference, setsThroughFirstIncomplete } from "./resource_set.ts";
+import {
+  readResourceSets,
+  resolveConstraintReference,
+  setsUpToFirstUnknownMember,
+} from "./resource_set.ts";
 
 export interface ConstraintReadContext {
   readonly reading: CibReadContext;
@@ -25,7 +29,7 @@ export function readLocation(
   const pattern = element.attributes["rsc-pattern"];
   const sets = readResourceSets(spec.reading, spec.names, element);
   if (sets === null) return [];
-  const read: LocationConstraint[] = setsThroughFirstIncomplete(sets).flatMap((set) =>
+  const read: LocationConstraint[] = setsUpToFirstUnknownMember(sets).flatMap((set) =>
     set.resources.flatMap((resource) =>
       forResource(spec, element, resource, {
         role: set.role === null ? role : set.role,
@@ -45,7 +49,7 @@ function forName(
   name: string,
 ): readonly LocationConstraint[] {
   const { role } = element.attributes;
-  const meant = resolveReference(spec.names, name, {});
+  const meant = resolveConstraintReference(spec.names, name, {});
   if (meant === null) {
     spec.reading.warn(
       element,
@@ -99,7 +103,9 @@ export function matchResourcePattern(
 
 function compile(pattern: string): RegExp | null {
   try {
-    return new RegExp(pattern.replace(/\[:(\w+):\]/g, (_, name) => getOwn(CLASSES, name) ?? ""));
+    return new RegExp(
+      pattern.replace(/\[:(\w+):\]/g, (_, name) => getOwnProperty(CLASSES, name) ?? ""),
+    );
   } catch {
     return null;
   }

@@ -1,5 +1,5 @@
 /** Reads `rsc_order` constraints, between two resources or between resource sets. */
-import { isTrue, type OrderConstraint, type OrderSets } from "../../../model/mod.ts";
+import { isTrue, type OrderConstraint, type OrderSetConstraint } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
 import { readKeyword, readScore } from "../value.ts";
@@ -7,14 +7,14 @@ import type { ConstraintReferences } from "./names.ts";
 import {
   readOrderAction,
   readResourceSets,
-  resolveReference,
-  setsThroughFirstIncomplete,
+  resolveConstraintReference,
+  setsUpToFirstUnknownMember,
   toResourceSet,
 } from "./resource_set.ts";
 
 export type ParsedOrder =
   | { readonly kind: "simple"; readonly order: OrderConstraint }
-  | { readonly kind: "sets"; readonly sets: OrderSets };
+  | { readonly kind: "sets"; readonly sets: OrderSetConstraint };
 
 /** Returns null, after recording a warning, if the constraint is ignored. */
 export function readOrder(
@@ -28,13 +28,13 @@ export function readOrder(
   const sets = readResourceSets(reading, names, element);
   if (sets === null) return null;
   if (sets.length > 0) {
-    const known = setsThroughFirstIncomplete(sets).filter(({ complete }) => complete);
+    const known = setsUpToFirstUnknownMember(sets).filter(({ complete }) => complete);
     return { kind: "sets", sets: { id, sets: known, kind, symmetrical } };
   }
   const firstAction = readOrderAction(element.attributes["first-action"]);
   const thenAction = readOrderAction(element.attributes["then-action"]);
-  const former = resolveReference(names, first, { action: firstAction });
-  const latter = resolveReference(names, then, { action: thenAction });
+  const former = resolveConstraintReference(names, first, { action: firstAction });
+  const latter = resolveConstraintReference(names, then, { action: thenAction });
   if (former === null || latter === null) {
     const missing = former === null ? first : then;
     reading.warn(

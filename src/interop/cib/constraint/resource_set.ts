@@ -85,14 +85,14 @@ function readSet(element: Element, members: Members): ParsedResourceSet {
 }
 
 /** Returns the sets up to and including the first one that has an unknown member. */
-export function setsThroughFirstIncomplete(
+export function setsUpToFirstUnknownMember(
   sets: readonly ParsedResourceSet[],
 ): readonly ParsedResourceSet[] {
   const gap = sets.findIndex(({ complete }) => !complete);
   return gap < 0 ? sets : sets.slice(0, gap + 1);
 }
 
-export type ResolvedReference =
+export type ResolvedConstraintReference =
   | { readonly kind: "one"; readonly resource: string }
   | { readonly kind: "several"; readonly set: ParsedResourceSet };
 
@@ -100,11 +100,11 @@ export type ResolvedReference =
  * Resolves an attribute such as `rsc` to a resource, or to a set for a template or tag. Null if the
  * id is unknown.
  */
-export function resolveReference(
+export function resolveConstraintReference(
   names: ConstraintReferences,
   name: string | undefined,
   { role = null, action = null }: Partial<Pick<ResourceSet, "role" | "action">>,
-): ResolvedReference | null {
+): ResolvedConstraintReference | null {
   const one = names.resource(name);
   if (one !== null) return { kind: "one", resource: one };
   const several = names.expand(name);
@@ -118,7 +118,7 @@ export function resolveReference(
 
 /** Wraps a single resource in a set, for a constraint whose other side is a template or tag. */
 export const toResourceSet = (
-  meant: ResolvedReference,
+  meant: ResolvedConstraintReference,
   settings: Partial<Pick<ResourceSet, "role" | "action">>,
 ): ParsedResourceSet =>
   meant.kind === "several" ? meant.set : newSet(meant.resource, [meant.resource], settings);

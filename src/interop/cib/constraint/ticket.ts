@@ -10,8 +10,8 @@ import type { ConstraintReferences } from "./names.ts";
 import {
   readResourceSets,
   readRoleFilter,
-  resolveReference,
-  setsThroughFirstIncomplete,
+  resolveConstraintReference,
+  setsUpToFirstUnknownMember,
 } from "./resource_set.ts";
 
 export function readTicketConstraint(
@@ -27,12 +27,12 @@ export function readTicketConstraint(
   const sets = readResourceSets(reading, names, element);
   if (sets === null) return [];
   if (sets.length > 0) {
-    return setsThroughFirstIncomplete(sets).flatMap((set) =>
+    return setsUpToFirstUnknownMember(sets).flatMap((set) =>
       set.resources.map((resource) => constraintOf(element, set.id, ticket, resource, set.role))
     );
   }
   const role = readRoleFilter(element.attributes["rsc-role"]);
-  const meant = resolveReference(names, rsc, { role });
+  const meant = resolveConstraintReference(names, rsc, { role });
   if (meant === null) {
     reading.warn(
       element,

@@ -43,7 +43,7 @@ interface CachedOperation {
   readonly hasRestartDigest: Map<string, boolean>;
 }
 
-export class OperationDigests {
+export class OperationDigestComparer {
   /** Caches the digests, so that each is computed once per operation. */
   readonly #recorded = new Map<CibPrimitive, CachedOperation[]>();
   readonly #ruled = new Map<CibPrimitive, boolean>();

@@ -51,7 +51,7 @@ class NodeRecords {
   }
 }
 
-export class HistoryRecords {
+export class OperationHistoryIndex {
   /** The histories of each node, by node name. */
   readonly #byNode: Map<string, NodeRecords>;
 
@@ -59,7 +59,7 @@ export class HistoryRecords {
     this.#byNode = byNode;
   }
 
-  static read(states: readonly Element[]): HistoryRecords {
+  static read(states: readonly Element[]): OperationHistoryIndex {
     const byNode = new Map<string, NodeRecords>();
     for (const state of states) {
       const records = getOrInsertComputed(byNode, nameOf(state), () => new NodeRecords());
@@ -71,15 +71,15 @@ export class HistoryRecords {
         records.append({ id, element, entries });
       }
     }
-    return new HistoryRecords(byNode);
+    return new OperationHistoryIndex(byNode);
   }
 
   of(state: Element): readonly LrmResource[] {
     return this.#byNode.get(nameOf(state))?.all ?? [];
   }
 
-  copy(): HistoryRecords {
-    return new HistoryRecords(
+  copy(): OperationHistoryIndex {
+    return new OperationHistoryIndex(
       new Map([...this.#byNode].map(([node, { all }]) => [node, new NodeRecords(all)])),
     );
   }

@@ -10,19 +10,19 @@ import {
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import type { CibReadContext } from "../reading.ts";
-import type { OperationDigests } from "./digest.ts";
+import type { OperationDigestComparer } from "./digest.ts";
 import type { LrmOperation } from "./entry.ts";
 import type { Failcounts } from "./failcount.ts";
-import type { HistoryRecords, LrmResource } from "./records.ts";
+import type { LrmResource, OperationHistoryIndex } from "./records.ts";
 
 /** The cluster-wide data needed to interpret an operation history. */
 export interface HistoryContext {
   readonly reading: CibReadContext;
   readonly options: ClusterOptions;
   readonly nodes: readonly CibNode[];
-  readonly records: HistoryRecords;
+  readonly records: OperationHistoryIndex;
   readonly failcounts: Failcounts;
-  readonly digests: OperationDigests;
+  readonly digests: OperationDigestComparer;
   /** Returns true if this partition can fence the node. */
   readonly canFence: (node: CibNode) => boolean;
 }

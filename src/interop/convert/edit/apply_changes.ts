@@ -14,7 +14,7 @@ import {
   removeFromGroup,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { CRM_MEMBER_REF } from "../pacemaker/crm_commands.ts";
 import { isFenceDevice } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
@@ -23,10 +23,10 @@ import {
   adaptToEnclosingClone,
   groupOrCloneToTomlKeys,
   redirectConstraints,
-  unclone,
+  uncloneResource,
 } from "./containers.ts";
 import { removeFenceDeviceBan } from "./device_bans.ts";
-import { asNameList, EditedConfigFile } from "./edited_file.ts";
+import { asTomlStringList, EditedConfigFile } from "./edited_file.ts";
 import { putFenceDevice, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import {
@@ -36,7 +36,7 @@ import {
 import { removeOperations, setOperation } from "./operations.ts";
 import { primitiveToTomlKeys, updateParamsOrUtilization } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
+import { updateClusterProperties, updateDefaults, updateMetaAttributes } from "./settings.ts";
 
 export interface AppliedCibChanges {
   readonly text: string;
@@ -88,7 +88,7 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
         ? updateFenceDevice(file, change.id, change.values)
         : updateParamsOrUtilization(file, change.id, change.kind, change.values);
     case "meta":
-      return updateMeta(file, change.id, change.values);
+      return updateMetaAttributes(file, change.id, change.values);
     case "op-add":
     case "op-set":
       return kind === "fence"
@@ -106,14 +106,14 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
           : removeFromGroup(change.id, change.members),
       );
     case "unclone":
-      return unclone(file, change.id);
+      return uncloneResource(file, change.id);
     case "level-remove":
       return removeFencingLevels(file, change);
     case "rsc_defaults":
     case "op_defaults":
       return updateDefaults(file, change.kind, change.values);
     case "property":
-      return updateProperties(file, change.values);
+      return updateClusterProperties(file, change.values);
   }
 }
 
@@ -136,8 +136,8 @@ function removeOnly(file: EditedConfigFile, ids: readonly string[]): void {
     const { kind, table = {} } = file.find(id) ?? {};
     if (kind !== "clone" && kind !== "group") remove(file, id);
     else {
-      redirectConstraints(file, [id], String(table["of"] ?? asNameList(table["members"])[0]));
-      if (kind === "clone") unclone(file, id);
+      redirectConstraints(file, [id], String(table["of"] ?? asTomlStringList(table["members"])[0]));
+      if (kind === "clone") uncloneResource(file, id);
       else file.apply(dissolveGroupOrClone(id));
     }
   }
@@ -156,7 +156,7 @@ const KINDS = {
 function add(file: EditedConfigFile, element: Element, replace: boolean): void {
   if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
-  const kind = isFenceDevice(element) ? "fence" : getOwn(KINDS, element.name);
+  const kind = isFenceDevice(element) ? "fence" : getOwnProperty(KINDS, element.name);
   if (kind === undefined) {
     throw new CibChangeError(`hb does not support ${element.name} in commands`);
   }

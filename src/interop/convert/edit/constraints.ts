@@ -4,7 +4,7 @@ import type { TomlTable } from "../../../config/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
 import { ConvertedNames } from "../pacemaker/names.ts";
-import { asNameList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
+import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
 import { banFenceDeviceFromNode } from "./device_bans.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { warnOfDisabledFailback } from "./settings.ts";
@@ -53,7 +53,7 @@ function expandPattern(
     );
   }
   const all = file.entries("resource", "group", "clone");
-  const inner = all.flatMap(({ table }) => [table["of"], ...asNameList(table["members"])]);
+  const inner = all.flatMap(({ table }) => [table["of"], ...asTomlStringList(table["members"])]);
   const units = all.map(({ name }) => name).filter((name) => !inner.includes(name));
   const matches = [...matchResourcePattern(pattern, units)?.keys() ?? []];
   if (matches.length === 0) {

@@ -2,12 +2,12 @@
 import type { Element } from "../../cib/mod.ts";
 import {
   type ConfigEdit,
-  moveConstraintsAndPreferToClone,
+  moveConstraintsToClone,
   redirectConstraints as redirect,
   removeClone,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { asNameList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
+import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
 import { makeVirtualIpCloneable } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { metaAttributesToTomlKeys } from "./settings.ts";
@@ -36,7 +36,7 @@ export function groupOrCloneToTomlKeys(
 
 function primitivesOf(file: EditedConfigFile, id: string): readonly string[] {
   const { kind, table } = file.resourceLike(id);
-  return kind === "group" ? asNameList(table["members"]) : [id];
+  return kind === "group" ? asTomlStringList(table["members"]) : [id];
 }
 
 /** If `id` is cloned, its constraints and preferred nodes move to the clone, as hb requires. */
@@ -46,7 +46,7 @@ export function adaptToEnclosingClone(file: EditedConfigFile, id: string): void 
   for (const name of primitivesOf(file, String(clone.table["of"]))) {
     makeVirtualIpCloneable(file, name);
   }
-  applyRedirection(file, moveConstraintsAndPreferToClone(clone.name), clone.name);
+  applyRedirection(file, moveConstraintsToClone(clone.name), clone.name);
 }
 
 export function redirectConstraints(
@@ -67,7 +67,7 @@ function applyRedirection(file: EditedConfigFile, edit: ConfigEdit, target: stri
   });
 }
 
-export function unclone(file: EditedConfigFile, id: string): void {
+export function uncloneResource(file: EditedConfigFile, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
   if (clone.kind !== "clone") throw new CibChangeError(`${id} is not cloned`);
   const countOperations = (name: string) =>

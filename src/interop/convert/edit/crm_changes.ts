@@ -1,6 +1,6 @@
 /** Parses `crm configure` commands into `CibChange`s, using the same crm parser as `hb convert`. */
 import type { Element } from "../../cib/mod.ts";
-import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { parseCrmCommand } from "../pacemaker/crm_commands.ts";
 import { type CrmCommand, CrmSyntaxError, splitCrmCommands } from "../pacemaker/crm_tokens.ts";
 import type { CibChange, NvPairUpdates } from "./cib_change.ts";
@@ -104,7 +104,7 @@ function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] 
     return [{ kind: "delete-only", ids, force: ids.length < rest.length }];
   }
   if (!CRM_DEFINITIONS.includes(name)) {
-    const instead = getOwn(EQUIVALENTS, name) ?? "hb config edit";
+    const instead = getOwnProperty(EQUIVALENTS, name) ?? "hb config edit";
     throw new CrmSyntaxError(`hb does not support crm configure ${name}; use ${instead}`);
   }
   if (rest.length === 0) throw new CrmSyntaxError(`incomplete command: ${name} needs arguments`);

@@ -3,11 +3,11 @@
  * device's `from` key, which lists the nodes that may use it.
  */
 import { fenceDeviceBanId } from "../../../model/mod.ts";
-import { asNameList, type EditedConfigFile, isTomlTable, omitKeys } from "./edited_file.ts";
+import { asTomlStringList, type EditedConfigFile, isTomlTable, omitKeys } from "./edited_file.ts";
 import { readFenceDevice, writeFenceDevice } from "./fence_devices.ts";
 
 const usersOf = (file: EditedConfigFile, id: string): readonly string[] =>
-  asNameList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
+  asTomlStringList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
 
 export function banFenceDeviceFromNode(
   file: EditedConfigFile,

@@ -4,7 +4,7 @@
  */
 import {
   batchDigest,
-  type BatchFileStamp,
+  type BatchFileBaseline,
   childOf,
   type Element,
   parseXml,
@@ -33,8 +33,8 @@ export function cibConfigurationDigest(xml: string): string | null {
  * both were edited, only the TOML is used, which gives the same result as hb 0.2.0, whose files had
  * no XML.
  */
-export function applyBatchEdits(
-  batch: XmlBatchFile<BatchFileStamp>,
+export function applyPcsBatchFileEdits(
+  batch: XmlBatchFile<BatchFileBaseline>,
 ): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;

@@ -8,11 +8,11 @@ import {
   listConfigObjects,
   readTomlValue,
   removeConfigObject,
-  setValue,
+  setTomlValue,
   tomlSpansOf,
   type TomlTable,
   type TomlValue,
-  unsetValue,
+  unsetTomlValue,
 } from "../../../config/mod.ts";
 import { didYouMean } from "../../../base/mod.ts";
 import { tomlCommentLines } from "../draft.ts";
@@ -29,7 +29,7 @@ export const isTomlTable = (value: Value): value is TomlTable =>
 export const asTomlTable = (value: Value): TomlTable => isTomlTable(value) ? value : {};
 export const asTomlTables = (value: Value): readonly TomlTable[] =>
   Array.isArray(value) ? value.filter(isTomlTable) : [];
-export const asNameList = (value: Value): readonly string[] =>
+export const asTomlStringList = (value: Value): readonly string[] =>
   Array.isArray(value) ? value.map(String) : [];
 export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =>
   Object.fromEntries(Object.entries(table).filter(([key]) => !keys.includes(key)));
@@ -84,15 +84,15 @@ export class EditedConfigFile {
   }
 
   set(path: readonly string[], value: TomlValue): void {
-    this.apply(setValue(path, value));
+    this.apply(setTomlValue(path, value));
   }
 
   unset(path: readonly string[]): void {
-    this.apply(unsetValue(path));
+    this.apply(unsetTomlValue(path));
   }
 
   update({ path }: ConfigObjectEntry, table: TomlTable): void {
-    this.apply(setValue(path, table));
+    this.apply(setTomlValue(path, table));
   }
 
   /** Adds a table, or replaces the one of that kind and name. */
@@ -161,7 +161,7 @@ export class EditedConfigFile {
   /** The clone that contains a resource or group, directly or through a group. */
   cloneAround(id: string): ConfigObjectEntry | undefined {
     const group = this.entries("group").find(({ table }) =>
-      asNameList(table["members"]).includes(id)
+      asTomlStringList(table["members"]).includes(id)
     );
     return this.entries("clone").find(({ table }) => table["of"] === (group?.name ?? id));
   }

@@ -4,18 +4,18 @@
  */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
-import { nodeNamedBy } from "../../../model/mod.ts";
+import { findNodeMatchingPlugName } from "../../../model/mod.ts";
 import {
   convertFences,
+  fencePlugParamNames,
   fixedPlugOf,
   hostListParamNames,
   nodesInHostList,
-  plugParamNames,
   tomlKeyOfFenceParam,
 } from "../pacemaker/fences.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
 import {
-  asNameList,
+  asTomlStringList,
   asTomlTable,
   asTomlTables,
   type EditedConfigFile,
@@ -46,7 +46,7 @@ function deviceOf(
   tables: readonly TomlTable[],
 ): FenceDeviceEntry {
   const targets = tables.flatMap(({ nodes = file.nodes.map(({ name }) => name), level = 1 }) =>
-    (isTomlTable(nodes) ? Object.keys(nodes) : asNameList(nodes))
+    (isTomlTable(nodes) ? Object.keys(nodes) : asTomlStringList(nodes))
       .map((node) => ({
         node,
         plug: String(asTomlTable(nodes)[node] ?? node),
@@ -176,7 +176,9 @@ export function updateFenceDevice(
     ...omitKeys(changed.keys, ["agent"]),
     ...Object.keys(merged).length > 0 ? { params: merged } : {},
   };
-  const keepsPlugs = ![...plugParamNames(agent), "pcmk_host_map"].some((name) => values.has(name));
+  const keepsPlugs = ![...fencePlugParamNames(agent), "pcmk_host_map"].some((name) =>
+    values.has(name)
+  );
   if (keepsPlugs && !hostListParamNames(agent).some((name) => values.has(name))) {
     return writeFenceDevice(file, { ...current, keys });
   }
@@ -197,7 +199,10 @@ function targetParams(
   values: NvPairUpdates,
 ): NvPairUpdates {
   const agent = String(keys["agent"]);
-  const owner = nodeNamedBy(fixedPlugOf(agent, values) ?? "", file.nodes.map(({ name }) => name));
+  const owner = findNodeMatchingPlugName(
+    fixedPlugOf(agent, values) ?? "",
+    file.nodes.map(({ name }) => name),
+  );
   const isListed = [...hostListParamNames(agent), "pcmk_host_map"].some((name) => values.get(name));
   if (fencesAll || isListed || owner !== null) return new Map();
   const isMapped = [...plugs].some(([node, plug]) => node !== plug);

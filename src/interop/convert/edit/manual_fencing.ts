@@ -6,7 +6,7 @@
  */
 import { addManualFencing, nameOfNeededManualFenceDevice } from "../../../config/mod.ts";
 import {
-  asNameList,
+  asTomlStringList,
   asTomlTable,
   asTomlTables,
   type EditedConfigFile,
@@ -20,7 +20,7 @@ import {
 const placeholdersIn = (file: EditedConfigFile): ReadonlyMap<string, string> =>
   new Map(
     file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
-      const node = asNameList(nodes).join();
+      const node = asTomlStringList(nodes).join();
       return agent === "manual" && level === 9 && name === `manual-${node}` ? [[node, name]] : [];
     }),
   );
@@ -31,7 +31,7 @@ function uncoveredNodes(file: EditedConfigFile): readonly string[] {
     return [];
   }
   const covered = lists.flatMap((nodes) =>
-    isTomlTable(nodes) ? Object.keys(nodes) : asNameList(nodes)
+    isTomlTable(nodes) ? Object.keys(nodes) : asTomlStringList(nodes)
   );
   return asTomlTables(file.root["node"]).filter(({ witness }) => !witness)
     .map(({ name }) => String(name)).filter((name) => !covered.includes(name));

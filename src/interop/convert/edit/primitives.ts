@@ -1,7 +1,7 @@
 /** Adds primitives and changes their parameters. */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { toIpaddr2Params, writeAgentAndParams, writeResourceParams } from "../pacemaker/agent.ts";
 import { hasCheckLevel, setUtilization, unsupportedAgentReason } from "../pacemaker/resources.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
@@ -80,7 +80,9 @@ export function updateParamsOrUtilization(
   values: NvPairUpdates,
 ): void {
   const entry = file.primitive(id);
-  const hasIpaddrName = [...values.keys()].some((name) => getOwn(VIP_PARAMS, name) === undefined);
+  const hasIpaddrName = [...values.keys()].some((name) =>
+    getOwnProperty(VIP_PARAMS, name) === undefined
+  );
   if (key === "params" && entry.table["agent"] === VIP && hasIpaddrName) {
     return updateVip(file, entry, values, true);
   }
@@ -115,7 +117,7 @@ function updateVip(
   const set = nvpairSetElement("instance_attributes", new Map([...known ?? [], ...values]));
   const keys = agentKeys(file, xmlElement("primitive", IPADDR, [set]), mayBeVip);
   const isVip = keys["agent"] === VIP;
-  const isMixed = [...values.keys()].some((name) => getOwn(VIP_PARAMS, name) !== undefined);
+  const isMixed = [...values.keys()].some((name) => getOwnProperty(VIP_PARAMS, name) !== undefined);
   if (known === null || isMixed || (!isVip && Object.keys(native).length > 0)) {
     throw new CibChangeError(
       `${entry.name} uses parameters of hb:vip that IPaddr2 lacks; see hb agent meta hb:vip`,

@@ -2,7 +2,7 @@
 import { isTrue } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import {
   convertDefaults,
   isMetaAttribute,
@@ -65,7 +65,11 @@ export function metaAttributesToTomlKeys(
   return keys;
 }
 
-export function updateMeta(file: EditedConfigFile, id: string, values: NvPairUpdates): void {
+export function updateMetaAttributes(
+  file: EditedConfigFile,
+  id: string,
+  values: NvPairUpdates,
+): void {
   const entry = file.resourceLike(id);
   checkMetaNames(values.keys());
   const kept = omitKeys(
@@ -101,7 +105,7 @@ export function updateDefaults(
   const isMeta = section === "rsc_defaults";
   if (isMeta) checkMetaNames(values.keys());
   for (const name of removedNvPairNames(values)) {
-    const key = isMeta ? tomlKeyOfMetaAttribute(name) : getOwn(OPERATION_DEFAULTS, name);
+    const key = isMeta ? tomlKeyOfMetaAttribute(name) : getOwnProperty(OPERATION_DEFAULTS, name);
     if (key === undefined) throw new CibChangeError(`hb does not support ${name} in ${section}`);
     file.unset(isMeta ? ["defaults", key] : ["defaults", "operation", key]);
   }
@@ -111,7 +115,7 @@ export function updateDefaults(
   );
 }
 
-export function updateProperties(file: EditedConfigFile, values: NvPairUpdates): void {
+export function updateClusterProperties(file: EditedConfigFile, values: NvPairUpdates): void {
   for (const name of removedNvPairNames(values)) {
     const path = tomlPathOfProperty(name);
     if (path === null) {

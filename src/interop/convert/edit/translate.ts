@@ -4,7 +4,7 @@
  */
 import { childOf, type Element, upgradeCib } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
-import { ConfigDraft } from "../draft.ts";
+import { ConvertedConfigBuilder } from "../draft.ts";
 import { CibConversionTracker, redactParamValue } from "../pacemaker/configuration.ts";
 import { ConversionOutcomes, type ConversionRemark } from "../statement.ts";
 import type { NvPairUpdates } from "./cib_change.ts";
@@ -46,7 +46,7 @@ export function convertCibFragment(
 ): TomlTable {
   rejectInvalidCibValues(element);
   const account = new ConversionOutcomes();
-  const draft = new ConfigDraft(account);
+  const draft = new ConvertedConfigBuilder(account);
   // Declaring an old schema version makes `upgradeCib` translate legacy names, as `hb convert` does
   // for crm scripts.
   const cib = numbered(xmlElement("cib", { "validate-with": "pacemaker-1.2" }, [

@@ -1,14 +1,17 @@
 /** Converts the ha.cf directives for nodes, the cluster name, auto_failback and logging. */
 import { readBoolean } from "../../../model/mod.ts";
 import { LOG_FACILITIES } from "../../../config/mod.ts";
-import type { ConfigDraft } from "../draft.ts";
+import type { ConvertedConfigBuilder } from "../draft.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
 
 /**
  * Writes a [[node]] table for each node in ha.cf. Returns the node names, each spelled as in its
  * first occurrence.
  */
-export function convertNodes(settings: HaCfSettings, draft: ConfigDraft): readonly string[] {
+export function convertNodes(
+  settings: HaCfSettings,
+  draft: ConvertedConfigBuilder,
+): readonly string[] {
   const { account } = settings;
   const names: string[] = [];
   for (const { values, statement } of settings.all("node")) {
@@ -24,7 +27,7 @@ export function convertNodes(settings: HaCfSettings, draft: ConfigDraft): readon
   return names;
 }
 
-export function convertClusterName(settings: HaCfSettings, draft: ConfigDraft): void {
+export function convertClusterName(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
   const directive = settings.last("cluster");
   if (directive === null) return;
   const name = directive.values.join(" ");
@@ -40,7 +43,7 @@ export type ResourceSource = "haresources" | "CIB" | "CIB that is not there";
  */
 export function convertFailback(
   settings: HaCfSettings,
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
   decider: ResourceSource,
 ): void {
   const { account } = settings;
@@ -66,7 +69,7 @@ export function convertFailback(
   }
 }
 
-export function convertLogs(settings: HaCfSettings, draft: ConfigDraft): void {
+export function convertLogs(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
   const { account } = settings;
   const log = draft.table("[log]");
   const path = (word: string) => word.startsWith("/") ? word : null;

@@ -1,6 +1,6 @@
 /** Converts `stonith`, `stonith_host` and `watchdog` to [[fence]] and [watchdog]. */
-import { getOwn } from "../../../base/mod.ts";
-import type { ConfigDraft } from "../draft.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
+import type { ConvertedConfigBuilder } from "../draft.ts";
 import { type HaCfDirective, type HaCfSettings, isSameNodeName } from "./ha_cf.ts";
 
 /**
@@ -30,7 +30,7 @@ const TARGETS = ["hostname", "hostlist", "nodename"];
 export function convertFencing(
   settings: HaCfSettings,
   nodes: readonly string[],
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
 ): void {
   const { account } = settings;
   const fenced = settings.all("stonith_host").flatMap((each) =>
@@ -70,9 +70,9 @@ function convertHost(
   { values: [from = "", type = "", ...written], statement }: HaCfDirective,
   { account }: HaCfSettings,
   nodes: readonly string[],
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
 ): readonly string[] {
-  const names = type === "meatware" ? ["hostlist"] : getOwn(PLUGINS, type)?.split(" ");
+  const names = type === "meatware" ? ["hostlist"] : getOwnProperty(PLUGINS, type)?.split(" ");
   if (names === undefined) {
     account.left(
       statement,
@@ -86,7 +86,7 @@ function convertHost(
   const params = Object.fromEntries(
     names.flatMap((name, at) => values[at] ? [[name, values[at]]] : []),
   );
-  const listed = TARGETS.flatMap((name) => getOwn(params, name)?.split(/[\s,]+/) ?? []);
+  const listed = TARGETS.flatMap((name) => getOwnProperty(params, name)?.split(/[\s,]+/) ?? []);
   const targets = nodes.filter((node) => listed.some((each) => isSameNodeName(node, each)));
   if (targets.length === 0) {
     account.refused(

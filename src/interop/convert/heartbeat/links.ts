@@ -3,7 +3,7 @@
  * line.
  */
 import { isInNetwork, parseNetwork, tomlValue } from "../../../config/mod.ts";
-import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
@@ -28,7 +28,7 @@ type Addresses = Readonly<Record<string, string>>;
 
 export function convertLinks(
   settings: HaCfSettings,
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
   around: LinkConversionContext,
 ): void {
   const { account } = settings;
@@ -65,7 +65,7 @@ export function convertLinks(
 }
 
 /** Converts `serial DEVICE…` and `baud RATE`. Source: ha.cf(5). */
-function convertSerial(settings: HaCfSettings, draft: ConfigDraft): void {
+function convertSerial(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
   const lines = settings.all("serial");
   const baud = settings.last("baud");
   const speed = readUnsignedInteger(baud?.values[0] ?? "");

@@ -1,14 +1,14 @@
 /** Converts `ping`, `ping_group` and `deadping` to [[ping]] tables. */
-import { parseNetwork, pingTimes } from "../../../config/mod.ts";
+import { parseNetwork, pingTimesWithDefaults } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
-import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { HaCfSettings } from "./ha_cf.ts";
 import { readHaCfDuration } from "./times.ts";
 
 /** @param times the keepalive and deadtime of the converted cluster. */
 export function convertPings(
   settings: HaCfSettings,
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
   const { account } = settings;
@@ -60,7 +60,10 @@ function setDeadping(
   const { account } = settings;
   const { statement } = configured;
   if (tables.length === 0) return account.needless(statement, "no ping node is configured");
-  const usual = pingTimes({ interval: null, deadping: null }, { ...times, ...UNSET_TIMES });
+  const usual = pingTimesWithDefaults({ interval: null, deadping: null }, {
+    ...times,
+    ...UNSET_TIMES,
+  });
   const isEnough = configured.value > 2 * usual.interval;
   const deadping = isEnough ? Math.round(configured.value) : 3 * usual.interval;
   if (!isEnough) {

@@ -1,5 +1,5 @@
 /** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
-import { type ConfigDraft, sanitizeName } from "../draft.ts";
+import { type ConvertedConfigBuilder, sanitizeName } from "../draft.ts";
 import { omissionReasonsByKeyword } from "../reason.ts";
 import type { HaCfDirective, HaCfSettings } from "./ha_cf.ts";
 
@@ -30,7 +30,10 @@ const WITHOUT_KEY = omissionReasonsByKeyword({
     "[[node]] with witness = true, or an [arbiter]",
 });
 
-export function convertRemainingDirectives(settings: HaCfSettings, draft: ConfigDraft): void {
+export function convertRemainingDirectives(
+  settings: HaCfSettings,
+  draft: ConvertedConfigBuilder,
+): void {
   const { account } = settings;
   for (const { name, statement } of settings.directives) {
     const reason = WITHOUT_KEY.get(name);
@@ -63,7 +66,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 function convertRespawn(
   { values, statement }: HaCfDirective,
   settings: HaCfSettings,
-  draft: ConfigDraft,
+  draft: ConvertedConfigBuilder,
 ): void {
   const { account } = settings;
   const [user = "", path, ...args] = values;

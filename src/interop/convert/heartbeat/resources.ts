@@ -1,5 +1,5 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
-import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { isSameNodeName } from "./ha_cf.ts";
@@ -23,7 +23,7 @@ export interface HaresourcesContext {
   readonly nodes: readonly string[];
   /** Facts about the local host, or null if it is not a cluster node. */
   readonly host: LocalHostFacts | null;
-  readonly draft: ConfigDraft;
+  readonly draft: ConvertedConfigBuilder;
   readonly account: ConversionOutcomes;
 }
 

@@ -3,7 +3,7 @@
  * parameters. All other scripts run unchanged. Source: the scripts of Heartbeat 3.0.6.
  */
 import { explainMissingAgent } from "../../../config/mod.ts";
-import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
 import type { LocalHostFacts } from "../task.ts";
 
@@ -54,7 +54,7 @@ export function readResourceScript(
   // Heartbeat's shell code drops empty arguments.
   const args = written.filter((each) => each !== "");
   const isService = !HELPER_SCRIPTS.test(name);
-  const [needed = [], more = []] = (getOwn(WRAPPERS, name) ?? "").split("?")
+  const [needed = [], more = []] = (getOwnProperty(WRAPPERS, name) ?? "").split("?")
     .map((names) => names.split(" ").filter((each) => each !== ""));
   const names = [...needed, ...more];
   if (

@@ -2,26 +2,26 @@
  * Converts keepalived's tracking to clones of `ocf:hb:check` and location rules. A failure without
  * a weight bans the node, and a weight changes its score. A missing result counts against the node.
  */
-import { type CheckDefinition, readCheckDefinition } from "./definition.ts";
+import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from "./definition.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { priorityToScore, type VrrpPlacement } from "./placement.ts";
 import {
-  addNamedLocation,
+  addNamedLocationConstraint,
   type CheckPlacementEffect,
   reportUselessWeights,
   ruleMatchingHosts,
   writePriorityLimitRules,
 } from "./priorities.ts";
-import type { CheckWeight, TrackedCheck } from "./tracked.ts";
+import type { VrrpCheckWeight, VrrpTrackedCheck } from "./tracked.ts";
 
 /** One reference to a check, with the weight that keepalived applies. */
 interface Use {
-  readonly tracked: TrackedCheck;
-  readonly definition: CheckDefinition;
-  readonly weight: CheckWeight;
-  readonly params: CheckDefinition["params"];
+  readonly tracked: VrrpTrackedCheck;
+  readonly definition: KeepalivedCheckDefinition;
+  readonly weight: VrrpCheckWeight;
+  readonly params: KeepalivedCheckDefinition["params"];
 }
 
 type Uses = readonly [Use, ...Use[]];
@@ -44,7 +44,7 @@ export class TrackedCheckConverter {
    * @param hosts the hosts that define the instance or sync group.
    */
   effectsOf(
-    tracked: readonly TrackedCheck[],
+    tracked: readonly VrrpTrackedCheck[],
     hosts: ReadonlySet<KeepalivedHost>,
   ): readonly CheckPlacementEffect[] {
     const onlyOn = (uses: Uses): readonly KeepalivedHost[] | null => {
@@ -76,7 +76,7 @@ export class TrackedCheckConverter {
     for (const { check, rule, score, hosts, tracked, weighedBy } of effects) {
       const lines = [...tracked.map(({ entry }) => entry), ...weighedBy];
       const verb = score === null ? "requires" : "tracks";
-      const table = addNamedLocation(reporter.draft, `${resource}-${verb}-${check}`)
+      const table = addNamedLocationConstraint(reporter.draft, `${resource}-${verb}-${check}`)
         .set("resource", resource, reporter.cite(lines))
         .set("rule", hosts === null ? rule : `${ruleMatchingHosts(hosts)} and (${rule})`, "");
       if (score === "attribute") table.set("score_attribute", check, "");
@@ -86,8 +86,8 @@ export class TrackedCheckConverter {
     reportUselessWeights(effects, place, reporter);
   }
 
-  #useOf(tracked: TrackedCheck): Use | null {
-    const definition = readCheckDefinition(tracked, this.reporter);
+  #useOf(tracked: VrrpTrackedCheck): Use | null {
+    const definition = readKeepalivedCheckDefinition(tracked, this.reporter);
     if (definition === null) return null;
     const { kind, weightsDisabledBy, entry } = tracked;
     let weight = tracked.weight ?? definition.weight;
@@ -121,7 +121,7 @@ export class TrackedCheckConverter {
     const known = this.#names.get(key);
     if (known !== undefined) return known;
     const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
-    const origin = (part: keyof CheckDefinition["lines"]) => {
+    const origin = (part: keyof KeepalivedCheckDefinition["lines"]) => {
       const entries: readonly KeepalivedEntry[] = uses.flatMap(({ definition }) =>
         definition.lines[part]
       );

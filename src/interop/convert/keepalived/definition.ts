@@ -6,16 +6,21 @@ import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { processCheckCommand } from "./process_check.ts";
-import { type CheckWeight, readNumberDirective, readWeight, type TrackedCheck } from "./tracked.ts";
+import {
+  readNumberDirective,
+  readVrrpCheckWeight,
+  type VrrpCheckWeight,
+  type VrrpTrackedCheck,
+} from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;
 type Directives = ReadonlyMap<string, KeepalivedEntry>;
 
-export interface CheckDefinition {
+export interface KeepalivedCheckDefinition {
   readonly params: Params;
   /** The check interval, in seconds. */
   readonly interval: number;
-  readonly weight: CheckWeight;
+  readonly weight: VrrpCheckWeight;
   /** The lines of keepalived.conf that define the check. An interface check has none. */
   readonly lines: Readonly<
     Record<"block" | "params" | "interval" | "weight", readonly KeepalivedEntry[]>
@@ -34,7 +39,7 @@ interface Kind {
  * The block names, keywords and defaults of each kind of check. Sources: keepalived.conf(5), "VRRP
  * script(s)", "VRRP track processes", "Track files".
  */
-const KINDS: Readonly<Record<Exclude<TrackedCheck["kind"], "track_interface">, Kind>> = {
+const KINDS: Readonly<Record<Exclude<VrrpTrackedCheck["kind"], "track_interface">, Kind>> = {
   track_script: {
     blocks: ["vrrp_script"],
     words: ["script", "interval", "timeout", "weight", "rise", "fall", "user", "init_fail"],
@@ -70,10 +75,10 @@ const KINDS: Readonly<Record<Exclude<TrackedCheck["kind"], "track_interface">, K
  * Reads the definition of a tracked check from its host's file. Reports an error and returns null
  * if it is missing or unusable.
  */
-export function readCheckDefinition(
-  { host, kind, name, entry }: TrackedCheck,
+export function readKeepalivedCheckDefinition(
+  { host, kind, name, entry }: VrrpTrackedCheck,
   reporter: KeepalivedReporter,
-): CheckDefinition | null {
+): KeepalivedCheckDefinition | null {
   if (kind === "track_interface") return interfaceUp(name);
   const { blocks, words, defaultWeight, paramsOf } = KINDS[kind];
   const block = blocks.flatMap((one) => topLevelBlocksOf(host, one)).find(({ args }) =>
@@ -107,7 +112,7 @@ export function readCheckDefinition(
   return {
     params,
     interval: readNumberDirective(directives, "interval", [1, 86_400], reporter) ?? 1,
-    weight: (weight && readWeight(weight, weight.args, reporter)) ??
+    weight: (weight && readVrrpCheckWeight(weight, weight.args, reporter)) ??
       { value: defaultWeight, isReversed: false },
     lines: {
       block: [block],
@@ -192,7 +197,7 @@ function fileParams(directives: Directives, reporter: KeepalivedReporter): Param
   };
 }
 
-const interfaceUp = (name: string): CheckDefinition => ({
+const interfaceUp = (name: string): KeepalivedCheckDefinition => ({
   params: { command: `grep -qx 1 /sys/class/net/${quoteShellArgument(name)}/carrier` },
   interval: 1,
   weight: { value: 0, isReversed: false },

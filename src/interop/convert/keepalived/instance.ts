@@ -3,7 +3,7 @@ import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { readTrackedChecks, type TrackedCheck } from "./tracked.ts";
+import { readTrackedChecks, type VrrpTrackedCheck } from "./tracked.ts";
 import { INSTANCE_OMISSION_REASONS } from "./omissions.ts";
 import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";
 
@@ -16,7 +16,7 @@ export interface VrrpInstance {
   readonly addresses: readonly VirtualAddress[];
   readonly routes: readonly KeepalivedEntry[];
   readonly peers: readonly KeepalivedEntry[];
-  readonly tracked: readonly TrackedCheck[];
+  readonly tracked: readonly VrrpTrackedCheck[];
   readonly notifyLines: readonly KeepalivedEntry[];
   /** The VRRP version. Version 2 supports advertisement intervals of whole seconds only. */
   readonly version: 2 | 3;

@@ -1,10 +1,10 @@
 /** Models how the weights of keepalived's checks change the VRRP priority of each host. */
-import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, toNodeName } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { priorityToScore, type VrrpPlacement } from "./placement.ts";
-import type { TrackedCheck } from "./tracked.ts";
+import type { VrrpTrackedCheck } from "./tracked.ts";
 
 /**
  * The effect of one keepalived check on the placement of a VRRP instance or sync group, as a
@@ -25,7 +25,7 @@ export interface CheckPlacementEffect {
   readonly score: number | "attribute" | null;
   /** The hosts that use the check, or null for all hosts. */
   readonly hosts: readonly KeepalivedHost[] | null;
-  readonly tracked: readonly TrackedCheck[];
+  readonly tracked: readonly VrrpTrackedCheck[];
   /** The `weight` lines in keepalived.conf that define the check's weight. */
   readonly weighedBy: readonly KeepalivedEntry[];
 }
@@ -47,7 +47,10 @@ export function ruleMatchingHosts(
  * Adds a [[location]] with a unique name, which the log and `hb explain` show as the reason for a
  * move.
  */
-export function addNamedLocation(draft: ConfigDraft, wanted: string): DraftTable {
+export function addNamedLocationConstraint(
+  draft: ConvertedConfigBuilder,
+  wanted: string,
+): DraftTable {
   const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
   const base = draft.freeName(wanted);
   let name = base;
@@ -105,7 +108,7 @@ export function writePriorityLimitRules(
 ): void {
   const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
   const write = (suffix: string, rule: string, score: number, comment: string): void => {
-    addNamedLocation(draft, `${resource}-${suffix}`).set("resource", resource, "").set(
+    addNamedLocationConstraint(draft, `${resource}-${suffix}`).set("resource", resource, "").set(
       "rule",
       rule,
       "",

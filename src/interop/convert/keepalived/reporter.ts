@@ -3,7 +3,7 @@
  * remark for the administrator.
  */
 import { closestMatch } from "../../../base/mod.ts";
-import type { ConfigDraft } from "../draft.ts";
+import type { ConvertedConfigBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import type { OmissionReason } from "../reason.ts";
@@ -16,7 +16,7 @@ import { isDirectiveTurnedOff } from "./omissions.ts";
 export class KeepalivedReporter {
   readonly #reported = new Set<string>();
 
-  constructor(readonly draft: ConfigDraft) {}
+  constructor(readonly draft: ConvertedConfigBuilder) {}
 
   needless({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.needless(statement, text);

@@ -17,7 +17,7 @@ import { findNotifiedServices, type NotifiedService } from "./notified_services.
 import { writeNotifyScripts } from "./notify_scripts.ts";
 import { type VrrpPlacement, writeNodePreferences } from "./placement.ts";
 import type { VirtualRouter, VrrpUnit } from "./unit.ts";
-import { checksTrackedBy, writeCarrierRule } from "./unit_tracking.ts";
+import { checksTrackedBy, writeNoCarrierBanRule } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
 export interface KeepalivedConversionContext {
@@ -69,7 +69,9 @@ export function writeVrrpUnit(
     for (const { entry } of tracked) reporter.left(entry, STAYS);
   }
   checks.writeEffects(name, effects, place);
-  if (first !== undefined && interfaceNames.size === 1) writeCarrierRule(unit, table, reporter);
+  if (first !== undefined && interfaceNames.size === 1) {
+    writeNoCarrierBanRule(unit, table, reporter);
+  }
   writeNotifyScripts(
     unit,
     {

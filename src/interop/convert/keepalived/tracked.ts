@@ -5,20 +5,20 @@ import type { KeepalivedReporter } from "./reporter.ts";
 
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 
-export interface TrackedCheck {
+export interface VrrpTrackedCheck {
   /** The host whose instance tracks the check. */
   readonly host: KeepalivedHost;
   readonly kind: typeof KINDS[number];
   /** The name of the interface, or of the `vrrp_script` or similar block. */
   readonly name: string;
   /** The weight on the tracking line. If null, the weight in the check's definition applies. */
-  readonly weight: CheckWeight | null;
+  readonly weight: VrrpCheckWeight | null;
   /** The setting that makes keepalived ignore this check's weight, if there is one. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
   readonly entry: KeepalivedEntry;
 }
 
-export interface CheckWeight {
+export interface VrrpCheckWeight {
   /**
    * The amount by which the check changes the VRRP priority. With 0, a failed check puts the
    * instance into the FAULT state, so that the host gives up its virtual IPs.
@@ -32,12 +32,12 @@ export const readTrackedChecks = (
   host: KeepalivedHost,
   blocks: ReadonlyMap<string, readonly KeepalivedEntry[]>,
   reporter: KeepalivedReporter,
-): readonly TrackedCheck[] =>
+): readonly VrrpTrackedCheck[] =>
   KINDS.flatMap((kind) =>
-    (blocks.get(kind) ?? []).map((entry): TrackedCheck => {
+    (blocks.get(kind) ?? []).map((entry): VrrpTrackedCheck => {
       const [word, ...rest] = entry.args;
       const words = word === "weight" ? rest : entry.args;
-      const weight = words.length === 0 ? null : readWeight(entry, words, reporter);
+      const weight = words.length === 0 ? null : readVrrpCheckWeight(entry, words, reporter);
       return { host, kind, name: entry.keyword, weight, entry };
     })
   );
@@ -45,11 +45,11 @@ export const readTrackedChecks = (
 /**
  * Parses a weight such as `-20` or `2 reverse`. Reports an error and returns null if it is invalid.
  */
-export function readWeight(
+export function readVrrpCheckWeight(
   entry: KeepalivedEntry,
   [text = "", ...rest]: readonly string[],
   reporter: KeepalivedReporter,
-): CheckWeight | null {
+): VrrpCheckWeight | null {
   if (/^[+-]?\d{1,3}$/.test(text) && Math.abs(Number(text)) <= 254) {
     return { value: Number(text), isReversed: rest[0] === "reverse" };
   }

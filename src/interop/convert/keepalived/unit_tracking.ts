@@ -1,22 +1,22 @@
 /** Collects the checks that an instance or a sync group tracks. */
-import { carrierAttribute, resourceId } from "../../../model/mod.ts";
+import { carrierAttributeName, resourceId } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import { topLevelBlocksOf } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { addNamedLocation } from "./priorities.ts";
-import type { TrackedCheck } from "./tracked.ts";
+import { addNamedLocationConstraint } from "./priorities.ts";
+import type { VrrpTrackedCheck } from "./tracked.ts";
 import type { SyncGroup, VrrpUnit } from "./unit.ts";
 
 /**
  * Returns all checks that a VRRP instance or sync group tracks. keepalived's implicit checks of the
  * interfaces are included only if several interfaces are in use. With one interface, the rule that
- * `writeCarrierRule` writes replaces them.
+ * `writeNoCarrierBanRule` writes replaces them.
  */
 export function checksTrackedBy(
   { routers, groups }: VrrpUnit,
   interfaces: ReadonlySet<string>,
-): readonly TrackedCheck[] {
+): readonly VrrpTrackedCheck[] {
   const ofInstances = routers.flat().flatMap((instance) => {
     const weightsDisabledBy = reasonWeightsAreIgnored(instance, groups);
     return instance.tracked.map((one) => ({ ...one, weightsDisabledBy }));
@@ -32,13 +32,13 @@ export function checksTrackedBy(
  * Returns the checks that keepalived applies without a `track_interface` line: those of the
  * instance's interface and of its addresses' interfaces.
  */
-function implicitlyTracked(instance: VrrpInstance): readonly TrackedCheck[] {
+function implicitlyTracked(instance: VrrpInstance): readonly VrrpTrackedCheck[] {
   const { host, directives, addresses } = instance;
   const primary = directives.get("interface");
   const exempt = tracksPrimary(instance) ? null : primary?.args[0];
   const weight = { value: 0, isReversed: false };
   return [...primary ? [{ interface: primary.args[0], entry: primary }] : [], ...addresses]
-    .flatMap(({ interface: name, entry }): readonly TrackedCheck[] =>
+    .flatMap(({ interface: name, entry }): readonly VrrpTrackedCheck[] =>
       name && name !== exempt ? [{ host, kind: "track_interface", name, weight, entry }] : []
     );
 }
@@ -51,7 +51,7 @@ const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
  * Writes a location rule that bans nodes whose interface has no carrier. Otherwise an unplugged
  * node would consider its peers dead and start the virtual IP.
  */
-export function writeCarrierRule(
+export function writeNoCarrierBanRule(
   { routers }: VrrpUnit,
   table: DraftTable,
   { draft }: KeepalivedReporter,
@@ -59,10 +59,10 @@ export function writeCarrierRule(
   if (!routers.flat().every(tracksPrimary)) return;
   const name = String(table.get("name"));
   const [address] = [table.get("members") ?? name].flat();
-  addNamedLocation(draft, `${name}-requires-carrier`).set("resource", name, "")
+  addNamedLocationConstraint(draft, `${name}-requires-carrier`).set("resource", name, "")
     .set(
       "rule",
-      `defined ${carrierAttribute(resourceId(String(address)))}`,
+      `defined ${carrierAttributeName(resourceId(String(address)))}`,
       "the interface has no carrier",
     )
     .set("score", "-INFINITY", "");
@@ -71,7 +71,7 @@ export function writeCarrierRule(
 function reasonWeightsAreIgnored(
   { host, directives }: VrrpInstance,
   groups: readonly SyncGroup[],
-): TrackedCheck["weightsDisabledBy"] {
+): VrrpTrackedCheck["weightsDisabledBy"] {
   const group = groups.find(({ shared }) => shared.host === host);
   const allowsWeights = group === undefined ||
     topLevelBlocksOf(host, "vrrp_sync_group").find(({ args }) => args[0] === group.shared.name)

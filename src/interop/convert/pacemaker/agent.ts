@@ -7,7 +7,7 @@ import {
   type TomlTable,
   VIP_PARAMS,
 } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod.ts";
 import { type DraftTable, prefixLengthOfNetmask } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
@@ -70,11 +70,13 @@ export function writeAgentAndParams(
   const address = alone && /^ocf:heartbeat:IPaddr2?$/.test(agent) ? addressOf(params) : null;
   if (address !== null) {
     configuration.set(table, "agent", "hb:vip", element, ...agentAttributes);
-    const pairs = params.filter(({ name }) => getOwn(IPADDR_TO_VIP_PARAM, name) === "address");
+    const pairs = params.filter(({ name }) =>
+      getOwnProperty(IPADDR_TO_VIP_PARAM, name) === "address"
+    );
     const places = pairs.flatMap((pair) => configuration.of(pair.element));
     configuration.setBy(table, "params.address", address, places);
     for (const { name, value, element } of params) {
-      const here = getOwn(IPADDR_TO_VIP_PARAM, name);
+      const here = getOwnProperty(IPADDR_TO_VIP_PARAM, name);
       if (here !== "address") configuration.set(table, `params.${here}`, value, element);
     }
   } else if (agent.startsWith("heartbeat:")) {
@@ -123,7 +125,7 @@ export function writeResourceParams(
 function addressOf(params: readonly EffectiveNvPair[]): string | null {
   const values = new Map(params.map(({ name, value }) => [name, value]));
   const nic = values.get("nic");
-  if ([...values.keys()].some((name) => getOwn(IPADDR_TO_VIP_PARAM, name) === undefined)) {
+  if ([...values.keys()].some((name) => getOwnProperty(IPADDR_TO_VIP_PARAM, name) === undefined)) {
     return null;
   }
   if (nic !== undefined && !/^[^\s/:]{1,15}$/.test(nic)) return null;

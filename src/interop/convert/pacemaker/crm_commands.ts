@@ -3,7 +3,7 @@
  * crm(8).
  */
 import { type Element, parseXml } from "../../cib/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import {
   normalizeCrmScore,
   parseAttributeSet,
@@ -39,11 +39,11 @@ export function parseCrmCommand({ words: all, source }: CrmCommand): readonly El
 
 function readRest(name: string, words: CrmWordCursor): readonly Element[] | null {
   if (/^fencing[-_]topology$/.test(name)) return levels(words);
-  const whole = getOwn(WHOLE, name)?.(words, name);
+  const whole = getOwnProperty(WHOLE, name)?.(words, name);
   if (whole !== undefined && !words.isEnd) {
     throw new CrmSyntaxError(`syntax error: unexpected ${words.peek()}`);
   }
-  const read = whole ?? getOwn(OTHERS, name)?.(words, name);
+  const read = whole ?? getOwnProperty(OTHERS, name)?.(words, name);
   return read === undefined ? null : [read];
 }
 

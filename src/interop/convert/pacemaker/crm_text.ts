@@ -1,6 +1,6 @@
 /** Builds a CIB from the output of `crm configure show` or from typed crm commands. */
 import type { Element } from "../../cib/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
 import { CRM_MEMBER_REF, parseCrmCommand } from "./crm_commands.ts";
 import { redactParamValue } from "./configuration.ts";
@@ -85,7 +85,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
 
 function sectionOf({ name }: Element): string {
   if (name.startsWith("acl_")) return "acls";
-  return getOwn(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
+  return getOwnProperty(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
 }
 
 function cibOf(elements: readonly Element[]): Element {

@@ -9,8 +9,8 @@ import {
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
-import { INFINITY, isSbdAgent, isTrue, nodeNamedBy } from "../../../model/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
+import { findNodeMatchingPlugName, INFINITY, isSbdAgent, isTrue } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import { writeResourceParams } from "./agent.ts";
@@ -176,7 +176,7 @@ function parentIdsOf(
  * machine to switch). cluster-glue plugins have none, because their `port` is an ordinary
  * parameter.
  */
-export const plugParamNames = (agent: string): readonly string[] =>
+export const fencePlugParamNames = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
 /**
@@ -203,7 +203,7 @@ export const fixedPlugOf = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
 ): string | undefined =>
-  plugParamNames(agent).flatMap((name) => values.get(name) || [])
+  fencePlugParamNames(agent).flatMap((name) => values.get(name) || [])
     .find((value) => value.toLowerCase() !== "dynamic");
 
 /**
@@ -226,7 +226,7 @@ function plugsOf(
   const known = nodes.map(({ name }) => name);
   const named = [...new Set([...map.keys(), ...listed])]
     .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
-  const owner = nodeNamedBy(plug ?? "", known);
+  const owner = findNodeMatchingPlugName(plug ?? "", known);
   const fenced = named.length > 0 ? named : owner === null ? known : [owner];
   return new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name]));
 }
@@ -250,7 +250,8 @@ const KEYS: Readonly<
   pcmk_reboot_action: ["action", actionOf],
 };
 
-export const tomlKeyOfFenceParam = (param: string): string | undefined => getOwn(KEYS, param)?.[0];
+export const tomlKeyOfFenceParam = (param: string): string | undefined =>
+  getOwnProperty(KEYS, param)?.[0];
 
 /** Parses `pcmk_delay_base`: one delay for all nodes, or a list such as `node1:5s;node2:0`. */
 function delayOf(value: string): TomlValue | null {
@@ -298,7 +299,7 @@ function writeDevice(
   }
   const params: EffectiveNvPair[] = [];
   for (const { name, value, element: pair } of pairs) {
-    const rule = getOwn(KEYS, name);
+    const rule = getOwnProperty(KEYS, name);
     const read = rule === undefined ? null : restrictToTargets(rule[1](value), targets);
     const inUse = name.replace(/^pcmk_(?:off|reboot)_(?=timeout|retries)/, `pcmk_${action}_`);
     if (inUse !== name && pairs.some((other) => other.name === inUse)) {
@@ -336,7 +337,7 @@ function restrictToTargets(value: TomlValue | null, targets: readonly string[]):
 /** Returns the fence device parameters that become the `nodes` key of [[fence]]. */
 const targetParams = (
   agent: string,
-): readonly string[] => [...plugParamNames(agent), "pcmk_host_list", "pcmk_host_map"];
+): readonly string[] => [...fencePlugParamNames(agent), "pcmk_host_list", "pcmk_host_map"];
 
 function writeNodes(
   configuration: CibConversionTracker,

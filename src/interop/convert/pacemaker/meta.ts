@@ -1,7 +1,7 @@
 /** Converts meta attributes to keys of resources, groups, clones and [defaults]. */
 import { readOnFail, readResourceMeta } from "../../cib/mod.ts";
 import { encodeMetaAttributes, hasCloneOnlyMeta } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
@@ -108,7 +108,8 @@ function explain(
 ): OmissionReason | null {
   const [field] = Object.keys(meta);
   if (field === undefined) {
-    return getOwn(KNOWN, name) ?? reasonNotNeeded("this attribute has no effect in Pacemaker");
+    return getOwnProperty(KNOWN, name) ??
+      reasonNotNeeded("this attribute has no effect in Pacemaker");
   }
   if (field === "restartType") {
     return meta.restartType === "restart"

@@ -1,7 +1,7 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import { explainInvalidAttributeName, tomlKey } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { compareNames, isTrue } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
@@ -61,7 +61,7 @@ function convertNode(
     isTrue(attributes.get("standby"));
   if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
-    const state = getOwn(STATES, pair.name);
+    const state = getOwnProperty(STATES, pair.name);
     const reason = explainInvalidAttributeName(pair.name);
     if (state !== undefined) {
       const isImplied = isWitness && pair.name === "standby";

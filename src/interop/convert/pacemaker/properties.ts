@@ -5,7 +5,7 @@
 import { isTrue, readBoolean } from "../../../model/mod.ts";
 import { readInteger } from "../../cib/mod.ts";
 import { equivalentKeyOf, readTomlValue, type TomlValue } from "../../../config/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
 import { ConvertedNames } from "./names.ts";
@@ -14,7 +14,7 @@ import { ConvertedNames } from "./names.ts";
 type Reader = (value: string) => TomlValue | null;
 
 const word = (words: Readonly<Record<string, string>>) => (value: string) =>
-  getOwn(words, value.toLowerCase()) ?? null;
+  getOwnProperty(words, value.toLowerCase()) ?? null;
 
 const same = (...words: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(words.map((each) => [each, each]));
@@ -78,7 +78,7 @@ export function tomlPathOfProperty(name: string): readonly string[] | null {
 }
 
 /** The properties that a cluster.toml sets, by their names in Pacemaker 2. */
-export const configuredProperties = (text: string): Readonly<Record<string, string>> =>
+export const pacemakerPropertiesInToml = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.keys(CARRIED).flatMap((name) => {
       const value = readTomlValue(text, tomlPathOfProperty(name) ?? []);
@@ -148,8 +148,8 @@ export function convertProperties(configuration: CibConversionTracker): readonly
   const { task: { draft } } = configuration;
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
-    const reader = getOwn(CARRIED, name);
-    const fixed = getOwn(FIXED, name);
+    const reader = getOwnProperty(CARRIED, name);
+    const fixed = getOwnProperty(FIXED, name);
     if (name === "cluster-name") {
       configuration.set(
         draft.table("[cluster]"),

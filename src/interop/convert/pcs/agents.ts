@@ -13,9 +13,9 @@ export interface PcsAgent {
 }
 
 /** Maps each agent name, as it was typed, to the matching agents on this host. */
-export type PcsAgents = ReadonlyMap<string, readonly PcsAgent[]>;
+export type PcsAgentsByName = ReadonlyMap<string, readonly PcsAgent[]>;
 
-export function findAgent(typed: string, agents: PcsAgents, force: boolean): PcsAgent {
+export function findPcsAgent(typed: string, agents: PcsAgentsByName, force: boolean): PcsAgent {
   const matches = agents.get(typed) ?? [];
   const [agent] = matches;
   if (agent === undefined) {
@@ -42,7 +42,10 @@ export function findAgent(typed: string, agents: PcsAgents, force: boolean): Pcs
  */
 const IMPLICIT = /^(?:pcmk_\w+|priority|provides|trace_ra|trace_file)$/;
 
-export function checkParameterNames({ name, metadata }: PcsAgent, given: readonly string[]): void {
+export function checkAgentParameterNames(
+  { name, metadata }: PcsAgent,
+  given: readonly string[],
+): void {
   if (!metadata?.ok) return;
   const known = metadata.value.parameters.map((parameter) => parameter.name);
   const unknown = given.find((key) => !known.includes(key) && !IMPLICIT.test(key));

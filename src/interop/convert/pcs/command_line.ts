@@ -1,5 +1,5 @@
 /** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
-import { getOwn, ok, parseNameValuePairs, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, parseNameValuePairs, refuse, type Result } from "../../../base/mod.ts";
 
 /** A mistake in a command. The message never contains the value of a parameter. */
 export class PcsError extends Error {}
@@ -25,7 +25,7 @@ export interface PcsCommandLine {
 
 const WITH_VALUE = /^(?:-[fpu]|--(?:group|before|after|node|name|output-format|request-timeout))$/;
 
-export function parseCommandLine(args: readonly string[]): PcsCommandLine {
+export function parsePcsCommandLine(args: readonly string[]): PcsCommandLine {
   const words: string[] = [];
   const options = new Map<string, string>();
   const rest = [...args];
@@ -63,7 +63,7 @@ export interface PcsSubcommand<Entry> extends PcsCommandLine {
  * Finds the pcs subcommand in `table` that matches the most words of the command line. A key of
  * `table` may list alternative spellings: "resource delete|remove".
  */
-export function findSubcommand<Entry>(
+export function findPcsSubcommand<Entry>(
   table: Readonly<Record<string, Entry>>,
   { words, options }: PcsCommandLine,
 ): PcsSubcommand<Entry> | null {
@@ -77,7 +77,7 @@ export function findSubcommand<Entry>(
 }
 
 /** Checks options and the number of operands. Returns a warning for each harmless extra option. */
-export function checkUsage(command: PcsSubcommand<PcsSyntax>): readonly string[] {
+export function checkPcsUsage(command: PcsSubcommand<PcsSyntax>): readonly string[] {
   const { name, entry: { usage }, words, options } = command;
   const operands = usage.replaceAll(/\[-[^\]]*\]/g, "");
   const count = (text: string): number => text.match(/[^\s…]+/g)?.length ?? 0;
@@ -131,7 +131,7 @@ export interface PcsClause {
   readonly words: readonly string[];
 }
 
-export function splitClauses(
+export function splitPcsClauses(
   words: readonly string[],
   isKeyword: (word: string) => boolean,
 ): readonly PcsClause[] {
@@ -156,5 +156,5 @@ const ROLES: Readonly<Record<string, string>> = {
 };
 
 export const parsePcsRole = (word: string): string =>
-  getOwn(ROLES, word.toLowerCase()) ??
+  getOwnProperty(ROLES, word.toLowerCase()) ??
     throwPcsError(`invalid role '${word}'; use Promoted, Unpromoted, Started or Stopped`);

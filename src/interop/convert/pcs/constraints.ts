@@ -3,8 +3,8 @@
  * pcs 0.11.
  */
 import type { Element } from "../../cib/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
-import { cliConstraintIdsOf, type ClusterConfig } from "../../../model/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
+import { banAndMoveConstraintIds, type ClusterConfig } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import {
   formatPcsUsage,
@@ -12,15 +12,15 @@ import {
   parseNameValueWords,
   parsePcsRole,
   type PcsCommandLine,
-  splitClauses,
+  splitPcsClauses,
   throwPcsError,
   wordsOfClause,
 } from "./command_line.ts";
 import {
-  addElementChange,
+  cibChangeToAdd,
+  cibChangeToDelete,
   cibElement,
   constraintIds,
-  deleteObjectChange,
   type PcsCommandReader,
   requireValidId,
   sanitizeId,
@@ -69,7 +69,7 @@ const readOptions = (words: readonly string[], allowed: string): Attributes =>
 const normalized = (word: string): string =>
   word.replace(
     /^([^=]+)=(.*)$/s,
-    (_, name, value) => `${name}=${getOwn(VALUES, name)?.(value) ?? value}`,
+    (_, name, value) => `${name}=${getOwnProperty(VALUES, name)?.(value) ?? value}`,
   );
 
 /**
@@ -94,7 +94,7 @@ function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): rea
     old.id !== id && old.resource === rsc && old.where.kind === "node" && old.where.node === node
   );
   const replace = locations.some((old) => old.id === id);
-  return [...replaced.map(({ id }) => deleteObjectChange(id)), {
+  return [...replaced.map(({ id }) => cibChangeToDelete(id)), {
     kind: "add",
     element: cibElement("rsc_location", attributes),
     replace,
@@ -148,7 +148,7 @@ function ruleLocation(subject: string, words: readonly string[], config: Cluster
   }
   const score: Attributes = "score-attribute" in options ? {} : { score: "INFINITY" };
   const rule = readRuleExpression(words.slice(start));
-  return addElementChange(
+  return cibChangeToAdd(
     cibElement("rsc_location", {
       id,
       ...attributes,
@@ -190,7 +190,7 @@ export const readColocationAddCommand: PcsCommandReader = (command, { config }) 
   );
   const id = uniqueCibId(`colocation-${rsc}-${other}-${score}`, config);
   return [
-    addElementChange(
+    cibChangeToAdd(
       cibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
     ),
   ];
@@ -207,7 +207,10 @@ export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
   const thenAction = action();
   const then = rest.shift();
   if (keyword !== "then" || then === undefined) throwPcsError(formatPcsUsage(command));
-  const options = readOptions(rest.map((word) => getOwn(SYMMETRY, word) ?? word), ORDER_OPTIONS);
+  const options = readOptions(
+    rest.map((word) => getOwnProperty(SYMMETRY, word) ?? word),
+    ORDER_OPTIONS,
+  );
   rejectDuplicate(
     config.orders.find((old) =>
       old.first === first && old.then === then && old.firstAction === firstAction &&
@@ -220,12 +223,12 @@ export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
     config,
   );
   const actions = { "first-action": firstAction, "then-action": thenAction };
-  return [addElementChange(cibElement("rsc_order", { id, first, then, ...actions, ...options }))];
+  return [cibChangeToAdd(cibElement("rsc_order", { id, first, then, ...actions, ...options }))];
 };
 
 export const setConstraintCommandReader =
   (type: "order" | "colocation"): PcsCommandReader => ({ words }, { config }) => {
-    const clauses = splitClauses(words, (word) => word === "set" || word === "setoptions");
+    const clauses = splitPcsClauses(words, (word) => word === "set" || word === "setoptions");
     const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
       const ids = words.filter((word) => !word.includes("="));
       if (ids.length === 0) throwPcsError("a resource set requires a resource");
@@ -246,7 +249,7 @@ export const setConstraintCommandReader =
       ? readOptions(given, ORDER_OPTIONS)
       : { score: "INFINITY", ...readOptions(given, "id score influence") };
     return [
-      addElementChange(
+      cibChangeToAdd(
         cibElement(
           `rsc_${type}`,
           { id: uniqueCibId(`${type}_set_${initials}`, config), ...options },
@@ -259,13 +262,13 @@ export const setConstraintCommandReader =
 export const readConstraintRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
   words.map((id) =>
     constraintIds(config).includes(id)
-      ? deleteObjectChange(id)
+      ? cibChangeToDelete(id)
       : throwPcsError(`constraint '${id}' does not exist; see pcs constraint --full`)
   );
 
 const removeMatches = (matches: readonly { readonly id: string }[]): readonly CibChange[] =>
   matches.length > 0
-    ? matches.map(({ id }) => deleteObjectChange(id))
+    ? matches.map(({ id }) => cibChangeToDelete(id))
     : throwPcsError("no constraint matches; see pcs constraint");
 
 export const readColocationRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
@@ -307,10 +310,10 @@ export const readBanOrMoveCommand: PcsCommandReader = (
   return [{ kind: "add", element: cibElement("rsc_location", attributes), replace: true }];
 };
 
-export const readClearCommand: PcsCommandReader = (
+export const readResourceClearCommand: PcsCommandReader = (
   { words: [rsc = "", node], options },
   { config },
 ) =>
-  cliConstraintIdsOf(config, rsc, node, options.has("--promoted")).map((id) =>
-    deleteObjectChange(id)
+  banAndMoveConstraintIds(config, rsc, node, options.has("--promoted")).map((id) =>
+    cibChangeToDelete(id)
   );

@@ -2,12 +2,12 @@
 import type { Element } from "../../cib/mod.ts";
 import { type ClusterConfig, fenceDeviceBans } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
-import type { PcsAgents } from "./agents.ts";
+import type { PcsAgentsByName } from "./agents.ts";
 import { type PcsSubcommand, type PcsSyntax, throwPcsError } from "./command_line.ts";
 
 export interface PcsContext {
   readonly config: ClusterConfig;
-  readonly agents: PcsAgents;
+  readonly agents: PcsAgentsByName;
 }
 
 export type PcsCommandReader = (
@@ -21,9 +21,9 @@ export const cibElement = (
   children: readonly Element[] = [],
 ): Element => ({ name, attributes, children });
 
-export const addElementChange = (element: Element): CibChange => ({ kind: "add", element });
+export const cibChangeToAdd = (element: Element): CibChange => ({ kind: "add", element });
 
-export const deleteObjectChange = (id: string): CibChange => ({ kind: "delete", id });
+export const cibChangeToDelete = (id: string): CibChange => ({ kind: "delete", id });
 
 export const resourceIds = (config: ClusterConfig): readonly string[] => [
   ...config.resources.map(({ id }) => id),

@@ -1,7 +1,7 @@
 /** Reads `pcs stonith level`. */
-import { splitClauses, throwPcsError, wordsOfClause } from "./command_line.ts";
+import { splitPcsClauses, throwPcsError, wordsOfClause } from "./command_line.ts";
 import {
-  addElementChange,
+  cibChangeToAdd,
   cibElement,
   type PcsCommandReader,
   type PcsContext,
@@ -22,7 +22,7 @@ function targetAttributes(target: string): Readonly<Record<string, string>> {
 export const readFencingLevelAddCommand: PcsCommandReader = (
   { words: [level = "", target = "", ...devices] },
 ) => [
-  addElementChange(cibElement("fencing-level", {
+  cibChangeToAdd(cibElement("fencing-level", {
     id: sanitizeId(`fl-${nodeOf(target)}-${level}`),
     index: String(readIndex(level)),
     devices: devices.join(","),
@@ -35,7 +35,7 @@ function readSelection(
   words: readonly string[],
   { config }: PcsContext,
 ): { target?: string; devices?: readonly string[] } {
-  const clauses = splitClauses(words, (word) => word === "target" || word === "stonith");
+  const clauses = splitPcsClauses(words, (word) => word === "target" || word === "stonith");
   const bare = wordsOfClause(clauses, "");
   const count = config.nodes.some(({ name }) => name === nodeOf(bare[0] ?? "")) ? 1 : 0;
   const [target, second] = [...bare.slice(0, count), ...wordsOfClause(clauses, "target")];

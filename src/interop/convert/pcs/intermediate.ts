@@ -5,10 +5,10 @@
  */
 import {
   addConfigObject,
-  composeEdits,
+  composeTomlEdits,
   formatProblem,
   parseConfig,
-  unsetValue,
+  unsetTomlValue,
 } from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { throwPcsError } from "./command_line.ts";
@@ -27,8 +27,8 @@ export interface UnfinishedConfig {
 
 const PLACEHOLDER = "missing-fence-device";
 
-const complete = composeEdits([
-  unsetValue(["cluster", "symmetric_cluster"]),
+const complete = composeTomlEdits([
+  unsetTomlValue(["cluster", "symmetric_cluster"]),
   addConfigObject("fence", { name: PLACEHOLDER, agent: "manual", level: 9 }),
 ]);
 

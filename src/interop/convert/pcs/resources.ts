@@ -3,10 +3,10 @@ import { type Element, readDurationMillis } from "../../cib/mod.ts";
 import { ACTIONS_WITH_TIMEOUT, type ClusterConfig, formatAgentRef } from "../../../model/mod.ts";
 import type { CibChange, NvPairUpdates } from "../edit/cib_change.ts";
 import {
-  checkParameterNames,
+  checkAgentParameterNames,
   checkRequiredParameters,
   defaultOperationsOfAgent,
-  findAgent,
+  findPcsAgent,
   type PcsAgent,
   type PcsOperation,
 } from "./agents.ts";
@@ -16,14 +16,14 @@ import {
   type PcsClause,
   type PcsCommandLine,
   type PcsSubcommand,
-  splitClauses,
+  splitPcsClauses,
   throwPcsError,
   wordsOfClause,
 } from "./command_line.ts";
 import {
-  addElementChange,
+  cibChangeToAdd,
+  cibChangeToDelete,
   cibElement,
-  deleteObjectChange,
   type PcsCommandReader,
   type PcsContext,
   requireValidId,
@@ -32,7 +32,7 @@ import {
 } from "./context.ts";
 
 /** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
-export const readAssignments = (words: readonly string[]): NvPairUpdates =>
+export const parseNameValueUpdates = (words: readonly string[]): NvPairUpdates =>
   new Map([...parseNameValueWords(words)].map(([name, value]) => [name, value || null]));
 
 function attributeSet(name: string, values: NvPairUpdates): readonly Element[] {
@@ -55,7 +55,7 @@ function readOperation(name: string, words: readonly string[]): PcsOperation {
 /** Parses the `op` clauses. One `op` keyword may introduce several operations. */
 const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperation[] =>
   clauses.filter(({ keyword }) => keyword === "op")
-    .flatMap(({ words }) => splitClauses(words, (word) => !word.includes("=")))
+    .flatMap(({ words }) => splitPcsClauses(words, (word) => !word.includes("=")))
     .filter(({ keyword, words }) => keyword !== "" || words.length > 0)
     .map(({ keyword, words }) =>
       words.length > 0
@@ -93,14 +93,17 @@ export function agentOfPcsCommand(
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
-export const readCreateCommand: PcsCommandReader = (command, { config, agents }) => {
+export const readResourceCreateCommand: PcsCommandReader = (command, { config, agents }) => {
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) {
     throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
   }
   const force = options.has("--force");
-  const agent = findAgent(agentOfPcsCommand(command, config) ?? "", agents, force);
-  const clauses = splitClauses(rest, (word) => /^(?:op|meta|clone|promotable|group)$/.test(word));
+  const agent = findPcsAgent(agentOfPcsCommand(command, config) ?? "", agents, force);
+  const clauses = splitPcsClauses(
+    rest,
+    (word) => /^(?:op|meta|clone|promotable|group)$/.test(word),
+  );
   const [parent, second] = clauses.filter(({ keyword }) => !["", "op", "meta"].includes(keyword));
   if (second !== undefined || (parent !== undefined && options.has("--group"))) {
     throwPcsError("specify only one of clone, promotable and --group");
@@ -110,9 +113,9 @@ export const readCreateCommand: PcsCommandReader = (command, { config, agents })
   const end = isCloned && options.has("--future") ? clauses.indexOf(parent) : clauses.length;
   const disabled = options.has("--disabled") ? ["target-role=Stopped"] : [];
   const meta = [...wordsOfClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];
-  const params = readAssignments(wordsOfClause(clauses, ""));
+  const params = parseNameValueUpdates(wordsOfClause(clauses, ""));
   if (!force) {
-    checkParameterNames(agent, [...params.keys()]);
+    checkAgentParameterNames(agent, [...params.keys()]);
     checkRequiredParameters(agent, [...params.keys()]);
   }
   const given = readOperations(clauses);
@@ -128,13 +131,13 @@ export const readCreateCommand: PcsCommandReader = (command, { config, agents })
     ...agentAttributes(agent.name),
   }, [
     ...attributeSet("instance_attributes", params),
-    ...attributeSet("meta_attributes", readAssignments(meta)),
+    ...attributeSet("meta_attributes", parseNameValueUpdates(meta)),
     cibElement("operations", {}, [...given, ...defaults].map(newOperation)),
   ]);
   const grouping = groupOfNewResource(id, options, isCloned ? undefined : parent);
-  if (!isCloned) return [addElementChange(primitive), ...grouping];
+  if (!isCloned) return [cibChangeToAdd(primitive), ...grouping];
   const words = [...parent.words, ...wordsOfClause(clauses.slice(end), "meta"), ...disabled];
-  return [addElementChange(cloneElement(primitive, { ...parent, words }, config))];
+  return [cibChangeToAdd(cloneElement(primitive, { ...parent, words }, config))];
 };
 
 function agentAttributes(name: string): Element["attributes"] {
@@ -187,7 +190,7 @@ function cloneElement(
   const id = isNamed
     ? requireValidId(first)
     : uniqueCibId(`${child.attributes["id"]}-clone`, config);
-  const meta = readAssignments([
+  const meta = parseNameValueUpdates([
     ...keyword === "promotable" ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
   ]);
@@ -202,7 +205,7 @@ function currentAgent(
   return [...agents.values()].flat().find((agent) => agent.name === name);
 }
 
-export const readCloneCommand: PcsCommandReader = (command, context) => {
+export const readResourceCloneCommand: PcsCommandReader = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
@@ -223,19 +226,19 @@ export const readCloneCommand: PcsCommandReader = (command, context) => {
     !(name in timeouts || name in onFail)
   );
   return [
-    addElementChange(cloneElement(cibElement("resource_ref", { id }), clause, config)),
+    cibChangeToAdd(cloneElement(cibElement("resource_ref", { id }), clause, config)),
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),
   ];
 };
 
-export const readUpdateCommand: PcsCommandReader = (command, context) => {
+export const readResourceUpdateCommand: PcsCommandReader = (command, context) => {
   const [id = "", ...rest] = command.words;
-  const clauses = splitClauses(rest, (word) => word === "op" || word === "meta");
-  const params = readAssignments(wordsOfClause(clauses, ""));
-  const meta = readAssignments(wordsOfClause(clauses, "meta"));
+  const clauses = splitPcsClauses(rest, (word) => word === "op" || word === "meta");
+  const params = parseNameValueUpdates(wordsOfClause(clauses, ""));
+  const meta = parseNameValueUpdates(wordsOfClause(clauses, "meta"));
   const agent = currentAgent(command, context);
   if (agent !== undefined && !command.options.has("--force")) {
-    checkParameterNames(agent, [...params.keys()].filter((key) => params.get(key) !== null));
+    checkAgentParameterNames(agent, [...params.keys()].filter((key) => params.get(key) !== null));
   }
   const assign = (kind: "params" | "meta", values: NvPairUpdates): readonly CibChange[] =>
     values.size === 0 ? [] : [{ kind, id, values }];
@@ -250,14 +253,14 @@ export const readUpdateCommand: PcsCommandReader = (command, context) => {
   ];
 };
 
-export const readDeleteCommand: PcsCommandReader = ({ name, words }, { config }) => {
+export const readResourceDeleteCommand: PcsCommandReader = ({ name, words }, { config }) => {
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
     : resourceIds(config);
   return words.map((id) =>
     known.includes(id)
-      ? deleteObjectChange(id)
+      ? cibChangeToDelete(id)
       : throwPcsError(`${isDevice ? "fence device" : "resource"} '${id}' does not exist`)
   );
 };

@@ -2,13 +2,13 @@
 import { ok } from "../../../base/mod.ts";
 import { baseNameOf, type ConversionOutcomes, type SourceStatement } from "../statement.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
-import type { PcsAgents } from "./agents.ts";
+import type { PcsAgentsByName } from "./agents.ts";
 import {
   catchPcsError,
-  checkUsage,
-  findSubcommand,
-  parseCommandLine,
+  checkPcsUsage,
+  findPcsSubcommand,
   parseNameValueWords,
+  parsePcsCommandLine,
   type PcsCommandLine,
   type PcsSubcommand,
   throwPcsError,
@@ -18,7 +18,7 @@ import { convertClusterSetup, guessNodeNames } from "./setup.ts";
 import { hasPcsCommands, parseShellCommands, ShellError } from "./shell.ts";
 import {
   applyPcsCommand,
-  findListingSubcommand,
+  findPcsListingSubcommand,
   PCS_EDIT_SUBCOMMANDS,
   type PcsEditSubcommand,
   rejectUnsupportedPcsCommand,
@@ -52,7 +52,7 @@ function readSteps({ name: file, text }: InputFile, report: Report): readonly St
       const [path = "", ...args] = words.slice(start);
       const program = baseNameOf(path);
       const line = program === "pcs"
-        ? catchPcsError(() => parseCommandLine(args))
+        ? catchPcsError(() => parsePcsCommandLine(args))
         : ok({ words: args, options: new Map() });
       const shown = line.ok && program === "pcs" ? summarizePcsCommand(line.value.words) : program;
       const statement = { file, ...at, text: shown };
@@ -78,7 +78,7 @@ export function summarizePcsCommand(words: readonly string[]): string {
 /** The agents whose meta-data the conversion of these files needs. */
 export const agentsInScripts = (files: readonly InputFile[]): readonly string[] =>
   files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
-    const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, step);
+    const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     return (command && agentOfPcsCommand(command, null)) ?? [];
   });
 
@@ -89,7 +89,7 @@ export const agentsInScripts = (files: readonly InputFile[]): readonly string[] 
 export function convertPcsScripts(
   task: ConversionTask,
   scripts: readonly InputFile[],
-  agents: PcsAgents,
+  agents: PcsAgentsByName,
 ): readonly string[] {
   const { account, draft } = task;
   const steps = scripts.flatMap((file) =>
@@ -100,7 +100,7 @@ export function convertPcsScripts(
   account.enter(...steps.map(({ statement }) => statement));
   const hasNodes = (): boolean => draft.tables("[[node]]").length > 0;
   const setups = steps.filter((step) =>
-    step.program === "pcs" && findSubcommand({ "cluster setup": true }, step)
+    step.program === "pcs" && findPcsSubcommand({ "cluster setup": true }, step)
   );
   for (const { statement, words, options } of setups) {
     if (hasNodes()) {
@@ -155,7 +155,7 @@ class ScriptRun {
   constructor(
     private text: string,
     private readonly account: ConversionOutcomes,
-    private readonly agents: PcsAgents,
+    private readonly agents: PcsAgentsByName,
   ) {}
 
   execute(step: Step): void {
@@ -163,20 +163,20 @@ class ScriptRun {
     if (program !== "pcs") return this.#otherProgram(step);
     if (words[0] === "cluster" && /^cib(?:-push)?$/.test(words[1] ?? "")) return this.#batch(step);
     if (WITHOUT_EFFECT.test(statement.text)) return this.#skip(statement);
-    if (findSubcommand({ "cluster destroy": true }, step)) {
+    if (findPcsSubcommand({ "cluster destroy": true }, step)) {
       return this.account.left(statement, "this command discards a cluster, so it was skipped");
     }
     const supported = catchPcsError(() => rejectUnsupportedPcsCommand(step));
     if (!supported.ok) return this.account.left(statement, supported.problem);
-    if (findListingSubcommand(step) !== null) return this.#skip(statement);
-    const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, step);
+    if (findPcsListingSubcommand(step) !== null) return this.#skip(statement);
+    const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     if (command === null) {
       return this.account.left(
         statement,
         "this command cannot be converted; if pcs help lists it, run it after starting hb",
       );
     }
-    checkUsage(command).forEach((warning) => this.account.needless(statement, warning));
+    checkPcsUsage(command).forEach((warning) => this.account.needless(statement, warning));
     // The host that runs hb convert may lack the agent. Add --force so that the resource is still
     // converted.
     const [agent] = this.agents.get(agentOfPcsCommand(command, null) ?? "") ?? [];

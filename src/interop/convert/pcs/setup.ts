@@ -7,16 +7,16 @@ import { ConvertedNames } from "../pacemaker/names.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 import {
-  checkUsage,
+  checkPcsUsage,
   parseNameValueWords,
   type PcsClause,
   type PcsCommandLine,
-  splitClauses,
+  splitPcsClauses,
   throwPcsError,
   wordsOfClause,
 } from "./command_line.ts";
 
-export const SETUP_USAGE =
+export const PCS_CLUSTER_SETUP_USAGE =
   "CLUSTER NODE… [addr=ADDRESS…] [--name] [--start] [--enable] [--wait] [--force]";
 
 export interface PcsNode {
@@ -27,7 +27,7 @@ export interface PcsNode {
 
 /** Reads `NODE [addr=ADDRESS]… NODE …`. */
 export function readPcsNodes(words: readonly string[]): readonly PcsNode[] {
-  const [stray, ...nodes] = splitClauses(words, (word) => !word.includes("="));
+  const [stray, ...nodes] = splitPcsClauses(words, (word) => !word.includes("="));
   if (stray?.words.length || nodes.length === 0) throwPcsError("expected a node name");
   return nodes.map(({ keyword, words }) => ({
     name: keyword,
@@ -49,8 +49,13 @@ interface Setup {
 /** @param line the command line after "cluster setup". */
 export function readClusterSetup(line: PcsCommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
-  checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
-  const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
+  checkPcsUsage({
+    ...line,
+    words,
+    name: "cluster setup",
+    entry: { usage: PCS_CLUSTER_SETUP_USAGE },
+  });
+  const clauses = splitPcsClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
   const [name = "", ...members] = wordsOfClause(clauses, "");
   const nodes = readPcsNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
   return { name, nodes, clauses: clauses.slice(1) };

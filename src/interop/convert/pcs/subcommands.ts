@@ -1,10 +1,10 @@
 /** All pcs subcommands, for the `pcs` tool and for `hb convert`. */
 import type { Result } from "../../../base/mod.ts";
 import { applyCibChanges } from "../edit/apply_changes.ts";
-import type { PcsAgents } from "./agents.ts";
+import type { PcsAgentsByName } from "./agents.ts";
 import {
   catchPcsError,
-  findSubcommand,
+  findPcsSubcommand,
   type PcsCommandLine,
   type PcsSubcommand,
   type PcsSyntax,
@@ -12,7 +12,6 @@ import {
 } from "./command_line.ts";
 import {
   readBanOrMoveCommand,
-  readClearCommand,
   readColocationAddCommand,
   readColocationRemoveCommand,
   readConstraintRemoveCommand,
@@ -20,6 +19,7 @@ import {
   readLocationCommand,
   readOrderAddCommand,
   readOrderRemoveCommand,
+  readResourceClearCommand,
   setConstraintCommandReader,
 } from "./constraints.ts";
 import type { PcsCommandReader } from "./context.ts";
@@ -32,13 +32,13 @@ import { readUnfinishedConfig, type UnfinishedConfig } from "./intermediate.ts";
 import {
   clearMetaCommandReader,
   groupAddChange,
-  readAssignments,
-  readCloneCommand,
-  readCreateCommand,
-  readDeleteCommand,
+  parseNameValueUpdates,
   readOperationAddCommand,
   readOperationRemoveCommand,
-  readUpdateCommand,
+  readResourceCloneCommand,
+  readResourceCreateCommand,
+  readResourceDeleteCommand,
+  readResourceUpdateCommand,
 } from "./resources.ts";
 
 export interface PcsEditSubcommand extends PcsSyntax {
@@ -51,7 +51,7 @@ const edit = (usage: string, read: PcsCommandReader): PcsEditSubcommand => ({
 });
 
 const settings = (kind: "rsc_defaults" | "op_defaults" | "property"): PcsEditSubcommand =>
-  edit("NAME=VALUE…", ({ words }) => [{ kind, values: readAssignments(words) }]);
+  edit("NAME=VALUE…", ({ words }) => [{ kind, values: parseNameValueUpdates(words) }]);
 
 const setMeta = (name: string, value: string): PcsEditSubcommand =>
   edit(
@@ -72,20 +72,22 @@ const LEVELS = "[target NODE] [stonith DEVICE…]";
 export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> = {
   "resource create": edit(
     `ID AGENT ${CLAUSES} [clone|promotable …] [--group GROUP] ${POSITION} [--disabled] [--no-default-ops] [--future] [--force]`,
-    readCreateCommand,
+    readResourceCreateCommand,
   ),
-  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, readCreateCommand),
-  "resource|stonith update": edit("ID NAME=VALUE|op|meta… [--force]", readUpdateCommand),
+  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, readResourceCreateCommand),
+  "resource|stonith update": edit("ID NAME=VALUE|op|meta… [--force]", readResourceUpdateCommand),
   "resource|stonith meta": edit(
     "ID NAME=VALUE…",
-    ({ words: [id = "", ...rest] }) => [{ kind: "meta", id, values: readAssignments(rest) }],
+    ({ words: [id = "", ...rest] }) => [{ kind: "meta", id, values: parseNameValueUpdates(rest) }],
   ),
-  "resource|stonith delete|remove": edit("ID…", readDeleteCommand),
+  "resource|stonith delete|remove": edit("ID…", readResourceDeleteCommand),
   "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", readOperationAddCommand),
   "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", readOperationRemoveCommand),
   "resource utilization": edit(
     "ID NAME=VALUE…",
-    ({ words: [id = "", ...rest] }) => [{ kind: "utilization", id, values: readAssignments(rest) }],
+    (
+      { words: [id = "", ...rest] },
+    ) => [{ kind: "utilization", id, values: parseNameValueUpdates(rest) }],
   ),
   "resource defaults": settings("rsc_defaults"),
   "resource defaults update": settings("rsc_defaults"),
@@ -97,14 +99,14 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   ),
   "resource group delete|remove": groupRemove,
   "resource ungroup": groupRemove,
-  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readCloneCommand),
+  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readResourceCloneCommand),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
   "resource enable": edit("RESOURCE…", clearMetaCommandReader("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
   "resource manage": edit("RESOURCE…", clearMetaCommandReader("is-managed")),
   "resource unmanage": setMeta("is-managed", "false"),
   "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", readBanOrMoveCommand),
-  "resource clear": edit("RESOURCE [NODE] [--promoted]", readClearCommand),
+  "resource clear": edit("RESOURCE [NODE] [--promoted]", readResourceClearCommand),
   "constraint location": edit(
     "RESOURCE prefers|avoids|rule NODE[=SCORE]|EXPRESSION…",
     readLocationCommand,
@@ -156,8 +158,8 @@ export type PcsListing = typeof PCS_LISTING_SUBCOMMANDS[number];
  * Finds a subcommand that prints part of the configuration. The `words` of the result select
  * objects by name.
  */
-export function findListingSubcommand(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
-  const found = findSubcommand(
+export function findPcsListingSubcommand(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
+  const found = findPcsSubcommand(
     Object.fromEntries(
       PCS_LISTING_SUBCOMMANDS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
     ),
@@ -178,7 +180,7 @@ interface Applied extends Pick<UnfinishedConfig, "incomplete"> {
 
 export const applyPcsCommand = (
   command: PcsSubcommand<PcsEditSubcommand>,
-  agents: PcsAgents,
+  agents: PcsAgentsByName,
   text: string,
   isLive = false,
 ): Result<Applied, string> =>
@@ -227,6 +229,6 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
 };
 
 export function rejectUnsupportedPcsCommand(line: PcsCommandLine): void {
-  const found = findSubcommand(ALTERNATIVES, line);
+  const found = findPcsSubcommand(ALTERNATIVES, line);
   if (found !== null) throwPcsError(`hb does not support pcs ${found.name}; use ${found.entry}`);
 }

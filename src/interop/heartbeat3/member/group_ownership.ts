@@ -12,10 +12,11 @@ export const ALL_GROUPS: GroupOwnership = LOCAL_GROUPS | FOREIGN_GROUPS;
 
 const RSC_HOLD_VALUES = ["none", "local", "foreign", "all"];
 
-export const formatRscHold = (held: GroupOwnership): string => RSC_HOLD_VALUES[held] ?? "none";
+export const formatGroupOwnership = (held: GroupOwnership): string =>
+  RSC_HOLD_VALUES[held] ?? "none";
 
 /** Parses an `rsc_hold` value. Returns null if it is missing or invalid. */
-export function parseRscHold(value: string | null): GroupOwnership | null {
+export function parseGroupOwnership(value: string | null): GroupOwnership | null {
   const held = value === null ? -1 : RSC_HOLD_VALUES.indexOf(value);
   return held < 0 ? null : held;
 }
@@ -24,5 +25,5 @@ export function parseRscHold(value: string | null): GroupOwnership | null {
  * Converts an ownership mask to the other node's point of view: one node's local groups are its
  * peer's foreign groups.
  */
-export const swapLocalAndForeign = (held: GroupOwnership): GroupOwnership =>
+export const ownershipFromPeerView = (held: GroupOwnership): GroupOwnership =>
   ((held & LOCAL_GROUPS) << 1) | ((held & FOREIGN_GROUPS) >> 1);

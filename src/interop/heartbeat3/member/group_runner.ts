@@ -5,6 +5,7 @@
  */
 import type { Executor } from "../../../engine/executor/mod.ts";
 import {
+  type DispatchedActionName,
   earliest,
   type Event,
   type Instant,
@@ -13,7 +14,6 @@ import {
   type Millis,
   NEVER,
   type NodeName,
-  type OrderAction,
   type ResourceId,
   type ResourceReport,
   type UnitName,
@@ -187,7 +187,7 @@ export class GroupRunner {
     }
   }
 
-  #order(id: ResourceId | undefined, action: OrderAction): void {
+  #order(id: ResourceId | undefined, action: DispatchedActionName): void {
     if (id === undefined) return;
     this.#serial += 1;
     const epoch = { counter: 0, node: this.self, generation: this.generation };

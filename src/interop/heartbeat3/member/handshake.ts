@@ -11,18 +11,18 @@
  *     giver ◄─ taker   ask_resources done    the groups have started
  *     giver ◄─ taker   resource              advertises what the taker now owns
  */
-import { fieldValue, type ReceivedMessage } from "../protocol/mod.ts";
+import { messageFieldValue, type ReceivedMessage } from "../protocol/mod.ts";
 import { earliest, type Instant, later, type Millis, NEVER } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import {
   ALL_GROUPS,
   FOREIGN_GROUPS,
-  formatRscHold,
+  formatGroupOwnership,
   type GroupOwnership,
   LOCAL_GROUPS,
   NO_GROUPS,
-  parseRscHold,
-  swapLocalAndForeign,
+  ownershipFromPeerView,
+  parseGroupOwnership,
 } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
@@ -125,8 +125,9 @@ export class HandshakeTakeover implements TakeoverProtocol {
       case "ask_resources":
         return this.#receiveHandoverMessage(received, now);
       case "hb_takeover": {
-        const wanted = parseRscHold(fieldValue(received.message, "rsc_hold")) ?? ALL_GROUPS;
-        this.give(swapLocalAndForeign(wanted), now);
+        const wanted = parseGroupOwnership(messageFieldValue(received.message, "rsc_hold")) ??
+          ALL_GROUPS;
+        this.give(ownershipFromPeerView(wanted), now);
       }
     }
   }
@@ -144,7 +145,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
 
   partnerReturned(): void {
     if (this.#stage !== "settled") return;
-    this.#theirs = swapLocalAndForeign(ALL_GROUPS & ~this.#held | this.#taken);
+    this.#theirs = ownershipFromPeerView(ALL_GROUPS & ~this.#held | this.#taken);
     this.#isPartnerSettled = true;
     this.#isTakingOver = false;
     this.#hold(this.#held & ~this.#taken);
@@ -172,7 +173,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
 
   take(what: GroupOwnership): string | null {
     const why = this.#handoverRefusal();
-    if (why === null) this.host.say({ t: "hb_takeover", rsc_hold: formatRscHold(what) });
+    if (why === null) this.host.say({ t: "hb_takeover", rsc_hold: formatGroupOwnership(what) });
     return why;
   }
 
@@ -228,13 +229,13 @@ export class HandshakeTakeover implements TakeoverProtocol {
   }
 
   #receiveHoldings({ message, generation, seq }: ReceivedMessage, now: Instant): void {
-    const held = parseRscHold(fieldValue(message, "rsc_hold"));
+    const held = parseGroupOwnership(messageFieldValue(message, "rsc_hold"));
     const { generation: lastGeneration, seq: last } = this.#latest;
     if (held === null || (generation === lastGeneration && seq < last)) return;
     this.#latest = { generation, seq };
-    const isWhole = fieldValue(message, "rtype") === "full" || held === NO_GROUPS;
+    const isWhole = messageFieldValue(message, "rtype") === "full" || held === NO_GROUPS;
     this.#theirs = isWhole ? held : this.#theirs | held;
-    const isSettled = fieldValue(message, "isstable");
+    const isSettled = messageFieldValue(message, "isstable");
     if (isSettled === "0") {
       this.#isPartnerSettled = false;
       if (this.#stage === "starting") this.#stage = "undecided";
@@ -247,7 +248,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     this.#isPartnerSettled = true;
     if (this.#stage === "starting" || this.#stage === "undecided") {
       // Drop the groups that the peer has taken over in the meantime.
-      this.#hold(this.#held & ~swapLocalAndForeign(this.#theirs));
+      this.#hold(this.#held & ~ownershipFromPeerView(this.#theirs));
       return this.#decide();
     }
     if (!wasSettled) this.#sendHoldings();
@@ -264,8 +265,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
   }
 
   #receiveHandoverMessage({ message }: ReceivedMessage, now: Instant): void {
-    const what = parseRscHold(fieldValue(message, "rsc_hold")) ?? ALL_GROUPS;
-    const info = fieldValue(message, "info");
+    const what = parseGroupOwnership(messageFieldValue(message, "rsc_hold")) ?? ALL_GROUPS;
+    const info = messageFieldValue(message, "info");
     const handover = this.#handover;
     if (info === "me") {
       if (this.#handoverRefusal() !== null) return;
@@ -284,7 +285,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     if (handover.role === "taker" && handover.step === "waits") {
       handover.step = "starts";
       handover.what = what;
-      this.#hold(this.#held | swapLocalAndForeign(what));
+      this.#hold(this.#held | ownershipFromPeerView(what));
     } else if (handover.role === "giver" && handover.step === "waits") {
       this.#handover = null;
       this.#sendHoldings();
@@ -317,8 +318,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
    * own.
    */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
-    const both = this.#held & swapLocalAndForeign(this.#theirs);
-    const isOrphaned = ((this.#held | swapLocalAndForeign(this.#theirs)) & LOCAL_GROUPS) === 0;
+    const both = this.#held & ownershipFromPeerView(this.#theirs);
+    const isOrphaned = ((this.#held | ownershipFromPeerView(this.#theirs)) & LOCAL_GROUPS) === 0;
     if (!isCalm || (both === NO_GROUPS && !isOrphaned)) {
       this.#conflictSince = null;
       return;
@@ -362,7 +363,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     const isSettled = this.#stage === "settled" && this.#handover === null;
     this.host.say({
       t: "resource",
-      rsc_hold: formatRscHold(this.#held),
+      rsc_hold: formatGroupOwnership(this.#held),
       rtype: "full",
       isstable: isSettled ? "1" : "0",
       info,
@@ -370,6 +371,6 @@ export class HandshakeTakeover implements TakeoverProtocol {
   }
 
   #sendHandoverMessage(info: "me" | "other" | "done", what: GroupOwnership): void {
-    this.host.say({ t: "ask_resources", rsc_hold: formatRscHold(what), info });
+    this.host.say({ t: "ask_resources", rsc_hold: formatGroupOwnership(what), info });
   }
 }

@@ -34,11 +34,11 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import {
-  Deadlines,
+  ComponentDeadlines,
   type Effect,
   handleHostEvent,
   type Input,
-  OwnLinks,
+  LocalLinkStates,
   RejectedDatagramLog,
   type Snapshot,
 } from "../../../engine/node/mod.ts";
@@ -95,7 +95,7 @@ export class HeartbeatMember {
   readonly #groups: GroupRunner;
   readonly #takeover: TakeoverProtocol;
   readonly #upgrade: ProtocolUpgrade;
-  readonly #links: OwnLinks;
+  readonly #links: LocalLinkStates;
   readonly #rejected = new RejectedDatagramLog();
   readonly #wall = new WallClock();
   readonly #counts = { sent: 0, received: 0 };
@@ -109,7 +109,7 @@ export class HeartbeatMember {
   #isOver = false;
   #now: Instant;
   readonly #out = new EffectQueue<Effect>();
-  readonly #deadlines: Deadlines;
+  readonly #deadlines: ComponentDeadlines;
 
   constructor(init: HeartbeatMemberInit) {
     const { config, self, now } = init;
@@ -124,7 +124,7 @@ export class HeartbeatMember {
     this.#partner = new HeartbeatPeer(partner, config, now);
     this.#executor = new Executor(deriveExecutorSettings(config, null, self), {}, () => "");
     this.#groups = new GroupRunner(self, init.generation, this.#executor, this.#lines);
-    this.#links = new OwnLinks(self, config.links);
+    this.#links = new LocalLinkStates(self, config.links);
     this.#upgrade = new ProtocolUpgrade(this.#partner, config, init.keys);
     this.#askNodesAt = this.#nextHeartbeatAt = now;
     const TakeoverClass = heartbeatOf(config).legacyFailback ? LegacyTakeover : HandshakeTakeover;
@@ -139,7 +139,7 @@ export class HeartbeatMember {
     // Ignore deadlines in the past, to avoid a busy loop. Their work waits for some other
     // condition, which is checked again at every keepalive.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
-    this.#deadlines = new Deadlines({
+    this.#deadlines = new ComponentDeadlines({
       keepalive: () => this.#nextHeartbeatAt,
       end: () => this.#endsAt,
       exchange: () => this.#exchange.deadline(),

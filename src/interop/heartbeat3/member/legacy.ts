@@ -5,7 +5,7 @@
  *     starting node ─► peer   ip-request        names the group by its first resource
  *     starting node ◄─ peer   ip-request-resp   the group has stopped
  */
-import { fieldValue, type ReceivedMessage } from "../protocol/mod.ts";
+import { messageFieldValue, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import {
@@ -13,7 +13,7 @@ import {
   type GroupOwnership,
   LOCAL_GROUPS,
   NO_GROUPS,
-  swapLocalAndForeign,
+  ownershipFromPeerView,
 } from "./group_ownership.ts";
 import { findGroupByFirstResource, type HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
@@ -59,7 +59,7 @@ export class LegacyTakeover implements TakeoverProtocol {
   get theirs(): GroupOwnership {
     if (!this.host.isPartnerActive()) return NO_GROUPS;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));
-    return swapLocalAndForeign(
+    return ownershipFromPeerView(
       missing.reduce((all, { side }) => all | side, NO_GROUPS) & ALL_GROUPS,
     );
   }
@@ -75,7 +75,7 @@ export class LegacyTakeover implements TakeoverProtocol {
 
   hear({ type, message }: ReceivedMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
-    const key = fieldValue(message, "ipaddr");
+    const key = messageFieldValue(message, "ipaddr");
     const unit = key === null ? null : findGroupByFirstResource(this.lines(), key);
     if (key === null) return;
     if (type === "ip-request") {
@@ -84,7 +84,9 @@ export class LegacyTakeover implements TakeoverProtocol {
         this.#want([], [unit]);
       } else this.#answer(key, "no");
     }
-    if (type !== "ip-request-resp" || unit === null || fieldValue(message, "ok") !== "OK") return;
+    if (type !== "ip-request-resp" || unit === null || messageFieldValue(message, "ok") !== "OK") {
+      return;
+    }
     this.#asked.delete(unit);
     if (this.#stage === "member") this.#want([unit]);
   }

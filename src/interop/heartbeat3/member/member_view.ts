@@ -7,19 +7,19 @@ import {
   type Release,
   type ResourceReport,
   since,
-  STOPPED_REPORT,
+  STOPPED_RESOURCE_REPORT,
 } from "../../../model/mod.ts";
 import {
   buildUnitViews,
+  type LocalLinkStates,
   type NodePhase,
   type NodeView,
-  type OwnLinks,
   type Snapshot,
 } from "../../../engine/node/mod.ts";
 import type { Executor } from "../../../engine/executor/mod.ts";
 import type { AuthKeys } from "../protocol/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
-import { swapLocalAndForeign } from "./group_ownership.ts";
+import { ownershipFromPeerView } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { HeartbeatPeer } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
@@ -39,7 +39,7 @@ export interface HeartbeatMemberState {
   readonly groups: GroupRunner;
   readonly executor: Executor;
   readonly takeover: TakeoverProtocol;
-  readonly links: OwnLinks;
+  readonly links: LocalLinkStates;
   readonly phase: NodePhase;
   /** A warning about a pending switch to hb's native protocol, or null. */
   readonly awaited: string | null;
@@ -51,7 +51,7 @@ export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Inst
   const isPeerAlive = partner.state === "alive";
   const theirs = Object.fromEntries(
     lines.filter(({ side }) =>
-      isPeerAlive && (swapLocalAndForeign(sources.takeover.theirs) & side) !== 0
+      isPeerAlive && (ownershipFromPeerView(sources.takeover.theirs) & side) !== 0
     )
       .flatMap(({ unit }) => unit.members.map(({ id }) => [id, STARTED_REPORT] as const)),
   );
@@ -98,7 +98,7 @@ export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Inst
   };
 }
 
-const STARTED_REPORT: ResourceReport = { ...STOPPED_REPORT, state: "started" };
+const STARTED_REPORT: ResourceReport = { ...STOPPED_RESOURCE_REPORT, state: "started" };
 
 function warningsOf({ authkeys, awaited }: HeartbeatMemberState): readonly string[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";

@@ -1,5 +1,5 @@
 /** Tracks the liveness of the other node in a two-node Heartbeat 3 cluster. */
-import { fieldValue, parseHexField, type ReceivedMessage } from "../protocol/mod.ts";
+import { messageFieldValue, parseHexField, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
@@ -102,8 +102,8 @@ export class HeartbeatPeer {
     if (isNew) this.#isActive = false;
     if (type === "status") {
       this.#advertisedDeadtime = Math.min(parseHexField(message, "dt") ?? 0, MAX_DEADTIME);
-      this.#isActive = fieldValue(message, "st") === "active";
-      const flag = fieldValue(message, UPGRADE_FLAG_FIELD);
+      this.#isActive = messageFieldValue(message, "st") === "active";
+      const flag = messageFieldValue(message, UPGRADE_FLAG_FIELD);
       this.#hb = flag === "member" || flag === "leaves" ? flag : null;
     }
     return isNew ? "newLife" : wasDead ? "returned" : "none";

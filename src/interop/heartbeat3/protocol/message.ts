@@ -28,7 +28,7 @@ export type HeartbeatMessage = readonly MessageField[];
 export const MAX_FIELDS = 100;
 
 /** Returns the value of a field, or null if the message has no such field. */
-export const fieldValue = (message: HeartbeatMessage, name: string): string | null =>
+export const messageFieldValue = (message: HeartbeatMessage, name: string): string | null =>
   message.find((field) => field.name === name)?.value ?? null;
 
 /**
@@ -36,7 +36,7 @@ export const fieldValue = (message: HeartbeatMessage, name: string): string | nu
  * field is missing or invalid.
  */
 export function parseHexField(message: HeartbeatMessage, name: string): number | null {
-  const text = fieldValue(message, name);
+  const text = messageFieldValue(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;
 }
 
@@ -45,7 +45,7 @@ export function parseHexField(message: HeartbeatMessage, name: string): number |
  * invalid.
  */
 export function parseDecimalField(message: HeartbeatMessage, name: string): number | null {
-  const text = fieldValue(message, name);
+  const text = messageFieldValue(message, name);
   return text !== null && /^[0-9]{1,12}$/.test(text) ? Number(text) : null;
 }
 

@@ -16,5 +16,9 @@
 export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";
 export * from "./datagram.ts";
-export { type ReceivedMessage, type ReceiveResult, ReliableChannel } from "./reliable_channel.ts";
+export {
+  type DatagramReceiveResult,
+  type ReceivedMessage,
+  ReliableChannel,
+} from "./reliable_channel.ts";
 export * from "./message.ts";

@@ -14,8 +14,8 @@ import { type DatagramFormat, type DatagramRejectReason, readDatagram } from "./
 import { ReceiveWindow } from "./receive_window.ts";
 import {
   buildHeartbeatMessage,
-  fieldValue,
   type HeartbeatMessage,
+  messageFieldValue,
   parseDecimalField,
   parseHexField,
 } from "./message.ts";
@@ -36,7 +36,7 @@ export interface ReceivedMessage {
   readonly message: HeartbeatMessage;
 }
 
-export interface ReceiveResult {
+export interface DatagramReceiveResult {
   readonly heard: ReceivedMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
@@ -47,7 +47,7 @@ export interface ReceiveResult {
   readonly junk: DatagramRejectReason | "unknownNode" | "replay" | null;
 }
 
-const NOTHING: ReceiveResult = { heard: null, answers: [], junk: null };
+const NOTHING: DatagramReceiveResult = { heard: null, answers: [], junk: null };
 
 /** The maximum number of messages retransmitted for one request. */
 const MAX_RETRANSMISSIONS = 50;
@@ -71,17 +71,17 @@ export class ReliableChannel {
     return this.#outgoing.write(message, wall);
   }
 
-  read(bytes: Uint8Array, now: Instant, wall: WallTime): ReceiveResult {
+  read(bytes: Uint8Array, now: Instant, wall: WallTime): DatagramReceiveResult {
     const read = readDatagram(bytes, this.keys);
     if (!read.ok) return { ...NOTHING, junk: read.problem };
     const { message } = read.value;
-    const from = nodeName(fieldValue(message, "src") ?? "");
+    const from = nodeName(messageFieldValue(message, "src") ?? "");
     // On a broadcast link, a node receives its own datagrams.
     if (from === this.self) return NOTHING;
     const incoming = this.#incoming.get(from);
     if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
-    const type = fieldValue(message, "t") ?? "";
-    const to = fieldValue(message, "dest");
+    const type = messageFieldValue(message, "t") ?? "";
+    const to = messageFieldValue(message, "dest");
     const isForUs = to === null || to === this.self;
     if (type.startsWith("NS_")) {
       const answers = isForUs ? this.#serve(type, message, incoming, now, wall) : [];
@@ -141,7 +141,7 @@ export class ReliableChannel {
     );
     return wanted.flatMap((seq) =>
       this.#outgoing.retransmit(seq, now) ??
-        [this.#outgoing.writeUnsequenced(refusal(seq, fieldValue(message, "src")), wall)]
+        [this.#outgoing.writeUnsequenced(refusal(seq, messageFieldValue(message, "src")), wall)]
     );
   }
 }

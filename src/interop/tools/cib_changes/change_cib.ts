@@ -4,12 +4,12 @@ import type { Element } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";
 import { hasOption, type Options, optionValue } from "../options.ts";
 import {
-  failNoSuchObject,
   failTool,
   failUnsupported,
+  failWithNoSuchObject,
   rerunOutsideDaemon,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -88,12 +88,12 @@ function checkExistence(
 ): number | null {
   if (exists) {
     return command === "create"
-      ? failTool(call, ToolExit.exists, "Call failed: File exists")
+      ? failTool(call, ToolExitStatus.exists, "Call failed: File exists")
       : null;
   }
   const mustExist = command === "replace" ||
     (command === "modify" && !hasOption(options, "may create"));
-  return mustExist ? failNoSuchObject(call) : null;
+  return mustExist ? failWithNoSuchObject(call) : null;
 }
 
 async function changeFile(
@@ -109,18 +109,18 @@ async function changeFile(
   }
   const all = constraintsSectionOf(cib)?.children;
   if (all === undefined) {
-    return failTool(call, ToolExit.badInput, `${file} has no <constraints> section`);
+    return failTool(call, ToolExitStatus.badInput, `${file} has no <constraints> section`);
   }
   const others = all.filter((one) => elementIdOf(one) !== elementIdOf(constraint));
   const refused = checkExistence(others.length < all.length, change, call);
   if (refused !== null) return refused;
   const ban = command === "delete" ? null : readBanConstraint(constraint);
-  if (ban?.ok === false) return failTool(call, ToolExit.unimplemented, ban.problem);
+  if (ban?.ok === false) return failTool(call, ToolExitStatus.unimplemented, ban.problem);
   const changed = replaceCibConstraints(cib, ban === null ? others : [...others, constraint]);
   const problem = await call.host.writeFile(file, `${printXml(changed).join("\n")}\n`);
   return problem === null
-    ? ToolExit.ok
-    : failTool(call, ToolExit.error, `Cannot write ${file}: ${problem}`);
+    ? ToolExitStatus.ok
+    : failTool(call, ToolExitStatus.error, `Cannot write ${file}: ${problem}`);
 }
 
 function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
@@ -134,20 +134,20 @@ function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
     if (current !== null && current.resource !== rsc) {
       return failTool(
         call,
-        ToolExit.exists,
+        ToolExitStatus.exists,
         `The constraint ${current.id} belongs to ${current.resource}`,
       );
     }
     if (command === "delete") {
-      return current === null ? ToolExit.ok : await liftBan(current, options, call);
+      return current === null ? ToolExitStatus.ok : await liftBan(current, options, call);
     }
     const ban = readBanConstraint(constraint);
-    if (!ban.ok) return failTool(call, ToolExit.unimplemented, ban.problem);
+    if (!ban.ok) return failTool(call, ToolExitStatus.unimplemented, ban.problem);
     const before = original === null
       ? ok(command === "patch" ? null : current)
       : readBanConstraint(original);
-    if (!before.ok) return failTool(call, ToolExit.unimplemented, before.problem);
-    const conflict = command === "create" ? ToolExit.exists : ToolExit.outdated;
+    if (!before.ok) return failTool(call, ToolExitStatus.unimplemented, before.problem);
+    const conflict = command === "create" ? ToolExitStatus.exists : ToolExitStatus.outdated;
     return await storeBan({ ban: ban.value, before: before.value, conflict }, options, call);
   });
 }

@@ -5,7 +5,7 @@ import {
   failTool,
   rerunOutsideDaemon,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
 } from "../tool.ts";
 
@@ -28,7 +28,7 @@ export async function withParsedXml(
   const root = text.ok ? parseXml(text.value) : text;
   return root.ok
     ? await next(root.value)
-    : failTool(call, ToolExit.badInput, `Cannot read ${name}: ${root.problem}`);
+    : failTool(call, ToolExitStatus.badInput, `Cannot read ${name}: ${root.problem}`);
 }
 
 export const constraintsSectionOf = (cib: Element): Element | null =>

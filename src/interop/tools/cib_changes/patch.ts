@@ -7,7 +7,7 @@
  */
 import { childrenOf, type Element } from "../../../base/xml/mod.ts";
 import { type OptionSpellings, optionValue, toolWithOptions } from "../options.ts";
-import { failTool, failUnsupported, type ToolCall, ToolExit } from "../tool.ts";
+import { failTool, failUnsupported, type ToolCall, ToolExitStatus } from "../tool.ts";
 import { element, printXml } from "../xml.ts";
 import {
   constraintsSectionOf,
@@ -23,7 +23,7 @@ const DIFFERENT = 1;
 export const crmDiff = toolWithOptions(SPELLINGS, (options, call) => {
   const [from, to] = [optionValue(options, "old"), optionValue(options, "new")];
   if (from === undefined || to === undefined) {
-    return failTool(call, ToolExit.usage, "Specify --original FILE and --new FILE");
+    return failTool(call, ToolExitStatus.usage, "Specify --original FILE and --new FILE");
   }
   return withParsedXml(
     { file: from },
@@ -52,7 +52,7 @@ function printPatch(before: Element, after: Element, call: ToolCall): number {
       element("change", { operation: "create", path: SECTION }, [one])
     ),
   ];
-  if (changes.length === 0) return ToolExit.ok;
+  if (changes.length === 0) return ToolExitStatus.ok;
   call.print(printXml(element("diff", { format: 2 }, changes)));
   return DIFFERENT;
 }

@@ -5,13 +5,13 @@
 import {
   type BanScope,
   formatClearBanCommand,
+  haveSameBanScope,
   type Millis,
   type ResourceBan,
-  sameBanScope,
 } from "../../../model/mod.ts";
 import type { Options } from "../options.ts";
 import { retryUntilTimeout } from "../retry.ts";
-import { failTool, type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts";
+import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "../tool.ts";
 
 export interface BanChange {
   readonly ban: ResourceBan;
@@ -27,12 +27,13 @@ export async function storeBan(
   call: ToolCall,
 ): Promise<ToolOutcome> {
   const invalid = await call.ask("/control/ban", { ...ban, validateOnly: true });
-  if (invalid !== null) return failTool(call, ToolExit.error, invalid);
+  if (invalid !== null) return failTool(call, ToolExitStatus.error, invalid);
   return await retryUntilTimeout(options, call, async () => {
     const problem = await call.ask("/control/ban", { ...ban, replaces: before });
-    if (problem === null) return ToolExit.ok;
+    if (problem === null) return ToolExitStatus.ok;
     const current = await currentScope(ban, call);
-    return current === undefined || sameBanScope(current, before) || sameBanScope(current, ban)
+    return current === undefined || haveSameBanScope(current, before) ||
+        haveSameBanScope(current, ban)
       ? problem
       : failTool(call, conflict, `Another request has created or changed the constraint ${ban.id}`);
   });
@@ -50,7 +51,7 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
   const clear = (stage?: "announce" | "commit"): Promise<string | null> =>
     call.ask("/control/clear", { resource, id, stage });
   const confirm = async (): Promise<ToolOutcome | string> =>
-    await call.ask("/control/check-quorum", {}) ?? ToolExit.ok;
+    await call.ask("/control/check-quorum", {}) ?? ToolExitStatus.ok;
   let isAnnounced = false;
   let problem: string | null = null;
   return retryUntilTimeout(options, call, async (elapsed) => {
@@ -59,15 +60,19 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
     // The ban is gone on this node, for example after an earlier attempt. The peers must still
     // confirm its removal.
     if (current === null) return await confirm();
-    if (!sameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
-      return failTool(call, ToolExit.outdated, `Another request has changed the constraint ${id}`);
+    if (!haveSameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
+      return failTool(
+        call,
+        ToolExitStatus.outdated,
+        `Another request has changed the constraint ${id}`,
+      );
     }
-    if (!ban.promoted || !ban.except) return await clear() ?? ToolExit.ok;
+    if (!ban.promoted || !ban.except) return await clear() ?? ToolExitStatus.ok;
     if (elapsed > LIFT_TIMEOUT) {
       const remedy = `If all replicas are up to date, run: ${formatClearBanCommand(ban)}`;
       return failTool(
         call,
-        ToolExit.timeout,
+        ToolExitStatus.timeout,
         `Timed out: ${problem ?? "the daemon did not respond"}. ${remedy}`,
       );
     }

@@ -1,7 +1,7 @@
 /** Builds the `<node_state>` elements of the CIB's status section. */
 import type { Element } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import { isMember } from "../../../views/status/mod.ts";
+import { isPartitionMember } from "../../../views/status/mod.ts";
 import { element, nvpairs } from "../xml.ts";
 
 /**
@@ -13,7 +13,7 @@ const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boo
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
 export function nodeStateElement(node: NodeView, index: number): Element {
-  const here = isMember(node);
+  const here = isPartitionMember(node);
   const attributes = {
     id: index + 1,
     uname: node.name,
@@ -24,10 +24,14 @@ export function nodeStateElement(node: NodeView, index: number): Element {
   };
   return element("node_state", attributes, [
     element("transient_attributes", { id: index + 1 }, [
-      element("instance_attributes", { id: `status-${node.name}` }, transientNvpairs(node)),
+      element(
+        "instance_attributes",
+        { id: `status-${node.name}` },
+        transientAttributeElements(node),
+      ),
     ]),
   ]);
 }
 
-export const transientNvpairs = ({ name, attributes }: NodeView): readonly Element[] =>
+export const transientAttributeElements = ({ name, attributes }: NodeView): readonly Element[] =>
   nvpairs(`status-${name}`, Object.entries(attributes.transient));

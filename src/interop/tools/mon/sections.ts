@@ -1,5 +1,5 @@
 /** The sections of crm_mon's output, and the options that select them. */
-import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { hasOption, type Options, optionValue } from "../options.ts";
 
 const SUMMARY = ["stack", "dc", "times", "counts", "maint-mode"] as const;
@@ -50,7 +50,7 @@ export function selectMonSections(
   for (const [meaning, value] of options.given) {
     if (meaning !== "include" && meaning !== "exclude") continue;
     for (const name of (value ?? "").split(",")) {
-      const group = getOwn(GROUPS, name);
+      const group = getOwnProperty(GROUPS, name);
       if (name === "default") shown = new Set(defaults);
       else if (name === "none") shown = new Set(meaning === "include" ? [] : ALL);
       else if (group !== undefined) change(group, meaning === "include");

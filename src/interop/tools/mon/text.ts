@@ -12,7 +12,7 @@ import {
   type UnitRow,
   unitTitle,
 } from "../../../views/crm_mon/mod.ts";
-import { getOwn, plain } from "../../../base/mod.ts";
+import { getOwnProperty, withoutColour } from "../../../base/mod.ts";
 import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
 import {
   bansByNode,
@@ -128,7 +128,7 @@ function summary({ snapshot, madeAt, counts }: CrmMonView, options: MonTextOptio
 const layout = (depth: number, inactive = true): CrmMonLayout => ({
   depth,
   inactive,
-  paint: plain,
+  paint: withoutColour,
   columns: null,
 });
 
@@ -155,14 +155,14 @@ function resources(view: CrmMonView, options: MonTextOptions): Block {
     ? ["Full List of Resources", "No resources"]
     : ["Active Resources", "No active resources"];
   const lines = formatCrmMonResources(
-    byNode ? { ...view, units: inactiveUnits(view) } : view,
+    byNode ? { ...view, units: unitsWithInactiveMembers(view) } : view,
     options,
   );
   return titled(title, lines.length > 0 ? lines : [bulletLine(1, none)]);
 }
 
 /** Returns the resources, groups and clones that have at least one inactive member or instance. */
-export const inactiveUnits = ({ units, snapshot }: CrmMonView): readonly UnitRow[] =>
+export const unitsWithInactiveMembers = ({ units, snapshot }: CrmMonView): readonly UnitRow[] =>
   units.filter((unit) =>
     (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
       .flatMap(resourceRowsIn).some(({ active }) => !active)
@@ -278,7 +278,7 @@ const FENCE_ACTIONS: Readonly<Record<string, string>> = { on: "unfencing", off: 
 
 function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions): string {
   const { action, target, by, state, why, wall, took } = attempt;
-  const subject = `${getOwn(FENCE_ACTIONS, action) ?? action} of ${target}`;
+  const subject = `${getOwnProperty(FENCE_ACTIONS, action) ?? action} of ${target}`;
   const client = detail
     ? `client=${FENCING_CLIENT_NAME}, origin=${by}`
     : `for ${FENCING_CLIENT_NAME}@${by}`;

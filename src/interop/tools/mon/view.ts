@@ -22,7 +22,7 @@ import {
   clusterRowsOf,
   countInstances,
   formatWallTime,
-  isMember,
+  isPartitionMember,
   type ReportedResource,
   reportedResourcesByNode,
   resourceRowsOnNode,
@@ -124,7 +124,7 @@ export const nodeId = (name: string, { nodes }: Snapshot): number =>
 const isSelectedNode = (name: string, { node = name }: CrmMonFilter): boolean => name === node;
 
 const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
-  isMember(node)
+  isPartitionMember(node)
     ? Object.entries({ ...node.attributes.permanent, ...node.attributes.transient })
       .toSorted(([one], [other]) => one < other ? -1 : 1)
     : [];
@@ -135,9 +135,10 @@ const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
  */
 function deviceRow({ name, agent, on }: FenceDeviceView, snapshot: Snapshot): ResourceRow {
   const hasAgent = agent.kind !== "manual" && agent.kind !== "watchdog";
-  const candidates = snapshot.nodes.filter((node) => isMember(node) && !node.standby).flatMap((
-    { name: node },
-  ) => hasAgent ? on.filter((here) => here.node === node) : { node, state: "unknown" });
+  const candidates = snapshot.nodes.filter((node) => isPartitionMember(node) && !node.standby)
+    .flatMap((
+      { name: node },
+    ) => hasAgent ? on.filter((here) => here.node === node) : { node, state: "unknown" });
   const place = candidates.find(({ state }) => state !== "failed") ?? candidates[0];
   return {
     kind: "resource",

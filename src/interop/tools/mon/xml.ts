@@ -4,7 +4,7 @@
  */
 import type { Element } from "../../../base/xml/mod.ts";
 import { pendingTaskLabel, ROLE_LABELS, type UnitRow } from "../../../views/crm_mon/mod.ts";
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { hasMixedVersions, type ReportedResource } from "../../../views/status/mod.ts";
@@ -12,7 +12,7 @@ import { crmMonBanElements } from "../ban_xml.ts";
 import { operationKey } from "../operation_lines.ts";
 import { element, elementIfHasChildren } from "../xml.ts";
 import type { MonSection } from "./sections.ts";
-import { inactiveUnits } from "./text.ts";
+import { unitsWithInactiveMembers } from "./text.ts";
 import {
   type CrmMonNode,
   type CrmMonView,
@@ -43,7 +43,9 @@ export function buildCrmMonXml(
     sections.has(section) ? elements : [];
   const perNode = (childrenOf: (node: CrmMonNode) => readonly Element[]): readonly Element[] =>
     nodes.flatMap((node) => elementIfHasChildren("node", { name: node.name }, childrenOf(node)));
-  const units = (byNode ? inactiveUnits(view) : view.units).map((unit) => unitXml(unit, snapshot));
+  const units = (byNode ? unitsWithInactiveMembers(view) : view.units).map((unit) =>
+    unitXml(unit, snapshot)
+  );
   const attributes = perNode((node) =>
     node.attributes.map(([name, value]) => element("attribute", { name, value }))
   );
@@ -102,7 +104,9 @@ function currentDc(snapshot: Snapshot): Element {
  */
 const clusterOptions = ({ properties }: Snapshot): Element =>
   element("cluster_options", {
-    ...Object.fromEntries(OPTIONS.map((name) => [name, getOwn(properties, name) ?? "false"])),
+    ...Object.fromEntries(
+      OPTIONS.map((name) => [name, getOwnProperty(properties, name) ?? "false"]),
+    ),
     "stonith-timeout-ms": 60_000,
     "priority-fencing-delay-ms": 0,
   });

@@ -6,9 +6,9 @@
  * reads only edited values from the XML, so a push keeps the real value of a redacted password.
  */
 import {
-  type BatchConfigReference,
+  type BatchConfigDigests,
   batchDigest,
-  type BatchFileStamp,
+  type BatchFileBaseline,
   formatBatchFile,
   formatTomlBatch,
   parseBatchFile,
@@ -16,7 +16,7 @@ import {
   type XmlBatchFile,
 } from "../../cib/mod.ts";
 import {
-  applyBatchEdits,
+  applyPcsBatchFileEdits,
   cibConfigurationDigest,
   parseNameValueWords,
   type PcsCommandLine,
@@ -28,7 +28,7 @@ import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { cibSectionOf, writeCib } from "../cib_writer/write_cib.ts";
 import { configForDisplay } from "../shown_config.ts";
-import { type ToolCall, ToolExit, type ToolOutcome, withActiveConfig } from "../tool.ts";
+import { type ToolCall, ToolExitStatus, type ToolOutcome, withActiveConfig } from "../tool.ts";
 import { printXml } from "../xml.ts";
 import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 
@@ -53,7 +53,7 @@ export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBa
   const complete = "base" in stamp
     ? { ...batch.value, stamp }
     : await withActiveSource({ ...batch.value, stamp }, file, call);
-  const applied = applyBatchEdits(complete);
+  const applied = applyPcsBatchFileEdits(complete);
   if (!applied.ok) throwPcsError(`${file}: ${applied.problem}`);
   call.printError(applied.value.notes.map((note) => `Note: ${note}`));
   return { base: complete.stamp.base, text: applied.value.text };
@@ -65,10 +65,10 @@ export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBa
  * can be identified.
  */
 async function withActiveSource(
-  { stamp, xml, source, appended }: XmlBatchFile<BatchConfigReference>,
+  { stamp, xml, source, appended }: XmlBatchFile<BatchConfigDigests>,
   file: string,
   call: ToolCall,
-): Promise<XmlBatchFile<BatchFileStamp>> {
+): Promise<XmlBatchFile<BatchFileBaseline>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
   const shown = await configForDisplay(
@@ -151,7 +151,7 @@ export function runPcsClusterCib(
     if (file === undefined) call.print(content.split("\n"));
     else await writeFile(file, `${content}\n`, call);
     warnOfCibOmissions(config, call);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   });
 }
 
@@ -171,7 +171,7 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
         ? ok(batch.text)
         : refuse(outdated(original ?? file)),
   });
-  if (status !== ToolExit.ok) return status;
+  if (status !== ToolExitStatus.ok) return status;
   // Record in the batch file that it is now based on the pushed configuration, because many pcs
   // tutorials edit and push the same file again.
   const problem = await requirePcsHost(call).writeFile(
@@ -182,7 +182,7 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
     call.printError(`Warning: cannot update ${file} for another push: ${problem}`);
   }
   await warnOfOverrides(call);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /**

@@ -1,10 +1,10 @@
 /** The pcs commands that create, start, stop and resize a cluster. hb uses SSH in place of pcsd. */
 import {
   parseNameValueWords,
+  PCS_CLUSTER_SETUP_USAGE,
   type PcsCommandLine,
   readClusterSetup,
   readPcsNodes,
-  SETUP_USAGE,
   throwPcsError,
 } from "../../convert/mod.ts";
 import type { ToolCall } from "../tool.ts";
@@ -90,7 +90,7 @@ const SYNC: PcsRuntimeCommand = {
 export const CLUSTER_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   "host|cluster auth": { usage: "[NODE…] [-u USER] [-p PASSWORD]", run: authenticate },
   "cluster setup": {
-    usage: SETUP_USAGE,
+    usage: PCS_CLUSTER_SETUP_USAGE,
     waitsItself: true,
     run: (line, call, timeout) =>
       requirePcsHost(call).administer({ ...setupRequest(line), timeout }),

@@ -3,7 +3,7 @@ import {
   agentOfPcsCommand,
   applyPcsCommand,
   parseNameValueWords,
-  type PcsAgents,
+  type PcsAgentsByName,
   type PcsEditSubcommand,
   type PcsSubcommand,
   summarizePcsCommand,
@@ -13,7 +13,7 @@ import { ok, refuse } from "../../../base/mod.ts";
 import { type ClusterConfig, readBoolean } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { commandsToSyncRuntimeSettings } from "../request_changes.ts";
-import { type ToolCall, ToolExit } from "../tool.ts";
+import { type ToolCall, ToolExitStatus } from "../tool.ts";
 import { batchConfigOf, readBatchFile, writeBatchFile } from "./batch.ts";
 import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 
@@ -22,7 +22,11 @@ type Command = PcsSubcommand<PcsEditSubcommand>;
 const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, pcs -f FILE … and " +
   "pcs cluster cib-push FILE";
 
-const agentsFor = (command: Command, config: ClusterConfig, call: ToolCall): Promise<PcsAgents> =>
+const agentsFor = (
+  command: Command,
+  config: ClusterConfig,
+  call: ToolCall,
+): Promise<PcsAgentsByName> =>
   requirePcsHost(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
 
 export async function applyPcsEditToBatchFile(
@@ -38,7 +42,7 @@ export async function applyPcsEditToBatchFile(
   await writeBatchFile(file, { ...batch, text }, call);
   call.printError(notes.map((note) => `Note: ${note}`));
   if (incomplete !== null) call.printError(`Note: ${file} cannot be pushed yet: ${incomplete}`);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 export async function applyPcsEditToCluster(
@@ -63,7 +67,7 @@ export async function applyPcsEditToCluster(
       return ok(applied.value.text);
     },
   });
-  if (status === ToolExit.ok) call.printError(notes.map((note) => `Note: ${note}`));
+  if (status === ToolExitStatus.ok) call.printError(notes.map((note) => `Note: ${note}`));
   return status;
 }
 

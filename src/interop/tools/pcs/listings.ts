@@ -1,6 +1,6 @@
 /** Prints the configuration in the layout of pcs 0.10. */
 import { printRule, readTomlValue } from "../../../config/mod.ts";
-import { configuredProperties, type PcsListing, throwPcsError } from "../../convert/mod.ts";
+import { pacemakerPropertiesInToml, type PcsListing, throwPcsError } from "../../convert/mod.ts";
 import {
   applyOverrides,
   type ClusterConfig,
@@ -236,7 +236,7 @@ const properties: Listing = ({ text, snapshot }, names) =>
   section(
     "Cluster Properties",
     select(
-      Object.entries({ ...configuredProperties(text), ...snapshot?.properties }),
+      Object.entries({ ...pacemakerPropertiesInToml(text), ...snapshot?.properties }),
       names,
       ([name]) => name,
     )

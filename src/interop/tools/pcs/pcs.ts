@@ -1,10 +1,10 @@
 /** The `pcs` tool: chooses between a listing, a runtime command and a configuration change. */
 import { parseTime } from "../../../config/mod.ts";
 import {
-  checkUsage,
-  findListingSubcommand,
-  findSubcommand,
-  parseCommandLine,
+  checkPcsUsage,
+  findPcsListingSubcommand,
+  findPcsSubcommand,
+  parsePcsCommandLine,
   PCS_EDIT_SUBCOMMANDS,
   PCS_LISTING_SUBCOMMANDS,
   type PcsCommandLine,
@@ -18,12 +18,12 @@ import {
 } from "../../convert/mod.ts";
 import type { ClusterConfig, Millis } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { resourceNames } from "../../../views/status/mod.ts";
+import { resourceGroupAndCloneNames } from "../../../views/status/mod.ts";
 import { configForDisplay } from "../shown_config.ts";
 import {
   failTool,
   type ToolCall,
-  ToolExit,
+  ToolExitStatus,
   type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
@@ -41,11 +41,11 @@ const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...PCS_QUERIES 
 /** Runs a pcs command. As in the real pcs, the exit status of every failure is 1. */
 export async function pcs(call: ToolCall): Promise<ToolOutcome> {
   try {
-    const outcome = await dispatch(withDefaultVerb(parseCommandLine(call.args)), call);
-    if (typeof outcome !== "number") return { ...outcome, failed: ToolExit.error };
-    return outcome === ToolExit.ok ? ToolExit.ok : ToolExit.error;
+    const outcome = await dispatch(withDefaultVerb(parsePcsCommandLine(call.args)), call);
+    if (typeof outcome !== "number") return { ...outcome, failed: ToolExitStatus.error };
+    return outcome === ToolExitStatus.ok ? ToolExitStatus.ok : ToolExitStatus.error;
   } catch (error) {
-    if (error instanceof PcsError) return failTool(call, ToolExit.error, error.message);
+    if (error instanceof PcsError) return failTool(call, ToolExitStatus.error, error.message);
     throw error;
   }
 }
@@ -71,13 +71,13 @@ async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutco
       "hb supports these pcs commands:",
       ...usages(words.find((word) => word !== "help")),
     ]);
-    return asksHelp ? ToolExit.ok : ToolExit.error;
+    return asksHelp ? ToolExitStatus.ok : ToolExitStatus.error;
   }
   rejectUnsupportedPcsCommand(line);
-  const listing = findListingSubcommand(line);
+  const listing = findPcsListingSubcommand(line);
   if (listing !== null) return await list(listing, call);
-  const edit = findSubcommand(PCS_EDIT_SUBCOMMANDS, line);
-  const runtime = findSubcommand(COMMANDS, line);
+  const edit = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, line);
+  const runtime = findPcsSubcommand(COMMANDS, line);
   const file = options.get("-f");
   if (file !== undefined) {
     if (options.has("--wait")) throwPcsError("-f cannot be combined with --wait");
@@ -96,7 +96,9 @@ async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutco
   }
   const [noun, name = ""] = words;
   const status = noun === "resource" && words.length === 2 ? await call.status() : null;
-  if (!status?.ok || !resourceNames(status.value.snapshot).includes(name)) rejectUnknown(line);
+  if (!status?.ok || !resourceGroupAndCloneNames(status.value.snapshot).includes(name)) {
+    rejectUnknown(line);
+  }
   return await dispatch({ options, words: ["resource", "status", name] }, call);
 }
 
@@ -104,7 +106,7 @@ function checked<Entry extends PcsSyntax>(
   command: PcsSubcommand<Entry>,
   call: ToolCall,
 ): PcsSubcommand<Entry> {
-  call.printError(checkUsage(command).map((warning) => `Warning: ${warning}`));
+  call.printError(checkPcsUsage(command).map((warning) => `Warning: ${warning}`));
   return command;
 }
 
@@ -141,7 +143,7 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
       ? await configForDisplay(call, real, options.has("--show-secrets"))
       : real;
     call.print(PCS_LISTING_FORMATTERS[entry]({ config, text, snapshot }, words));
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   };
   const file = options.get("-f");
   if (file !== undefined) {
@@ -167,7 +169,7 @@ async function change(
     call,
     (config) => applyPcsEditToCluster({ ...command, words }, config, call),
   );
-  return status === ToolExit.ok ? { hb } : status;
+  return status === ToolExitStatus.ok ? { hb } : status;
 }
 
 function waitTimeOf({ options }: PcsCommandLine): Millis | null {
@@ -191,10 +193,12 @@ async function finish(
       ? { hb: outcome.hb.map((words) => [...words, "--timeout", `${timeout}ms`]) }
       : outcome,
   );
-  if (status !== ToolExit.ok) return status;
+  if (status !== ToolExitStatus.ok) return status;
   const problem = await host.awaitIdle(
     timeout,
     command.name === "resource create" ? command.words[0] : undefined,
   );
-  return problem === null ? ToolExit.ok : throwPcsError(`the change is active, but ${problem}`);
+  return problem === null
+    ? ToolExitStatus.ok
+    : throwPcsError(`the change is active, but ${problem}`);
 }

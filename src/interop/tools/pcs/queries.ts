@@ -5,11 +5,11 @@ import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import {
   AGENT_STANDARDS,
   describeAgent,
-  listAgentTitles,
+  listAgentsWithSummaries,
   listAgentTypes,
   listOcfProviders,
 } from "../agent_catalog.ts";
-import { type ToolCall, ToolExit, withActiveConfig } from "../tool.ts";
+import { type ToolCall, ToolExitStatus, withActiveConfig } from "../tool.ts";
 import { unwrapOrThrowPcsError } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
@@ -22,7 +22,7 @@ const query = (
   usage,
   run: async (line, call) => {
     call.print(await lines(line, call));
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   },
 });
 
@@ -30,7 +30,7 @@ const agentList = (kind: "resource" | "stonith"): PcsRuntimeCommand =>
   query(
     "[FILTER] [--nodesc]",
     ({ words: [filter = ""], options }, call) =>
-      listAgentTitles(call, kind, filter, !options.has("--nodesc")),
+      listAgentsWithSummaries(call, kind, filter, !options.has("--nodesc")),
   );
 
 const description = (prefix: string): PcsRuntimeCommand =>
@@ -47,7 +47,7 @@ const configQuery = (lines: (config: ClusterConfig) => Lines): PcsRuntimeCommand
   run: (_, call) =>
     withActiveConfig(call, (config) => {
       call.print(lines(config));
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     }),
 });
 

@@ -9,7 +9,7 @@ import {
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { clearMovesAndBans } from "../ban.ts";
-import { type ToolCall, ToolExit, type ToolOutcome, withClusterStatus } from "../tool.ts";
+import { type ToolCall, ToolExitStatus, type ToolOutcome, withClusterStatus } from "../tool.ts";
 import { runPcsCibPush, runPcsClusterCib } from "./batch.ts";
 import { STATUS_COMMANDS } from "./status.ts";
 
@@ -110,7 +110,7 @@ const nodeValues = (kind: "permanent" | "utilization"): PcsRuntimeCommand => ({
         if (pairs.length === 0 || name !== (node ?? name)) continue;
         call.print(` ${name}: ${pairs.map((pair) => pair.join("=")).join(" ")}`);
       }
-      return ToolExit.ok;
+      return ToolExitStatus.ok;
     }),
 });
 

@@ -15,7 +15,7 @@ import {
   type CrmMonNode,
   type CrmMonView,
 } from "../mon/view.ts";
-import { type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts";
+import { type ToolCall, ToolExitStatus, type ToolOutcome } from "../tool.ts";
 import { requirePcsHost } from "./host.ts";
 
 type Command = PcsSubcommand<PcsSyntax>;
@@ -48,7 +48,7 @@ const FULL: readonly MonSection[] = ["attributes", "failcounts", "fencing-succee
 
 async function fullStatus({ options }: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, (errors) => [NOT_RUNNING, ...indented(errors)]);
-  if (view === null) return ToolExit.error;
+  if (view === null) return ToolExitStatus.error;
   const detail = options.has("--full");
   const sections = new Set([...DEFAULT_MON_SECTIONS, ...detail ? FULL : []]);
   // hb replaces corosync, pacemaker and pcsd, so all three are shown with the state of hb.service.
@@ -63,7 +63,7 @@ async function fullStatus({ options }: Command, call: ToolCall): Promise<number>
     "Daemon Status:",
     ...["corosync", "pacemaker", "pcsd"].map((name) => `  ${name}: ${state}`),
   ]);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 /** `systemctl enable hb` creates this link. */
@@ -92,11 +92,11 @@ const pcsdStatus = ({ nodes }: CrmMonView): readonly string[] => [
 
 async function clusterStatus(_: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => ["Error: cluster is not currently running on this node"]);
-  if (view === null) return ToolExit.error;
+  if (view === null) return ToolExitStatus.error;
   const sections = new Set<MonSection>(["stack", "dc", "times", "counts", "nodes"]);
   const lines = formatCrmMonText(view, { sections }).filter((line) => line !== "");
   call.print(["Cluster Status:", ...indented(lines, " "), ...pcsdStatus(view)]);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 const NODE_LISTS: Readonly<Record<string, (node: CrmMonNode) => boolean>> = {
@@ -110,7 +110,7 @@ const NODE_LISTS: Readonly<Record<string, (node: CrmMonNode) => boolean>> = {
 
 async function nodeStatus({ words: [kind] }: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => [NOT_RUNNING]);
-  if (view === null) return ToolExit.error;
+  if (view === null) return ToolExitStatus.error;
   const lists = (tests: typeof NODE_LISTS, nodes: readonly CrmMonNode[]): readonly string[] =>
     Object.entries(tests).map(([title, test]) =>
       [` ${title}:`, ...nodes.filter(test).map(({ name }) => name)].join(" ")
@@ -129,7 +129,7 @@ async function nodeStatus({ words: [kind] }: Command, call: ToolCall): Promise<n
   if (kind === "config") call.print(["Corosync Nodes:", names, "Pacemaker Nodes:", names]);
   else if (kind === "corosync") call.print(corosync);
   else call.print(kind === "both" ? [...corosync, ...pacemaker] : pacemaker);
-  return ToolExit.ok;
+  return ToolExitStatus.ok;
 }
 
 const resourceStatus = (isStonith: boolean): StatusCommand => ({
@@ -143,11 +143,11 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
     const subject = resource === undefined ? "cluster status" : `status of '${resource}'`;
     const failure = `Error: unable to get ${subject} from crm_mon`;
     const view = await viewOf(call, (errors) => [failure, ...errors], { resource, node });
-    if (view === null) return ToolExit.error;
+    if (view === null) return ToolExitStatus.error;
     const inactive = !options.has("--hide-inactive");
     if (resource !== undefined && node === undefined && inactive && view.units.length === 0) {
       call.printError(`Error: resource or tag id '${resource}' not found`);
-      return ToolExit.error;
+      return ToolExitStatus.error;
     }
     const all = formatCrmMonResources(view, { inactive });
     const lines = all.filter((line) =>
@@ -157,7 +157,7 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
       ? "No active resources"
       : `NO ${isStonith ? "stonith devices" : "resources"} configured`;
     call.tabulate(lines.length > 0 ? lines : [none]);
-    return ToolExit.ok;
+    return ToolExitStatus.ok;
   },
 });
 

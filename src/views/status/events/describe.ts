@@ -1,5 +1,5 @@
 /** Describes each event in one sentence, which the log, the status and the web page all use. */
-import { getOwn } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../../base/mod.ts";
 import { formatHeldTakeoverWarning, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
 import { describeUnreachableService } from "../warnings/external_checks.ts";
@@ -7,16 +7,16 @@ import { countWithNoun, formatAge, joinAbbreviated, joinWithAnd } from "../forma
 import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
 import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
 import { describeDiscardedRevision } from "../warnings/revisions.ts";
-import { describeStray, describeStrayCleared } from "../warnings/strays.ts";
+import { describeStrayCleared, describeStrayResource } from "../warnings/strays.ts";
 
 /** The log message and log level of an event. */
 export interface EventDescription {
-  readonly level: EventLevel;
+  readonly level: EventLogLevel;
   /** One line, without a full stop. */
   readonly text: string;
 }
 
-export type EventLevel = "debug" | "info" | "warning" | "error";
+export type EventLogLevel = "debug" | "info" | "warning" | "error";
 
 const debug = (text: string): EventDescription => ({ level: "debug", text });
 const info = (text: string): EventDescription => ({ level: "info", text });
@@ -24,7 +24,7 @@ const warning = (text: string): EventDescription => ({ level: "warning", text })
 const error = (text: string): EventDescription => ({ level: "error", text });
 
 export function describeEvent(event: Event): EventDescription {
-  const sentence = getOwn(SENTENCES, event.kind) as
+  const sentence = getOwnProperty(SENTENCES, event.kind) as
     | ((event: Event) => EventDescription)
     | undefined;
   // The CLI may receive an unknown event from a newer daemon.
@@ -328,7 +328,7 @@ const SENTENCES: Sentences = {
     problem === null
       ? info(`SBD ready: ${device} can fence this node`)
       : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
-  strayFound: (found) => warning(describeStray(found)),
+  strayFound: (found) => warning(describeStrayResource(found)),
   strayCleared: (cleared) => info(describeStrayCleared(cleared)),
   externalCheckFailed: (service) => warning(describeUnreachableService(service)),
   externalCheckCleared: ({ resource, node }) =>

@@ -34,7 +34,7 @@ interface Entry extends RecordedEvent {
 export interface IncidentNarrative {
   readonly from: WallTime;
   readonly to: WallTime;
-  readonly steps: readonly NarrativeStep[];
+  readonly steps: readonly IncidentStep[];
   /** The units that were down and have recovered. */
   readonly gaps: readonly UnitDowntime[];
   readonly summary: IncidentSummary;
@@ -44,7 +44,7 @@ export interface IncidentNarrative {
   readonly coordinator: NodeName | null;
 }
 
-export interface NarrativeStep {
+export interface IncidentStep {
   readonly at: WallTime;
   /** A sentence without its full stop. */
   readonly text: string;
@@ -218,7 +218,7 @@ function narrate(
   activeNodes: Map<UnitName, NodeName>,
   coordinator: NodeName | null,
 ): IncidentNarrative {
-  const steps: NarrativeStep[] = [];
+  const steps: IncidentStep[] = [];
   const gaps: UnitDowntime[] = [];
   const texts = new Map<Event, string>();
   const outages = new Map<Event, Outage>();
@@ -376,7 +376,7 @@ const firstInterruption = (
   events: readonly Entry[],
   resources: ReadonlySet<ResourceId>,
   previousNode: NodeName | undefined,
-): (NarrativeStep & Pick<Entry, "event">) | undefined =>
+): (IncidentStep & Pick<Entry, "event">) | undefined =>
   events.flatMap((one) => {
     const end = interruptionBy(one, resources, previousNode);
     return end === null ? [] : [{ ...end, event: one.event }];
@@ -413,7 +413,7 @@ function interruptionBy(
   one: Entry,
   resources: ReadonlySet<ResourceId>,
   previousNode: NodeName | undefined,
-): NarrativeStep | null {
+): IncidentStep | null {
   const { wall, event } = one;
   switch (event.kind) {
     case "peerDead":

@@ -7,7 +7,7 @@ import { renderHaClusterMetrics } from "../metrics/ha_cluster_metrics.ts";
 import type { Incident } from "../events/incident.ts";
 import { renderMetrics } from "../metrics/metrics.ts";
 import { nagiosResultOf } from "../text/nagios.ts";
-import { CONTENT_SECURITY_POLICY, renderHtml } from "../page/page.tsx";
+import { CONTENT_SECURITY_POLICY, renderStatusPageHtml } from "../page/page.tsx";
 import { openApiDocument, STATUS_FORMAT_VERSION } from "./openapi.ts";
 import {
   checkClusterActive,
@@ -20,9 +20,9 @@ import {
   unitNamed,
 } from "./health_endpoints.ts";
 import { renderStatusText } from "../text/screen.ts";
-import { warningsOf } from "../warnings/warnings.ts";
+import { statusWarningsOf } from "../warnings/warnings.ts";
 
-export type StatusSource = () => StatusDocument;
+export type StatusDocumentProvider = () => StatusDocument;
 
 /**
  * The Hono app that serves the status. Each request uses one status document, so the response's
@@ -47,7 +47,7 @@ export type StatusStreamFactory = () => ReadableStream<Uint8Array>;
  * @param incident if absent, the page has no summary of the latest incident.
  */
 export function createStatusApp(
-  source: StatusSource,
+  source: StatusDocumentProvider,
   writable: readonly string[] = [],
   openStream?: StatusStreamFactory,
   incident?: () => Promise<Incident | null>,
@@ -101,7 +101,9 @@ function addViews(
   app.on("GET", ["/", "/status"], async (context) => {
     const { document } = context.var;
     const html = context.req.header("accept")?.includes("text/html") === true;
-    if (html) return context.html(renderHtml(document, undefined, isLive, await incident?.()));
+    if (html) {
+      return context.html(renderStatusPageHtml(document, undefined, isLive, await incident?.()));
+    }
     const flags = { attributes: true, failcounts: true, inactive: true };
     return answerText(context, renderStatusText(document, flags));
   });
@@ -111,7 +113,7 @@ function addViews(
       format: STATUS_FORMAT_VERSION,
       made: madeOf(document),
       nagios: nagiosResultOf(document),
-      warnings: warningsOf(document),
+      warnings: statusWarningsOf(document),
       ...document,
     });
   });

@@ -14,7 +14,7 @@ import {
   unitName,
 } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { answerJson, createStatusApp, type StatusApp, type StatusSource } from "./app.ts";
+import { answerJson, createStatusApp, type StatusApp, type StatusDocumentProvider } from "./app.ts";
 
 /**
  * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
@@ -23,7 +23,10 @@ import { answerJson, createStatusApp, type StatusApp, type StatusSource } from "
 export type ControlReply = string | null | { readonly warning: string };
 
 /** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
-export type SubmitRequest = (request: Request, by: string | null) => Promise<ControlReply>;
+export type OperatorRequestSubmitter = (
+  request: Request,
+  by: string | null,
+) => Promise<ControlReply>;
 
 export const CONFIG_URL_PATH = "/control/config";
 export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
@@ -31,11 +34,11 @@ export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
  * The URL of a status with up-to-date failover readiness: before it replies, the daemon checks
  * again whether resources could fail over. Commands that poll the status do not use this URL.
  */
-export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
-export const CLUSTER_STATE_PATH = "/control/picture";
+export const FRESH_STATUS_URL_PATH = "/api/v1/status?failover=current";
+export const CLUSTER_STATE_URL_PATH = "/control/picture";
 
 /** Daemon state that only the control socket exposes, because it contains secrets. */
-export interface DaemonInternals {
+export interface PrivateDaemonState {
   /** The text of the active configuration. */
   readonly config: () => string;
   /**
@@ -235,16 +238,16 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
  * `problem` has the reason. An accepted request may have a `warning`.
  */
 export function createControlApp(
-  source: StatusSource,
-  submit: SubmitRequest,
-  inside: DaemonInternals,
+  source: StatusDocumentProvider,
+  submit: OperatorRequestSubmitter,
+  inside: PrivateDaemonState,
 ): StatusApp {
   const app = createStatusApp(source, Object.keys(CONTROL_ROUTES));
   app.get(
     CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
   );
-  app.get(CLUSTER_STATE_PATH, (context) => answerJson(context, { picture: inside.picture() }));
+  app.get(CLUSTER_STATE_URL_PATH, (context) => answerJson(context, { picture: inside.picture() }));
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};

@@ -7,8 +7,8 @@ import type { StatusDocument } from "../document.ts";
 import {
   activeNodesOf,
   isAtMigrationThreshold,
-  isDisabled,
   isFullyActiveOn,
+  isTargetRoleStopped,
   localNodeOf,
   upNodeNames,
 } from "../queries.ts";
@@ -121,7 +121,9 @@ function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | n
     return "this node is in maintenance and cannot take over";
   }
   if (unit === null) return null;
-  if (isDisabled(unit) || unit.resources.every(isDisabled)) return `${unit.name} is disabled`;
+  if (isTargetRoleStopped(unit) || unit.resources.every(isTargetRoleStopped)) {
+    return `${unit.name} is disabled`;
+  }
   if (unit.lacks !== null) return `${unit.name} depends on ${unit.lacks}, which is disabled`;
   return unit.managed ? null : `${unit.name} is unmanaged and does not fail over`;
 }
@@ -158,7 +160,7 @@ const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
 
 function describeActiveNodes(unit: UnitView, snapshot: Snapshot): string {
   const activeNodes = activeNodesOf(unit, snapshot);
-  if (activeNodes.length === 0 && isDisabled(unit)) return " because it is disabled";
+  if (activeNodes.length === 0 && isTargetRoleStopped(unit)) return " because it is disabled";
   if (activeNodes.length === 0 && unit.lacks !== null) {
     return ` because it depends on ${unit.lacks}`;
   }

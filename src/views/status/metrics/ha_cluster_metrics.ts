@@ -11,8 +11,8 @@ import { type MetricSample, type MetricValue, renderPrometheusText } from "./exp
 import { uncleanReasonOf } from "../fence_state.ts";
 import {
   allReportedResources,
-  isMember,
   isNodeUp,
+  isPartitionMember,
   isReportedActive,
   unmanagedLabelOf,
   upNodeNames,
@@ -40,7 +40,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
   const up = upNodeNames(snapshot);
   const places = allReportedResources(snapshot).filter(({ here }) => up.has(here.node));
   const statusOf = (node: NodeView): Readonly<Record<string, boolean>> => ({
-    online: isMember(node),
+    online: isPartitionMember(node),
     standby: node.standby,
     standby_onfail: false,
     maintenance: node.maintenance,

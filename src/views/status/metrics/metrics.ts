@@ -10,14 +10,14 @@ import { uncleanReasonOf } from "../fence_state.ts";
 import { currentHealthChecks } from "../warnings/health_checks.ts";
 import {
   allReportedResources,
-  isDisabled,
   isNodeUp,
+  isTargetRoleStopped,
   type ReportedResource,
   splitBrainUnits,
   upNodeNames,
 } from "../queries.ts";
 import { hasMixedVersions } from "../warnings/versions.ts";
-import { warningsOf } from "../warnings/warnings.ts";
+import { statusWarningsOf } from "../warnings/warnings.ts";
 import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
 import { strayResourcesOf } from "../warnings/strays.ts";
 
@@ -155,7 +155,7 @@ function figuresOf(
       ofClones,
       ({ here: { promoted, node } }) => promoted && namesOfUp.has(node),
     ),
-    hb_resource_disabled: resources.map((one) => [{ resource: one.id }, isDisabled(one)]),
+    hb_resource_disabled: resources.map((one) => [{ resource: one.id }, isTargetRoleStopped(one)]),
     hb_resource_managed: resources.map(({ id, managed }) => [{ resource: id }, managed]),
     hb_resource_failcount: byPlace(places, ({ here }) => here.failcount),
     hb_health_check_passing: currentHealthChecks(snapshot).map((
@@ -211,7 +211,7 @@ function figuresOf(
     hb_vip_repairs_total: Object.entries(document.addressRepairs ?? {}).map((
       [resource, count],
     ) => [{ resource }, count]),
-    hb_warnings: warningsOf(document).filter(({ severity }) => severity !== "notice").length,
+    hb_warnings: statusWarningsOf(document).filter(({ severity }) => severity !== "notice").length,
     hb_events_total: Object.entries(snapshot.counters).map(([kind, count]) => [{ kind }, count]),
   };
 }

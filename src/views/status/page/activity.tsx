@@ -7,7 +7,7 @@ import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { ACTIVITY_RETENTION, type ActivitySpan } from "../events/activity.ts";
 import { formatAge } from "../format.ts";
-import type { StatusScreen } from "../text/section.ts";
+import type { StatusRenderInput } from "../text/section.ts";
 
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
 const STEP = 120_000;
@@ -15,7 +15,7 @@ const STEP = 120_000;
 /** Limits the number of bars, to keep the section readable. */
 const MAX_STRIPS = 12;
 
-export function ActivityHistorySection({ screen: { document } }: { screen: StatusScreen }) {
+export function ActivityHistorySection({ screen: { document } }: { screen: StatusRenderInput }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;

@@ -6,10 +6,13 @@
 import { printable } from "../../../base/mod.ts";
 import { formatTime, formatWallTime, joinAbbreviated } from "../format.ts";
 import type { Incident } from "../events/incident.ts";
-import type { StatusScreen } from "../text/section.ts";
+import type { StatusRenderInput } from "../text/section.ts";
 
 export function LatestIncident(
-  { screen: { document, zone }, incident }: { screen: StatusScreen; incident: Incident | null },
+  { screen: { document, zone }, incident }: {
+    screen: StatusRenderInput;
+    incident: Incident | null;
+  },
 ) {
   if (incident === null) return null;
   const { from, cause, actions, downtime, missing } = incident;

@@ -4,14 +4,14 @@ import type { Millis } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
 import { adviceOnDeadtime } from "../text/screen_links.ts";
-import type { StatusScreen } from "../text/section.ts";
+import type { StatusRenderInput } from "../text/section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 import { StatusIcon } from "./marks.tsx";
 
 /** Limits the number of charts, to keep the page short. */
 const MAX_CHARTS = 24;
 
-export function LinksSection({ screen: { document } }: { screen: StatusScreen }) {
+export function LinksSection({ screen: { document } }: { screen: StatusRenderInput }) {
   const { snapshot, deadtime } = document;
   const peers = snapshot.nodes.filter((node) => node !== localNodeOf(snapshot));
   const all = peers.flatMap((node) => node.links.map((link) => ({ node, ...link })));

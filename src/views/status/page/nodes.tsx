@@ -7,14 +7,14 @@ import {
   resourceRowsIn,
 } from "../../crm_mon/mod.ts";
 import { isReadyToTakeOver } from "../warnings/failover.ts";
-import { isMember } from "../queries.ts";
-import type { StatusScreen } from "../text/section.ts";
+import { isPartitionMember } from "../queries.ts";
+import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
 /** The maximum number of resources that a node's card on the status page lists by name. */
 const MAX_NAMED = 6;
 
-export function NodesSection({ screen }: { screen: StatusScreen }) {
+export function NodesSection({ screen }: { screen: StatusRenderInput }) {
   return (
     <section id="nodes">
       <h2>Nodes</h2>
@@ -27,7 +27,7 @@ export function NodesSection({ screen }: { screen: StatusScreen }) {
 
 interface NodeCardProps {
   readonly row: NodeRow;
-  readonly screen: StatusScreen;
+  readonly screen: StatusRenderInput;
 }
 
 function Node({ row, screen: { rows, document } }: NodeCardProps) {
@@ -55,7 +55,7 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
           ? `runs ${runs.slice(0, MAX_NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
           : row.witness
           ? "quorum vote only"
-          : node !== undefined && isMember(node)
+          : node !== undefined && isPartitionMember(node)
           ? "no active resources"
           : "resource state unknown"}
       </p>

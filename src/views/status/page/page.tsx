@@ -14,7 +14,7 @@ import type { StatusDocument } from "../document.ts";
 import { formatTime, formatVotes, formatWallTime } from "../format.ts";
 import { type Headline, headlineOf } from "../headline.ts";
 import type { Incident } from "../events/incident.ts";
-import { sectionsFor } from "../text/screen.ts";
+import { selectStatusSections } from "../text/screen.ts";
 import {
   maintenanceSection,
   nodeListSection,
@@ -25,13 +25,13 @@ import {
 import { eventsSection, recentEvents } from "../text/screen_history.ts";
 import { linksSection } from "../text/screen_links.ts";
 import {
-  buildStatusScreen,
+  buildStatusRenderInput,
   type SectionRenderer,
-  type StatusScreen,
+  type StatusRenderInput,
   type StatusSection,
 } from "../text/section.ts";
 import { mixedVersionPrefix } from "../warnings/versions.ts";
-import { warningsOf } from "../warnings/warnings.ts";
+import { statusWarningsOf } from "../warnings/warnings.ts";
 import { ActivityHistorySection } from "./activity.tsx";
 import { LatestIncident } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
@@ -80,13 +80,13 @@ export const CONTENT_SECURITY_POLICY = `default-src 'none'; script-src ${
 }; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 
 /** Renders the whole page. `isLive` is true if the server also offers the event stream. */
-export function renderHtml(
+export function renderStatusPageHtml(
   whole: StatusDocument,
   zone?: string,
   isLive = false,
   incident: Incident | null = null,
 ): string {
-  const screen = buildStatusScreen(whole, FLAGS, zone === undefined ? {} : { zone });
+  const screen = buildStatusRenderInput(whole, FLAGS, zone === undefined ? {} : { zone });
   const { document } = screen;
   const headline = headlineOf(document);
   const { state, title, icon } = tabAppearance(headline, document);
@@ -122,7 +122,7 @@ export function renderHtml(
 }
 
 /** The update that an open page receives after a change. It replaces the whole content. */
-export interface LiveUpdate {
+export interface StatusPageUpdate {
   readonly version: string;
   /** The time at which the status was generated, formatted for display. */
   readonly time: string;
@@ -133,8 +133,11 @@ export interface LiveUpdate {
   readonly main: string;
 }
 
-export function renderLiveUpdate(whole: StatusDocument, incident: Incident | null): LiveUpdate {
-  const screen = buildStatusScreen(whole, FLAGS, {});
+export function renderLiveUpdate(
+  whole: StatusDocument,
+  incident: Incident | null,
+): StatusPageUpdate {
+  const screen = buildStatusRenderInput(whole, FLAGS, {});
   const { document } = screen;
   const headline = headlineOf(document);
   return {
@@ -149,7 +152,7 @@ export function renderLiveUpdate(whole: StatusDocument, incident: Incident | nul
 function tabAppearance(
   { state, clauses }: Headline,
   { snapshot }: StatusDocument,
-): Pick<LiveUpdate, "state" | "title" | "icon"> {
+): Pick<StatusPageUpdate, "state" | "title" | "icon"> {
   return {
     state,
     title: printable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
@@ -158,7 +161,7 @@ function tabAppearance(
 }
 
 interface PageProps {
-  readonly screen: StatusScreen;
+  readonly screen: StatusRenderInput;
   readonly headline: Headline;
 }
 
@@ -178,7 +181,7 @@ const Main = (
       <div>
         <ActivityHistorySection screen={screen} />
         <LinksSection screen={screen} />
-        {sectionsFor(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
+        {selectStatusSections(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
           <Lines section={draw(screen)} />
         ))}
       </div>
@@ -225,8 +228,8 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
   );
 }
 
-function Warnings({ screen: { document } }: { screen: StatusScreen }) {
-  const warnings = warningsOf(document);
+function Warnings({ screen: { document } }: { screen: StatusRenderInput }) {
+  const warnings = statusWarningsOf(document);
   if (warnings.length === 0) return null;
   return (
     <section id="warnings">
@@ -260,7 +263,7 @@ function Lines({ section: { title, lines } }: { section: StatusSection }) {
   );
 }
 
-function Events({ screen: { document, zone } }: { screen: StatusScreen }) {
+function Events({ screen: { document, zone } }: { screen: StatusRenderInput }) {
   const recent = recentEvents(document, RECENT).toReversed();
   if (recent.length === 0) return null;
   return (

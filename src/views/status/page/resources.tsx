@@ -1,7 +1,7 @@
 /** The tree of groups, clones and resources, with crm_mon's labels. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import {
-  type NodeList,
+  type LabelledNodeList,
   type ResourceRow,
   resourceRowSeverity,
   resourceRowsIn,
@@ -9,10 +9,10 @@ import {
   summarizeCloneInstances,
   unitTitle,
 } from "../../crm_mon/mod.ts";
-import type { StatusScreen } from "../text/section.ts";
+import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
-export function ResourcesSection({ screen: { rows } }: { screen: StatusScreen }) {
+export function ResourcesSection({ screen: { rows } }: { screen: StatusRenderInput }) {
   return (
     <section id="resources">
       <h2>Resources</h2>
@@ -36,7 +36,7 @@ export function ResourcesSection({ screen: { rows } }: { screen: StatusScreen })
   );
 }
 
-const NodesRow = ({ list: { word, names, condition } }: { list: NodeList }) => (
+const NodesRow = ({ list: { word, names, condition } }: { list: LabelledNodeList }) => (
   <li class="row">
     <StatusIcon tone={condition} /> {word} <span class={condition}>{names.join(" ")}</span>
   </li>

@@ -2,8 +2,8 @@
 import { printable } from "../../../base/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, Warning } from "../document.ts";
-import { countInstances, firstActiveNodeOf, isDisabled, isNodeUp } from "../queries.ts";
-import { warningsOf } from "../warnings/warnings.ts";
+import { countInstances, firstActiveNodeOf, isNodeUp, isTargetRoleStopped } from "../queries.ts";
+import { statusWarningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
 
 export interface NagiosResult {
@@ -14,7 +14,7 @@ export interface NagiosResult {
 
 export function nagiosResultOf(document: StatusDocument): NagiosResult {
   const { snapshot } = document;
-  const warnings = warningsOf(document);
+  const warnings = statusWarningsOf(document);
   const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
     .map(({ name }) => `${name} is not fully running on any node`);
   const textsOf = (wanted: Warning["severity"]) =>
@@ -48,7 +48,7 @@ const lineOf = (label: string, texts: readonly string[], figures: string): strin
 const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   units.flatMap((unit) => {
     if (unit.lacks !== null) return [];
-    const end = unit.resources.findIndex((one) => isDisabled(one) || one.maintenance);
+    const end = unit.resources.findIndex((one) => isTargetRoleStopped(one) || one.maintenance);
     const resources = end < 0 ? unit.resources : unit.resources.slice(0, end);
     return resources.length === 0 ? [] : [{ ...unit, resources }];
   });

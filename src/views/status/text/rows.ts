@@ -23,10 +23,10 @@ import type {
 import { uncleanReasonOf } from "../fence_state.ts";
 import { joinWithAnd } from "../format.ts";
 import {
-  isDisabled,
-  isMember,
   isNodeUp,
+  isPartitionMember,
   isReportedActive,
+  isTargetRoleStopped,
   resourcesByCloneInstance,
   unmanagedLabelOf,
 } from "../queries.ts";
@@ -42,7 +42,7 @@ export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
   const busy = new Set(units.flatMap(resourceRowsIn).flatMap(({ nodes }) => nodes));
   const nodes = snapshot.nodes.map((node): NodeRow => ({
     name: node.name,
-    online: isMember(node),
+    online: isPartitionMember(node),
     pending: node.standing === "pending",
     unclean: uncleanReasonOf(node, snapshot) !== null,
     standby: node.standby,
@@ -81,7 +81,7 @@ const groupRow = (
   kind: "group",
   id,
   unmanaged: unmanagedLabelOf(unit, [], snapshot),
-  disabled: isDisabled(unit),
+  disabled: isTargetRoleStopped(unit),
   members,
 });
 
@@ -183,7 +183,7 @@ function cloneRow(
     promotable,
     unique,
     unmanaged: unmanagedLabelOf(unit, [], snapshot),
-    disabled: isDisabled(unit),
+    disabled: isTargetRoleStopped(unit),
     limited: unit.targetRole === "unpromoted",
     max,
     idle: [],
@@ -224,7 +224,7 @@ function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instan
     );
     return unit.isGroup ? [groupRow(of, rows, unit, snapshot)] : rows;
   });
-  const stopped = isDisabled(unit) ? "Stopped (disabled)" : "Stopped";
+  const stopped = isTargetRoleStopped(unit) ? "Stopped (disabled)" : "Stopped";
   return {
     instances,
     without: [

@@ -27,29 +27,32 @@ import {
 } from "./screen_history.ts";
 import { linksSection } from "./screen_links.ts";
 import { healthChecksSection } from "../warnings/health_checks.ts";
-import { programsSection } from "../warnings/programs.ts";
-import { safeguardsSection } from "./screen_safeguards.ts";
+import { supervisedProgramsSection } from "../warnings/programs.ts";
+import { renderSafeguardsSection } from "./screen_safeguards.ts";
 import {
-  buildStatusScreen,
-  renderSections,
-  type ScreenFlags,
-  type ScreenOptions,
+  buildStatusRenderInput,
+  renderStatusSections,
   type SectionRenderer,
+  type StatusDisplayFlags,
+  type StatusFormatOptions,
 } from "./section.ts";
 
 /** Renders the status as lines of text. Control characters are escaped, except for colour codes. */
 export const renderStatusText = (
   document: StatusDocument,
-  flags: ScreenFlags = {},
-  options: ScreenOptions = {},
+  flags: StatusDisplayFlags = {},
+  options: StatusFormatOptions = {},
 ): readonly string[] =>
-  renderSections(buildStatusScreen(document, flags, options), sectionsFor(flags));
+  renderStatusSections(
+    buildStatusRenderInput(document, flags, options),
+    selectStatusSections(flags),
+  );
 
 /**
  * Returns the status sections that these options select, in display order. Both the text status and
  * the HTML page use this list.
  */
-export function sectionsFor(flags: ScreenFlags): readonly SectionRenderer[] {
+export function selectStatusSections(flags: StatusDisplayFlags): readonly SectionRenderer[] {
   const { byNode, inactive, failcounts, fencing } = flags;
   const history = flags.operations || flags.timing;
   const sections: readonly (readonly [shown: boolean | undefined, draw: SectionRenderer])[] = [
@@ -58,8 +61,8 @@ export function sectionsFor(flags: ScreenFlags): readonly SectionRenderer[] {
     [true, maintenanceSection],
     [true, nodeListSection],
     [true, linksSection],
-    [true, safeguardsSection],
-    [true, programsSection],
+    [true, renderSafeguardsSection],
+    [true, supervisedProgramsSection],
     [!byNode, resourceListSection],
     [byNode && inactive, inactiveResourcesSection],
     [true, healthChecksSection],

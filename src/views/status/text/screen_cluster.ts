@@ -14,19 +14,19 @@ import {
 } from "../../crm_mon/mod.ts";
 import { countWithNoun, formatVotes, formatWallTime } from "../format.ts";
 import { resourceRowsOnNode } from "./rows.ts";
-import type { StatusScreen, StatusSection } from "./section.ts";
+import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { countInstances } from "../queries.ts";
 import { mixedVersionPrefix } from "../warnings/versions.ts";
-import { warningsOf } from "../warnings/warnings.ts";
+import { statusWarningsOf } from "../warnings/warnings.ts";
 
-export function warningsSection({ document, paint }: StatusScreen): StatusSection {
-  const lines = warningsOf(document).map(({ severity, text }) =>
+export function warningsSection({ document, paint }: StatusRenderInput): StatusSection {
+  const lines = statusWarningsOf(document).map(({ severity, text }) =>
     `  * ${severity === "notice" ? text : paint(text, severity === "critical" ? "red" : "yellow")}`
   );
   return { title: "WARNINGS", lines };
 }
 
-export function summarySection({ document, paint, zone }: StatusScreen): StatusSection {
+export function summarySection({ document, paint, zone }: StatusRenderInput): StatusSection {
   const { snapshot, madeAt, madeBy, version } = document;
   const { quorum, coordinator, epoch, nodes } = snapshot;
   const term = epoch === null ? "" : ` (epoch ${epoch.counter})`;
@@ -57,19 +57,19 @@ export function summarySection({ document, paint, zone }: StatusScreen): StatusS
   };
 }
 
-export const maintenanceSection = ({ document }: StatusScreen): StatusSection => ({
+export const maintenanceSection = ({ document }: StatusRenderInput): StatusSection => ({
   title: "",
   lines: document.snapshot.maintenance ? MAINTENANCE_BANNER : [],
 });
 
-const layoutOf = ({ rows, paint }: StatusScreen, inactive: boolean): CrmMonLayout => ({
+const layoutOf = ({ rows, paint }: StatusRenderInput, inactive: boolean): CrmMonLayout => ({
   depth: 1,
   paint,
   inactive,
   columns: columnWidthsOf(rows.units),
 });
 
-export function nodeListSection(screen: StatusScreen): StatusSection {
+export function nodeListSection(screen: StatusRenderInput): StatusSection {
   const { document: { snapshot }, flags, rows: { nodes } } = screen;
   const layout = layoutOf(screen, true);
   return {
@@ -81,7 +81,7 @@ export function nodeListSection(screen: StatusScreen): StatusSection {
 }
 
 /** The list of resources. Without `-r`, it has only the active ones. */
-export function resourceListSection(screen: StatusScreen): StatusSection {
+export function resourceListSection(screen: StatusRenderInput): StatusSection {
   const all = screen.flags.inactive === true;
   const lines = resourceLines(screen.rows.units, layoutOf(screen, all));
   return {
@@ -91,7 +91,7 @@ export function resourceListSection(screen: StatusScreen): StatusSection {
 }
 
 /** The resources that are not active on any node, shown with `-n -r`. */
-export function inactiveResourcesSection(screen: StatusScreen): StatusSection {
+export function inactiveResourcesSection(screen: StatusRenderInput): StatusSection {
   const lines = resourceLines(inactiveUnitRows(screen.rows.units), layoutOf(screen, true));
   return {
     title: "Inactive Resources",

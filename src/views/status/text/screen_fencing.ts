@@ -3,16 +3,16 @@
  * attempts are always shown, and the others only with `-m`.
  */
 import type { Colourizer } from "../../../base/mod.ts";
-import type { FenceAgentRef, FenceAttempt, FencePending, NodeName } from "../../../model/mod.ts";
+import type { FenceAgentRef, FenceAttempt, NodeName, PendingFencing } from "../../../model/mod.ts";
 import type { FenceDeviceView, FencingView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { deviceFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
 import { formatAge, formatWallTime, joinWithAnd } from "../format.ts";
 import {
-  buildStatusScreen,
-  renderSections,
-  type ScreenOptions,
-  type StatusScreen,
+  buildStatusRenderInput,
+  renderStatusSections,
+  type StatusFormatOptions,
+  type StatusRenderInput,
   type StatusSection,
 } from "./section.ts";
 
@@ -20,17 +20,17 @@ import {
 export function renderFencing(
   document: StatusDocument,
   node: NodeName | null,
-  options: ScreenOptions = {},
+  options: StatusFormatOptions = {},
 ): readonly string[] {
   const { snapshot } = document;
   const fencing = filterFencingByNode(node, snapshot.fencing);
-  const screen = buildStatusScreen(
+  const screen = buildStatusRenderInput(
     { ...document, snapshot: { ...snapshot, fencing } },
     {},
     options,
   );
-  const devices = (of: StatusScreen) => fenceDevicesSection(of, node);
-  return renderSections(screen, [devices, pendingFencingSection, fencingHistorySection]);
+  const devices = (of: StatusRenderInput) => fenceDevicesSection(of, node);
+  return renderStatusSections(screen, [devices, pendingFencingSection, fencingHistorySection]);
 }
 
 /** Filters the fencing state by target node. A null `node` keeps everything. */
@@ -47,7 +47,7 @@ export const filterFencingByNode = (node: NodeName | null, fencing: FencingView)
  * already filtered, or null; it appears only in the message for an empty list.
  */
 export function fenceDevicesSection(
-  screen: StatusScreen,
+  screen: StatusRenderInput,
   node: NodeName | null = null,
 ): StatusSection {
   const { document: { snapshot: { fencing: { devices } } }, paint } = screen;
@@ -57,20 +57,20 @@ export function fenceDevicesSection(
 }
 
 /** The failed fencing attempts that no successful attempt has followed. */
-export const failedFencingSection = (screen: StatusScreen): StatusSection => ({
+export const failedFencingSection = (screen: StatusRenderInput): StatusSection => ({
   title: "Failed Fencing Actions",
   lines: unresolvedFenceFailures(screen.document.snapshot).map((attempt) =>
     attemptLine(attempt, screen)
   ),
 });
 
-export const pendingFencingSection = ({ document, paint }: StatusScreen): StatusSection => ({
+export const pendingFencingSection = ({ document, paint }: StatusRenderInput): StatusSection => ({
   title: "Pending Fencing Actions",
   lines: document.snapshot.fencing.pending.map((one) => pendingLine(one, paint)),
 });
 
 /** All fencing attempts, shown with `-m`. */
-export const fencingHistorySection = (screen: StatusScreen): StatusSection => ({
+export const fencingHistorySection = (screen: StatusRenderInput): StatusSection => ({
   title: "Fencing History",
   lines: screen.document.snapshot.fencing.history.map((attempt) => attemptLine(attempt, screen)),
 });
@@ -107,13 +107,16 @@ function agentLabel(agent: FenceAgentRef): string {
   }
 }
 
-function pendingLine({ node, action, because, problem }: FencePending, paint: Colourizer): string {
+function pendingLine(
+  { node, action, because, problem }: PendingFencing,
+  paint: Colourizer,
+): string {
   const line = `  * ${action} of ${node}, because ${because}`;
   return problem === null ? line : `${line}: ${paint(problem, "red")}`;
 }
 
 /** Formats a fencing attempt in crm_mon's wording. */
-function attemptLine(attempt: FenceAttempt, { paint, zone }: StatusScreen): string {
+function attemptLine(attempt: FenceAttempt, { paint, zone }: StatusRenderInput): string {
   const { action, target, device, by, state, why, wall, took, because } = attempt;
   const call = `  * ${action} of ${target} by ${device} on ${by}`;
   switch (state) {

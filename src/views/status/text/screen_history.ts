@@ -5,7 +5,7 @@ import type { NodeView } from "../../../engine/node/mod.ts";
 import { describeEvent } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
 import { pingReachabilityOf } from "./screen_safeguards.ts";
-import type { StatusScreen, StatusSection } from "./section.ts";
+import type { StatusRenderInput, StatusSection } from "./section.ts";
 import {
   allReportedResources,
   isNodeUp,
@@ -13,7 +13,7 @@ import {
   reportedResourcesByNode,
 } from "../queries.ts";
 import { formatProtocolLevels } from "../warnings/versions.ts";
-import { formatAge, formatTask, formatWallTime } from "../format.ts";
+import { formatAge, formatOperationWithInterval, formatWallTime } from "../format.ts";
 
 /** The number of recent events that the text status shows. */
 const RECENT = 10;
@@ -22,7 +22,7 @@ const RECENT = 10;
  * Renders the Node Attributes section (`hb status -A`): built-in values such as each node's
  * generation and version, then its attributes, sorted by name as in crm_mon.
  */
-export function attributesSection({ document }: StatusScreen): StatusSection {
+export function attributesSection({ document }: StatusRenderInput): StatusSection {
   const { nodes } = document.snapshot;
   return {
     title: "Node Attributes",
@@ -77,7 +77,7 @@ function pingRow(node: NodeView): readonly string[] {
 const row = (name: string, value: string): string => `    * ${name.padEnd(32)}: ${value}`;
 
 /** The `-f` section: fail counts by node. */
-export function migrationSummarySection(screen: StatusScreen): StatusSection {
+export function migrationSummarySection(screen: StatusRenderInput): StatusSection {
   const failed = reportedResourcesByNode(
     screen.document.snapshot,
     ({ here }) => here.failcount > 0,
@@ -92,7 +92,7 @@ export function migrationSummarySection(screen: StatusScreen): StatusSection {
 }
 
 /** The `-o` section: the operation history, with times if `-t` is given. */
-export function operationsSection(screen: StatusScreen): StatusSection {
+export function operationsSection(screen: StatusRenderInput): StatusSection {
   const run = reportedResourcesByNode(
     screen.document.snapshot,
     ({ here }) => here.history.length > 0 || here.failcount > 0,
@@ -113,13 +113,13 @@ export function operationsSection(screen: StatusScreen): StatusSection {
  * Renders the last failure of each resource on each node. This section is shown whatever the
  * options.
  */
-export function failedActionsSection(screen: StatusScreen): StatusSection {
+export function failedActionsSection(screen: StatusRenderInput): StatusSection {
   const failures = allReportedResources(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;
     if (failure === null) return [];
     const task = failure.checkInterval === undefined
-      ? formatTask(failure.action, failure.interval)
-      : formatTask("health check", failure.checkInterval);
+      ? formatOperationWithInterval(failure.action, failure.interval)
+      : formatOperationWithInterval("health check", failure.checkInterval);
     const reason = failure.reason === "" ? "" : ` (${failure.reason})`;
     return [
       `  * ${resource.id} ${task} on ${here.node} returned '${failure.meaning}'${reason}` +
@@ -135,7 +135,7 @@ export const recentEvents = ({ events }: StatusDocument, limit: number) =>
     .filter(({ level }) => level !== "debug").slice(-limit);
 
 /** The recent events, oldest first. */
-export function eventsSection({ document, paint, zone }: StatusScreen): StatusSection {
+export function eventsSection({ document, paint, zone }: StatusRenderInput): StatusSection {
   return {
     title: "Recent Events",
     lines: recentEvents(document, RECENT).map(({ wall, level, text }) => {
@@ -149,7 +149,7 @@ export function eventsSection({ document, paint, zone }: StatusScreen): StatusSe
   };
 }
 
-function migrationOf({ resource, here }: ReportedResource, { zone }: StatusScreen): string {
+function migrationOf({ resource, here }: ReportedResource, { zone }: StatusRenderInput): string {
   const last = here.lastFailure === null
     ? ""
     : ` last-failure='${formatWallTime(here.lastFailure.wall, zone)}'`;
@@ -157,7 +157,7 @@ function migrationOf({ resource, here }: ReportedResource, { zone }: StatusScree
   return `${resource.id}: migration-threshold=${formatScore(resource.migrationThreshold)}${failed}`;
 }
 
-function operationLine(entry: HistoryEntry, { flags, zone }: StatusScreen): string {
+function operationLine(entry: HistoryEntry, { flags, zone }: StatusRenderInput): string {
   const interval = entry.interval > 0 ? ` interval="${formatMillis(entry.interval)}"` : "";
   const times = flags.timing === true
     ? ` last-rc-change="${formatWallTime(entry.wall, zone)}" exec-time="${formatAge(entry.took)}"`

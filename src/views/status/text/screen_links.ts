@@ -2,11 +2,11 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
-import type { StatusScreen, StatusSection } from "./section.ts";
+import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 
 /** Lists each peer with its links and its longest heartbeat gap. */
-export function linksSection(screen: StatusScreen): StatusSection {
+export function linksSection(screen: StatusRenderInput): StatusSection {
   const { snapshot } = screen.document;
   const peers = snapshot.nodes.filter((node) => node !== localNodeOf(snapshot));
   const own = snapshot.links.filter(({ up }) => !up).map(({ link, why }) =>
@@ -25,7 +25,7 @@ const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly
     `${agentsAtOnce} agents concurrently`,
   ];
 
-function linksTo(node: NodeView, { document, paint }: StatusScreen): readonly string[] {
+function linksTo(node: NodeView, { document, paint }: StatusRenderInput): readonly string[] {
   return [
     `  * Node ${node.name}: ${describeLastHeartbeat(node)}${
       describeLongestGap(node, document.deadtime)

@@ -4,12 +4,12 @@ import { formatMillis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { deviceFailuresOf } from "../fence_state.ts";
-import type { StatusScreen, StatusSection } from "./section.ts";
+import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { isNodeUp } from "../queries.ts";
 import { countWithNoun, joinWithAnd } from "../format.ts";
 
-export function safeguardsSection(
-  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+export function renderSafeguardsSection(
+  { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection {
   const { snapshot, promises } = document;
   const doubtful = promises.filter(({ atMostOne }) => !atMostOne).length;

@@ -1,5 +1,5 @@
 /** The types and helpers that all sections of the text status share. */
-import { coloured, type Colourizer, plain, printableData } from "../../../base/mod.ts";
+import { coloured, type Colourizer, printableData, withoutColour } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type ClusterRows, clusterRowsOf } from "./rows.ts";
 
@@ -7,38 +7,38 @@ import { type ClusterRows, clusterRowsOf } from "./rows.ts";
  * The input from which every section of the status is rendered: the status data and the display
  * options.
  */
-export interface StatusScreen {
+export interface StatusRenderInput {
   readonly document: StatusDocument;
   readonly rows: ClusterRows;
-  readonly flags: ScreenFlags;
+  readonly flags: StatusDisplayFlags;
   readonly paint: Colourizer;
   readonly zone: string | undefined;
 }
 
-export interface ScreenOptions {
+export interface StatusFormatOptions {
   readonly colour?: boolean;
   /** An IANA time zone name. The default is the host's zone. */
   readonly zone?: string;
 }
 
-export function buildStatusScreen(
+export function buildStatusRenderInput(
   whole: StatusDocument,
-  flags: ScreenFlags,
-  { colour, zone }: ScreenOptions,
-): StatusScreen {
+  flags: StatusDisplayFlags,
+  { colour, zone }: StatusFormatOptions,
+): StatusRenderInput {
   const document = printableData(whole);
   const rows = clusterRowsOf(document.snapshot);
-  return { document, rows, flags, paint: colour === true ? coloured : plain, zone };
+  return { document, rows, flags, paint: colour === true ? coloured : withoutColour, zone };
 }
 
 /** A heading and its lines; a section without lines is not shown. */
 export type StatusSection = { readonly title: string; readonly lines: readonly string[] };
 
-export type SectionRenderer = (screen: StatusScreen) => StatusSection;
+export type SectionRenderer = (screen: StatusRenderInput) => StatusSection;
 
 /** Renders the non-empty sections, separated by blank lines. */
-export const renderSections = (
-  screen: StatusScreen,
+export const renderStatusSections = (
+  screen: StatusRenderInput,
   sections: readonly SectionRenderer[],
 ): readonly string[] =>
   sections.map((draw) => draw(screen)).filter(({ lines }) => lines.length > 0)
@@ -49,7 +49,7 @@ export const renderSections = (
     ]);
 
 /** The options of `hb status` that select what is shown. They use crm_mon's letters. */
-export interface ScreenFlags {
+export interface StatusDisplayFlags {
   /** `-A`: show node attributes. */
   readonly attributes?: boolean;
   /** `-f`: show fail counts. */

@@ -1,7 +1,7 @@
 /** Bans in the status: notices, warnings and crm_mon's list of negative location constraints. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  bansNode,
+  banAppliesToNode,
   describeBan,
   formatClearBanCommand,
   type NodeName,
@@ -11,14 +11,14 @@ import type { BanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
 import { formatTimeLeft, joinWithAnd } from "../format.ts";
 import type { SectionRenderer } from "../text/section.ts";
-import { partlyActiveNodesOf, promotedNodesOf, resourceNames } from "../queries.ts";
+import { partlyActiveNodesOf, promotedNodesOf, resourceGroupAndCloneNames } from "../queries.ts";
 
 /** The bans of a unit and of its members. */
 export const bansOf = (unit: UnitView, { bans = [] }: Snapshot): readonly BanView[] =>
-  bans.filter(({ resource }) => resourceNames({ units: [unit] }).includes(resource));
+  bans.filter(({ resource }) => resourceGroupAndCloneNames({ units: [unit] }).includes(resource));
 
 /** Describes a ban, with the command that lifts it. */
-export const banText = (ban: BanView): string =>
+export const describeBanWithClearCommand = (ban: BanView): string =>
   `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${formatClearBanCommand(ban)})`;
 
 /** One entry for each ban and each node that it applies to. */
@@ -26,7 +26,7 @@ export const bansByNode = (
   { bans = [], nodes }: Snapshot,
 ): readonly (BanView & { readonly node: NodeName })[] =>
   bans.flatMap((ban) =>
-    nodes.flatMap(({ name: node }) => bansNode(ban, node) ? { ...ban, node } : [])
+    nodes.flatMap(({ name: node }) => banAppliesToNode(ban, node) ? { ...ban, node } : [])
   );
 
 /**
@@ -48,7 +48,7 @@ export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): stri
     !witness && (standing === "online" || standing === "maintenance")
   );
   const excludesAll = (some: readonly BanView[]): boolean =>
-    available.every(({ name }) => some.some((ban) => bansNode(ban, name)));
+    available.every(({ name }) => some.some((ban) => banAppliesToNode(ban, name)));
   if (available.length === 0 || !excludesAll(bans)) return null;
   const action = excludesAll(bans.filter(({ promoted }) => !promoted)) ? "run" : "be promoted";
   return `No node left: ${unit.name} cannot ${action} because bans exclude every online node. ` +
@@ -66,7 +66,7 @@ export function warnOfBans(snapshot: Snapshot): readonly Warning[] {
       )
     ),
     ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(ordinaryWarning),
-    ...bans.map((ban) => noticeWarning(`Resource banned: ${banText(ban)}`)),
+    ...bans.map((ban) => noticeWarning(`Resource banned: ${describeBanWithClearCommand(ban)}`)),
   ];
 }
 

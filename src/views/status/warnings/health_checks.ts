@@ -8,7 +8,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
 import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
-import type { StatusScreen, StatusSection } from "../text/section.ts";
+import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
 interface ActiveCheck extends CheckStatus {
@@ -36,7 +36,7 @@ export const HEALTH_CHECK_STATE_PHRASES = {
 const COLORS = { pending: "yellow", passing: "green", failing: "red", unknown: "yellow" } as const;
 
 export const healthChecksSection = (
-  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+  { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection => ({
   title: "Health Checks",
   lines: currentHealthChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>

@@ -9,7 +9,7 @@ import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
-export const warnOfLeaseExemptions = (snapshot: Snapshot): readonly Warning[] => [
+export const warnOfResourcesLeftRunning = (snapshot: Snapshot): readonly Warning[] => [
   ...warnOfUnknownResourceState(snapshot),
   ...[describeUnacknowledgedMaintenance(snapshot)].flatMap((text) =>
     text === null ? [] : ordinaryWarning(text)

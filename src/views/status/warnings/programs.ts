@@ -1,10 +1,10 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
 import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
 import { countWithNoun, formatAge } from "../format.ts";
-import type { StatusScreen, StatusSection } from "../text/section.ts";
+import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 
-export const programsSection = (
-  { document, paint }: Pick<StatusScreen, "document" | "paint">,
+export const supervisedProgramsSection = (
+  { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection => ({
   title: "Supervised Programs ([[run]]) on This Node",
   lines: (document.programs ?? []).map(({ name, user, state, for: age, why }) => {

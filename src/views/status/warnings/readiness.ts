@@ -50,7 +50,7 @@ export const supportsReadinessVerification = (snapshot: Snapshot): boolean =>
  * Returns the `force` field for a request, which allows a move to a node that failed its readiness
  * verification. The field is omitted for an older daemon, which would reject it.
  */
-export const forceRequestField = (
+export const forceFieldForRequest = (
   isForced: boolean,
   snapshot: Snapshot,
 ): { readonly force?: true } =>

@@ -4,12 +4,12 @@
  */
 import {
   ordinaryWarning,
-  type RejectedFile,
+  type RejectedFileKind,
   type StatusDocument,
   type Warning,
 } from "../document.ts";
 
-const TEXTS: Readonly<Record<RejectedFile, (node: string) => string>> = {
+const TEXTS: Readonly<Record<RejectedFileKind, (node: string) => string>> = {
   configuration: (node) =>
     `Configuration file refused on ${node}: hb is using the last valid configuration, and may not ` +
     "start after a reboot. Fix the errors that hb check and the log show, then run: systemctl reload hb",

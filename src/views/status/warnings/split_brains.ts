@@ -34,7 +34,7 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
  * Returns the part of the status page's headline that mentions unacknowledged split brains, if
  * there are any.
  */
-export function pastSplitBrainClauses(snapshot: Snapshot): readonly string[] {
+export function pastSplitBrainHeadlineParts(snapshot: Snapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);
   return [

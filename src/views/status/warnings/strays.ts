@@ -1,13 +1,13 @@
 /** Warnings of resources that run, or would start, outside of hb's control. */
 import { quoteShellArgument } from "../../../base/mod.ts";
-import type { NodeName, Stray } from "../../../model/mod.ts";
+import type { NodeName, StrayResource } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { ordinaryWarning, type Warning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
   readonly node: NodeName;
-  readonly stray: Stray;
+  readonly stray: StrayResource;
 }
 
 export const strayResourcesOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
@@ -16,9 +16,9 @@ export const strayResourcesOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
   );
 
 export const warnOfStrayResources = (snapshot: Snapshot): readonly Warning[] =>
-  strayResourcesOf(snapshot).map((found) => ordinaryWarning(describeStray(found)));
+  strayResourcesOf(snapshot).map((found) => ordinaryWarning(describeStrayResource(found)));
 
-export function describeStray({ node, stray }: StrayOnNode): string {
+export function describeStrayResource({ node, stray }: StrayOnNode): string {
   const { resource, kind, name } = stray;
   const run = `Run on ${node}:`;
   switch (kind) {
@@ -48,7 +48,7 @@ export function describeStray({ node, stray }: StrayOnNode): string {
 export const describeStrayCleared = ({ node, stray: { kind, name } }: StrayOnNode): string =>
   `Warning cleared: ${name} on ${node} ${CLEARED[kind]}`;
 
-const CLEARED: Readonly<Record<Stray["kind"], string>> = {
+const CLEARED: Readonly<Record<StrayResource["kind"], string>> = {
   unit: "is no longer reported as active outside of hb",
   address: "is no longer reported as active outside of hb",
   trigger: "is no longer reported as an active activation unit",

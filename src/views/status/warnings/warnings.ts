@@ -16,7 +16,7 @@ import { warnOfUnreachableVirtualIps } from "./connectivity.ts";
 import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
-import { isUnreachable, uncleanReasonOf } from "../fence_state.ts";
+import { isNodeSilentAndUnfenced, uncleanReasonOf } from "../fence_state.ts";
 import { warnOfFormerPrimaries } from "./former_primaries.ts";
 import { warnOfExpiringCertificates } from "./certificates.ts";
 import { warnOfFailingHealthChecks } from "./health_checks.ts";
@@ -36,12 +36,12 @@ import {
   allReportedResources,
   isNodeUp,
   localNodeOf,
-  resourceNames,
+  resourceGroupAndCloneNames,
   splitBrainUnits,
 } from "../queries.ts";
 import { warnOfStrayResources } from "./strays.ts";
 import { warnOfVersionMismatch } from "./versions.ts";
-import { warnOfLeaseExemptions } from "./lease_exemptions.ts";
+import { warnOfResourcesLeftRunning } from "./lease_exemptions.ts";
 import { warnOfRevisionProblems } from "./revisions.ts";
 import { warnOfSafeguardProblems } from "./safeguards.ts";
 import {
@@ -53,7 +53,7 @@ import {
 } from "../document.ts";
 import { formatAge, formatTimeLeft, formatVotes, joinWithAnd } from "../format.ts";
 
-export function warningsOf(document: StatusDocument): readonly Warning[] {
+export function statusWarningsOf(document: StatusDocument): readonly Warning[] {
   const { snapshot } = document;
   const all = [
     ...warnOfLoop(document),
@@ -73,7 +73,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfExpiringCertificates(document),
     ...warnOfStrayResources(snapshot),
     ...warnOfFailedExternalChecks(snapshot),
-    ...warnOfLeaseExemptions(snapshot),
+    ...warnOfResourcesLeftRunning(snapshot),
     ...snapshot.warnings.map(ordinaryWarning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersionMismatch(snapshot),
@@ -265,7 +265,7 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
   const texts: string[] = [];
   if (node.because === "silent" && !isNodeUp(node) && !isUnclean) {
     texts.push(
-      `${isUnreachable(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
+      `${isNodeSilentAndUnfenced(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
         `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
         "Check its power and network, and run there: systemctl status hb",
     );
@@ -327,7 +327,7 @@ function overrideNotices(snapshot: Snapshot): readonly Warning[] {
     const one = limited.find((each) => each.wish === setting && each.node === node);
     return formatTimeLeft(one?.left ?? null);
   };
-  const known = new Set(resourceNames({ units }));
+  const known = new Set(resourceGroupAndCloneNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));
   const texts = [
     ...maintenance

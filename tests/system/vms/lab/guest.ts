@@ -6,14 +6,14 @@ import {
   runOrThrow,
 } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
-import type { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
+import type { LinuxNamespaceSet } from "../../../../src/cli/demo/lab/namespace.ts";
 
 export const POWER_SCRIPT = new URL("power.sh", import.meta.url).pathname;
 /** The deadline for anything that must happen eventually. Emulated guests are slow. */
 export const VM_EVENTUAL_TIMEOUT_MS = 420_000;
 
 export interface VmHost {
-  readonly space: Namespace;
+  readonly space: LinuxNamespaceSet;
   /** The lab's temporary directory. */
   readonly room: string;
   /** The directory that build_image.sh filled. */

@@ -8,14 +8,14 @@ import {
   runLabCommand,
   runOrThrow,
 } from "../../../../src/cli/demo/lab/command.ts";
-import { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
+import { LinuxNamespaceSet } from "../../../../src/cli/demo/lab/namespace.ts";
 import { Guest, type VmHost } from "./guest.ts";
 
 export class VmLab implements VmHost {
   readonly guests: readonly Guest[];
 
   private constructor(
-    readonly space: Namespace,
+    readonly space: LinuxNamespaceSet,
     readonly room: string,
     readonly image: string,
     names: readonly string[],
@@ -26,7 +26,7 @@ export class VmLab implements VmHost {
   /** Creates the network. The guests can read `executable` from /dev/vdd. */
   static async open(image: string, names: readonly string[], executable: string): Promise<VmLab> {
     const room = await Deno.makeTempDir({ prefix: "hb-vms-" });
-    const space = await Namespace.outermost(CLEAN_UP, [room]);
+    const space = await LinuxNamespaceSet.outermost(CLEAN_UP, [room]);
     await runOrThrow(space.enter(["sh", "-ec", SET_UP, "sh", room, executable]));
     return new VmLab(space, room, image, names);
   }

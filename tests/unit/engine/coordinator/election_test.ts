@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { electCoordinator, type ElectionView } from "../../../../src/engine/coordinator/mod.ts";
+import { electCoordinator, type ElectionInput } from "../../../../src/engine/coordinator/mod.ts";
 import { type Epoch, type NodeName, nodeName, reasonText } from "../../../../src/model/mod.ts";
 import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -17,7 +17,7 @@ const epoch = (counter: number, node = N2, generation = 1): Epoch => ({
 });
 
 /** The view of n1 in a three-node cluster: ready, without peers, and before any epoch. */
-const ALONE: ElectionView = {
+const ALONE: ElectionInput = {
   self: N1,
   generation: 5,
   phase: "ready",
@@ -54,7 +54,7 @@ const leads = (at: Epoch): Partial<Heartbeat> => ({
   leads: { members: [at.node], quorum: true },
 });
 
-const decided = (changes: Partial<ElectionView>) => {
+const decided = (changes: Partial<ElectionInput>) => {
   const result = electCoordinator({ ...ALONE, ...changes });
   switch (result.kind) {
     case "lead":
@@ -194,7 +194,7 @@ Deno.test("connected nodes converge on one DC from any initial state", () => {
   });
   fc.assert(fc.property(fc.array(start, { minLength: 2, maxLength: 5 }), (starts) => {
     const names = nodes(starts.length);
-    type ElectionState = Pick<ElectionView, "accepted" | "highest" | "leading"> & {
+    type ElectionState = Pick<ElectionInput, "accepted" | "highest" | "leading"> & {
       coordinator: NodeName | null;
     };
     const states: ElectionState[] = starts.map(({ highest, claims, generation }, index) => ({

@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { PingScores } from "../../../../src/engine/coordinator/mod.ts";
+import { DampenedPingCounts } from "../../../../src/engine/coordinator/mod.ts";
 import { instant, nodeName, type PingConfig, pingName } from "../../../../src/model/mod.ts";
 
 const N1 = nodeName("n1");
@@ -14,18 +14,18 @@ const ping = (name: typeof GATE): PingConfig => ({
 });
 const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
 
-/** `PingScores` in which both nodes have reached both ping nodes for deadtime. */
-function settled(): PingScores {
-  const reach = new PingScores(CONFIG);
+/** `DampenedPingCounts` in which both nodes have reached both ping nodes for deadtime. */
+function settled(): DampenedPingCounts {
+  const reach = new DampenedPingCounts(CONFIG);
   for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));
   reach.tick(instant(2000));
   return reach;
 }
 
-const numbers = (reach: PingScores) => [reach.of(N1), reach.of(N2)];
+const numbers = (reach: DampenedPingCounts) => [reach.of(N1), reach.of(N2)];
 
 Deno.test("a ping score is unknown until all results are in and have been stable for deadtime", () => {
-  const reach = new PingScores(CONFIG);
+  const reach = new DampenedPingCounts(CONFIG);
   reach.note(N1, { [GATE]: true }, instant(0));
   reach.tick(instant(2000));
   assertEquals(numbers(reach), [null, null]);

@@ -6,9 +6,9 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../../../src/model/mod.ts";
-import type { AgentHost, Operation } from "../../../../src/engine/executor/mod.ts";
+import type { AgentHostSettings, Operation } from "../../../../src/engine/executor/mod.ts";
 
-export const HOST: AgentHost = {
+export const HOST: AgentHostSettings = {
   cluster: "web",
   node: nodeName("node1"),
   stateDir: "/run/hb/agents",

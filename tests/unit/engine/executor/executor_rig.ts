@@ -4,27 +4,27 @@
  */
 import {
   type AgentAction,
+  type DispatchedActionName,
   type Epoch,
   type Event,
   instant,
   nodeName,
-  type OrderAction,
   type ResourceConfig,
   type ResourceId,
   resourceId,
 } from "../../../../src/model/mod.ts";
-import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
+import { reverseOrderStopSteps } from "../../../../src/engine/executor/stop_order.ts";
 import {
-  type CloneTraits,
+  type AgentOutcome,
+  type CloneSettings,
   Executor,
   type ExecutorSettings,
   type Operation,
-  type Outcome,
   type SavedResources,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
-export const exited = (status: number, output = ""): Outcome => ({
+export const exited = (status: number, output = ""): AgentOutcome => ({
   kind: "exited",
   status,
   output,
@@ -73,7 +73,7 @@ export class ExecutorRig {
   constructor(
     resources: readonly ResourceConfig[],
     saved: SavedResources = {},
-    private readonly clone: CloneTraits | null = null,
+    private readonly clone: CloneSettings | null = null,
     private readonly startFailureIsFatal = true,
   ) {
     this.executor = new Executor(
@@ -141,7 +141,7 @@ export class ExecutorRig {
 
   order(
     id: string,
-    action: OrderAction,
+    action: DispatchedActionName,
     serial = ++this.#serial,
     counter = 1,
     meta: Readonly<Record<string, string>> = {},
@@ -151,13 +151,13 @@ export class ExecutorRig {
   }
 
   stopLocally(...sequences: readonly (readonly ResourceId[])[]): boolean {
-    const done = this.executor.stopLocally(sequences.flatMap(stopSequence), () => false);
+    const done = this.executor.stopLocally(sequences.flatMap(reverseOrderStopSteps), () => false);
     this.#drain();
     return done;
   }
 
   /** Finishes the operation with this id, by default the most recent one. */
-  end(outcome: Outcome, id = [...this.running.keys()].at(-1)): this {
+  end(outcome: AgentOutcome, id = [...this.running.keys()].at(-1)): this {
     if (id === undefined) throw new Error("nothing runs");
     this.running.delete(id);
     this.executor.finished({ operation: id, outcome, wall: 0, took: 1 }, instant(this.now));

@@ -1,9 +1,9 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { inquiryInvocationOf, invocationOf } from "../../../../src/engine/executor/mod.ts";
+import { agentInvocationOf, agentQueryInvocationOf } from "../../../../src/engine/executor/mod.ts";
 import { HOST, operation, resource } from "./agents.ts";
 
 const run = (...args: Parameters<typeof operation>) => {
-  const { programs, args: words } = invocationOf(operation(...args), HOST)!;
+  const { programs, args: words } = agentInvocationOf(operation(...args), HOST)!;
   return [programs.join(" or "), ...words].join(" ");
 };
 
@@ -18,7 +18,7 @@ Deno.test("an OCF agent gets the action as its only argument, and `monitor` for 
 Deno.test("an OCF agent gets the full OCF environment and none of the daemon's variables", () => {
   const dummy = resource("ocf:heartbeat:Dummy", { state: "/tmp/x y", fake: "a=b" });
   const monitor = operation(dummy, "monitor", { interval: 10_000, timeout: 20_000, depth: 10 });
-  assertEquals(invocationOf(monitor, HOST)!.env, {
+  assertEquals(agentInvocationOf(monitor, HOST)!.env, {
     PATH: "/run/hb/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     LANG: "C.UTF-8",
     HB_CLUSTER: "web",
@@ -50,7 +50,10 @@ Deno.test("an OCF agent gets the full OCF environment and none of the daemon's v
 
 Deno.test("OCF_CHECK_LEVEL is unset by default, and a monitor's depth overrides the resource parameter", () => {
   const level = (depth: number, params = {}) =>
-    invocationOf(operation(resource("ocf:heartbeat:Dummy", params), "monitor", { depth }), HOST)!
+    agentInvocationOf(
+      operation(resource("ocf:heartbeat:Dummy", params), "monitor", { depth }),
+      HOST,
+    )!
       .env["OCF_CHECK_LEVEL"];
   assertEquals([level(0), level(10)], [undefined, "10"]);
   const all = { OCF_CHECK_LEVEL: "20" };
@@ -59,32 +62,32 @@ Deno.test("OCF_CHECK_LEVEL is unset by default, and a monitor's depth overrides 
 
 Deno.test("a probe runs as a monitor with interval 0, as ocf_is_probe expects", () => {
   const probe = operation("ocf:heartbeat:Dummy", "probe", { interval: 10_000 });
-  const { env } = invocationOf(probe, HOST)!;
+  const { env } = agentInvocationOf(probe, HOST)!;
   assertEquals(env["OCF_RESKEY_CRM_meta_interval"], "0");
   assertEquals(env["OCF_RESKEY_CRM_meta_name"], "monitor");
 });
 
 Deno.test("notification variables and the expected role are passed to the agent", () => {
   const meta = { clone: "1", notify_type: "pre", notify_master_uname: "n1 n2" };
-  const notify = invocationOf(operation("ocf:x:y", "notify", { meta }), HOST)!;
+  const notify = agentInvocationOf(operation("ocf:x:y", "notify", { meta }), HOST)!;
   assertEquals(notify.args, ["notify"]);
   assertEquals(notify.env["OCF_RESKEY_CRM_meta_notify_master_uname"], "n1 n2");
   assertEquals(notify.env["OCF_RESKEY_CRM_meta_role"], undefined);
   const monitor = operation("ocf:x:y", "monitor", { role: "promoted", interval: 9000 });
-  const { env } = invocationOf(monitor, HOST)!;
+  const { env } = agentInvocationOf(monitor, HOST)!;
   assertEquals(env["OCF_RESKEY_CRM_meta_role"], "Promoted");
   assertEquals(env["OCF_RESKEY_CRM_meta_op_target_rc"], "8");
 });
 
 Deno.test("a reload uses the action name that the agent declares", () => {
   const reload = (reloadAs: "reload" | "reload-agent") =>
-    invocationOf(operation("ocf:x:y", "reload", { reloadAs }), HOST)!.args;
+    agentInvocationOf(operation("ocf:x:y", "reload", { reloadAs }), HOST)!.args;
   assertEquals([...reload("reload"), ...reload("reload-agent")], ["reload", "reload-agent"]);
 });
 
 Deno.test("an agent's environment has no variables for the Pacemaker-compatible tools if no daemon runs", () => {
   const alone = { ...HOST, tools: null, socket: null };
-  const { env } = invocationOf(operation("ocf:heartbeat:Dummy", "start"), alone)!;
+  const { env } = agentInvocationOf(operation("ocf:heartbeat:Dummy", "start"), alone)!;
   assertEquals(env["PATH"], "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
   const named = ["HA_SBIN_DIR", "HB_SOCKET", "OCF_RESKEY_crm_feature_set"];
   assertEquals(named.filter((name) => name in env), []);
@@ -105,36 +108,36 @@ Deno.test("a Heartbeat script takes its arguments before the action", () => {
 });
 
 Deno.test("systemd operations run systemctl with the unit's full name", () => {
-  const start = invocationOf(operation("systemd:nginx", "start"), HOST)!;
+  const start = agentInvocationOf(operation("systemd:nginx", "start"), HOST)!;
   assertStringIncludes(start.args[1]!, "job=start\n");
   assertStringIncludes(start.args[1]!, 'systemctl --no-ask-password $job -- "$0"');
   assertEquals(start.args[2], "nginx.service");
-  const monitor = invocationOf(operation("systemd:backup.timer", "monitor"), HOST)!;
+  const monitor = agentInvocationOf(operation("systemd:backup.timer", "monitor"), HOST)!;
   assertStringIncludes(monitor.args[1]!, "systemctl show");
   assertEquals(monitor.args[2], "backup.timer");
-  const dotted = invocationOf(operation("systemd:vpn@example.com", "monitor"), HOST)!;
+  const dotted = agentInvocationOf(operation("systemd:vpn@example.com", "monitor"), HOST)!;
   assertEquals(dotted.args[2], "vpn@example.com.service");
 });
 
 Deno.test("invocationOf returns null for a built-in agent, and for announce or notify on an init script", () => {
-  assertEquals(invocationOf(operation("hb:vip", "start"), HOST), null);
-  assertEquals(invocationOf(operation("lsb:nginx", "announce"), HOST), null);
-  assertEquals(invocationOf(operation("lsb:nginx", "notify"), HOST), null);
+  assertEquals(agentInvocationOf(operation("hb:vip", "start"), HOST), null);
+  assertEquals(agentInvocationOf(operation("lsb:nginx", "announce"), HOST), null);
+  assertEquals(agentInvocationOf(operation("lsb:nginx", "notify"), HOST), null);
 });
 
 Deno.test("meta-data is queried from an OCF agent but not from an init script", () => {
-  const { programs, args } = inquiryInvocationOf(
+  const { programs, args } = agentQueryInvocationOf(
     resource("ocf:heartbeat:Dummy"),
     "meta-data",
     HOST,
   )!;
   assertEquals([...programs, ...args], ["/usr/lib/ocf/resource.d/heartbeat/Dummy", "meta-data"]);
-  assertEquals(inquiryInvocationOf(resource("lsb:nginx"), "meta-data", HOST), null);
+  assertEquals(agentQueryInvocationOf(resource("lsb:nginx"), "meta-data", HOST), null);
 });
 
 Deno.test("validate-all receives the resource's parameters, but meta-data does not", () => {
   const exported = resource("ocf:heartbeat:exportfs", { directory: "/srv/files/data" });
   const directories = (["validate-all", "meta-data"] as const)
-    .map((inquiry) => inquiryInvocationOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
+    .map((inquiry) => agentQueryInvocationOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
   assertEquals(directories, ["/srv/files/data", undefined]);
 });

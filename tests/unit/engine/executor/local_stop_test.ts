@@ -1,7 +1,7 @@
 /** The order in which a node stops its resources without a DC. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { deriveExecutorSettings, stopOrder } from "../../../../src/engine/executor/mod.ts";
+import { deriveExecutorSettings, localStopOrder } from "../../../../src/engine/executor/mod.ts";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { ExecutorRig, exited, OK } from "./executor_rig.ts";
@@ -30,7 +30,7 @@ function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   rig.tick();
   finish(probing);
   const found: string[] = [];
-  while (!rig.executor.stopLocally(stopOrder(config), () => false)) {
+  while (!rig.executor.stopLocally(localStopOrder(config), () => false)) {
     const running = [...rig.tick().running.values()];
     assert(
       running.length > 0 && found.length < 20,

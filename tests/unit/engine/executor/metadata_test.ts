@@ -2,9 +2,9 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   actionTimeoutOf,
   agentTraitsOf,
+  agentTraitsOfScript,
   parseMetadata,
   pidFilesOf,
-  traitsOfScript,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
@@ -165,7 +165,7 @@ Deno.test("parameters that an agent declares private are listed as secrets", () 
 
 Deno.test("traitsOfScript finds the PID file in an init script's comments and variables", () => {
   const pidFilesIn = (...lines: readonly string[]) =>
-    traitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
+    agentTraitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
   assertEquals(pidFilesIn("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
     "/var/run/nginx.pid",
   ]);

@@ -1,6 +1,6 @@
 /** Paused monitors, as in maintenance mode. */
 import "../../../support/pure.ts";
-import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
+import { reverseOrderStopSteps } from "../../../../src/engine/executor/stop_order.ts";
 import { assertEquals } from "@std/assert";
 import type { ResourceId } from "../../../../src/model/mod.ts";
 import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
@@ -76,8 +76,8 @@ Deno.test("a resource whose stop failed stays blocked after its monitors are pau
 
 Deno.test("stopLocally stops the resources except those that its filter excludes", () => {
   const rig = ExecutorRig.busy(A, B);
-  assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), false);
+  assertEquals(rig.executor.stopLocally(reverseOrderStopSteps([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);
-  assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), true);
+  assertEquals(rig.executor.stopLocally(reverseOrderStopSteps([A.id, B.id]), only(B.id)), true);
   assertEquals(rig.executor.active(), [B.id]);
 });

@@ -1,7 +1,11 @@
 /** Simulates the `Membership` of several nodes, with separate clocks and links that can fail. */
 import { type Instant, instant, linkName, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
-import type { Heartbeat, ReceivedDatagram, SenderPhase } from "../../../../src/engine/wire/mod.ts";
+import type {
+  Heartbeat,
+  ReceivedDatagram,
+  SenderLifecyclePhase,
+} from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 
 export const KEEPALIVE = 200;
@@ -15,7 +19,7 @@ export const ETH0 = linkName("bcast:eth0");
  */
 export const keepalive = (
   hears: Heartbeat["hears"],
-  phase: SenderPhase = "ready",
+  phase: SenderLifecyclePhase = "ready",
   listening = 0,
 ): Heartbeat => ({
   kind: "keepalive",

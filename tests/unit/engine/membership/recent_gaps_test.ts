@@ -1,16 +1,17 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { RecentGaps } from "../../../../src/engine/membership/recent_gaps.ts";
+import { RecentHeartbeatGaps } from "../../../../src/engine/membership/recent_gaps.ts";
 import { instant } from "../../../../src/model/mod.ts";
 
 const MINUTE = 60_000;
 const at = (minutes: number) => instant(minutes * MINUTE);
 
 /** The gaps of the last `count` minutes at minute `now`. */
-const last = (gaps: RecentGaps, count: number, now: number) => gaps.list(at(now)).slice(-count);
+const last = (gaps: RecentHeartbeatGaps, count: number, now: number) =>
+  gaps.list(at(now)).slice(-count);
 
 Deno.test("the longest heartbeat gap of each minute is kept for an hour", () => {
-  const gaps = new RecentGaps();
+  const gaps = new RecentHeartbeatGaps();
   gaps.note(instant(1000), instant(2000));
   gaps.note(instant(2000), instant(4500));
   gaps.note(instant(4500), instant(5500));
@@ -22,7 +23,7 @@ Deno.test("the longest heartbeat gap of each minute is kept for an hour", () => 
 });
 
 Deno.test("a heartbeat gap that spans several minutes is recorded in each of them, with its length up to that minute", () => {
-  const gaps = new RecentGaps();
+  const gaps = new RecentHeartbeatGaps();
   gaps.note(at(10.5), at(12.25));
   assertEquals(last(gaps, 4, 12.25), [0, 30_000, 90_000, 105_000]);
   gaps.note(at(12.5), at(1000));

@@ -5,7 +5,7 @@
  */
 import {
   AbsentNodeTracker,
-  ARBITER_LOAN_FRACTION,
+  ARBITER_VOTE_SHARING_FRACTION,
   hasQuorum,
   Membership,
 } from "../../../../src/engine/membership/mod.ts";
@@ -20,7 +20,7 @@ import {
   type NodeName,
   since,
 } from "../../../../src/model/mod.ts";
-import type { ReceivedDatagram, SenderPhase } from "../../../../src/engine/wire/mod.ts";
+import type { ReceivedDatagram, SenderLifecyclePhase } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, received } from "./membership_cluster.ts";
 
 export interface SkewedClusterOptions {
@@ -253,7 +253,7 @@ export class SkewedCluster {
     from: NodeName,
     one: SimulatedNode,
     now: Instant,
-    phase: SenderPhase = "ready",
+    phase: SenderLifecyclePhase = "ready",
   ): void {
     one.seq += 1;
     one.nextAt = later(now, this.#config.keepalive);
@@ -263,7 +263,7 @@ export class SkewedCluster {
     const message = {
       ...keepalive(membership.echoes(now), phase, membership.listening(now)),
       lent: membership.hasArbiter(now)
-        ? Math.max(0, since(now, one.lendsUntil)) * ARBITER_LOAN_FRACTION
+        ? Math.max(0, since(now, one.lendsUntil)) * ARBITER_VOTE_SHARING_FRACTION
         : null,
     };
     const datagram = received({ from, generation, seq, message }, now);

@@ -8,7 +8,7 @@ import {
   instant,
   nodeName,
 } from "../../../../src/model/mod.ts";
-import type { LeaderStatus } from "../../../../src/engine/wire/mod.ts";
+import type { DcPartitionStatus } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
@@ -33,7 +33,7 @@ class Voter {
   echoFrom(
     from: typeof N2,
     at: number,
-    leads: LeaderStatus | null = null,
+    leads: DcPartitionStatus | null = null,
     lent: number | null = null,
   ): void {
     const seq = this.#seq += 1;

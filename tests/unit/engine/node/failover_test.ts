@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
 import {
-  carrierAttribute,
+  carrierAttributeName,
   type NodeName,
   resourceId,
   unitName,
@@ -238,7 +238,7 @@ Deno.test("a node whose readiness check has failed or whose interface has no car
   broken.readiness.enable();
   broken.run(1000);
   const unplugged = cluster();
-  setAttribute(unplugged, n2, carrierAttribute(resourceId("vip")), "out");
+  setAttribute(unplugged, n2, carrierAttributeName(resourceId("vip")), "out");
   for (const document of [status(broken), status(unplugged)]) {
     assertEquals(states(document), ["web unready n2"]);
     assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");

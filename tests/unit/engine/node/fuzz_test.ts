@@ -6,7 +6,7 @@
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { printSavedState, readSavedState } from "../../../../src/daemon/state/saved_state.ts";
+import { readSavedState, serializeSavedState } from "../../../../src/daemon/state/saved_state.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { SavedState } from "../../../../src/engine/node/mod.ts";
 import { createStatusApp } from "../../../../src/views/status/mod.ts";
@@ -175,7 +175,7 @@ Deno.test("any saved state is either rejected or starts a healthy node", async (
   rig.sendRequest(N1, { kind: "cleanup", resource: null, node: null });
   rig.sendRequest(N1, { kind: "fence", node: N2, action: "off" });
   rig.run(3000);
-  const text = printSavedState(rig.host(N1).disk.saved as SavedState);
+  const text = serializeSavedState(rig.host(N1).disk.saved as SavedState);
   const names = [...KNOWN_NAMES, "attribute/n1/x", "fence/n2", "confirmed/n9", "move/web", "off 1"];
   const states = fc.oneof(
     mutatedText(text),

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, resourceId } from "../../../../src/model/mod.ts";
-import { LocalStop, type Request } from "../../../../src/engine/node/mod.ts";
+import { LeftoverResourceStopper, type Request } from "../../../../src/engine/node/mod.ts";
 import { type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -78,7 +78,7 @@ Deno.test("stopping the resources after a daemon crash leaves an unmanaged resou
   const host = rig.host(n1);
   const { saved } = host.runtime;
   assert(saved !== null);
-  const stop = new LocalStop(rig.config, n1, saved, saved.boot, instant(0));
+  const stop = new LeftoverResourceStopper(rig.config, n1, saved, saved.boot, instant(0));
   stop.takeAgents(new Map(), instant(0));
   for (let step = stop.step(instant(0)); !step.isDone; step = stop.step(instant(0))) {
     for (const effect of step.effects) {

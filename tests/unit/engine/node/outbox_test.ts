@@ -21,7 +21,7 @@ import type {
   MessageCodec,
 } from "../../../../src/engine/wire/mod.ts";
 import { Outbox } from "../../../../src/engine/node/messaging/outbox.ts";
-import type { OwnState } from "../../../../src/engine/node/messaging/own_state.ts";
+import type { PublishedNodeState } from "../../../../src/engine/node/messaging/own_state.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { STOPPED } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -84,7 +84,7 @@ const OWN_STATE = {
     watchdog: null,
     pings: {},
   },
-} as unknown as OwnState;
+} as unknown as PublishedNodeState;
 
 const ordersOf = (message: Message): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];

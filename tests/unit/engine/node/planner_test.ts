@@ -7,7 +7,7 @@ import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, nodeName, unitName } from "../../../../src/model/mod.ts";
 import type { Node } from "../../../../src/engine/node/mod.ts";
-import { schedule, type Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type Transition } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -38,7 +38,7 @@ function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition
 Deno.test("a small plan is computed immediately, and is reused while its input is unchanged", () => {
   const planner = new Planner();
   const plan = planner.plan([1], () => SMALL, NOW);
-  assertEquals(plan, schedule(SMALL));
+  assertEquals(plan, computePlan(SMALL));
   assertStrictEquals(planner.plan([1], () => SMALL, NOW), plan);
   assert(planner.plan([2], () => SMALL, LONG_AFTER) !== plan);
 });
@@ -48,7 +48,7 @@ Deno.test("a large plan is computed in several parts, with the same result as in
   const { plan, steps } = finish(planner, [1]);
   assert(steps > 5, `${steps} steps`);
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
-  assertEquals(plan, schedule(LARGE));
+  assertEquals(plan, computePlan(LARGE));
 });
 
 Deno.test("new input while a large plan is being computed does not discard that plan, but schedules another one", () => {
@@ -56,7 +56,7 @@ Deno.test("new input while a large plan is being computed does not discard that 
   assertEquals(planner.plan([1], () => LARGE, NOW), null);
   assertEquals(planner.deadline(NOW), later(NOW, 1));
   while (planner.continuePlanning(NOW));
-  assertEquals(planner.plan([2], () => LARGE, NOW), schedule(LARGE));
+  assertEquals(planner.plan([2], () => LARGE, NOW), computePlan(LARGE));
   const due = planner.deadline(NOW);
   assert(due > NOW && due < NEVER);
   assert(planner.continuePlanning(NOW));

@@ -1,7 +1,7 @@
 /** Standby readiness in a simulated cluster: warnings, planned moves, failover and failback. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
-  carrierAttribute,
+  carrierAttributeName,
   type NodeName,
   nodeName,
   resourceId,
@@ -182,7 +182,7 @@ Deno.test("readiness: a failback waits until the rebooted node is ready", () => 
 });
 
 function unplug(rig: Rig, node: NodeName): Rig {
-  const name = carrierAttribute(resourceId("vip"));
+  const name = carrierAttributeName(resourceId("vip"));
   command(rig, { kind: "attribute", node, name, value: "out", scope: "reboot" }, node);
   return rig;
 }

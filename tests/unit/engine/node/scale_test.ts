@@ -4,9 +4,9 @@ import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";
 import { ConfigDigests } from "../../../../src/config/mod.ts";
 import {
-  carrierAttribute,
+  carrierAttributeName,
   instant,
-  MAX_ATTRIBUTES,
+  MAX_TRANSIENT_ATTRIBUTES,
   type NodeName,
   nodeName,
   resourceId,
@@ -40,7 +40,7 @@ class BatchingRig extends Rig {
 }
 
 Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over with at most 6 plans and 8 state file writes", () => {
-  const alone = Array.from({ length: MAX_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
+  const alone = Array.from({ length: MAX_TRANSIENT_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [
     'agent = "hb:vip"',
     `params = { address = "10.1.${at >> 7}.${1 + at % 128}/32", interface = "eth1" }`,
@@ -55,7 +55,7 @@ Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over 
     kind: "request",
     id: 0,
     wall: rig.now,
-    request: { ...attribute, name: carrierAttribute(resourceId(id)) },
+    request: { ...attribute, name: carrierAttributeName(resourceId(id)) },
   }));
   rig.sendInput(N1, { kind: "batch", inputs });
   const plans = new Set<unknown>();

@@ -1,5 +1,5 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
-import type { Operation, Outcome } from "../../../../src/engine/executor/mod.ts";
+import type { AgentOutcome, Operation } from "../../../../src/engine/executor/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
@@ -15,7 +15,7 @@ export class ServiceRig extends Rig {
   /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
   check: (node: NodeName) => CheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
-  agent: (node: NodeName, operation: Operation) => Outcome | null = () => null;
+  agent: (node: NodeName, operation: Operation) => AgentOutcome | null = () => null;
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
 

@@ -5,13 +5,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, type Settings } from "../../../../src/model/mod.ts";
-import { SettingExpiry } from "../../../../src/engine/node/requests/setting_expiry.ts";
+import { RuntimeSettingExpirer } from "../../../../src/engine/node/requests/setting_expiry.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import {
-  setOverride,
+  setRuntimeOverride,
+  setSettingTimeLimit,
   setStandby,
-  setTimeLimit,
-  standbyKey,
+  standbySettingKey,
 } from "../../../../src/engine/settings/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -102,18 +102,18 @@ Deno.test("a later command replaces the time limit of an earlier one", () => {
 });
 
 /**
- * Returns a `SettingExpiry` for the DC n2, whose wall clock is `ahead` ms ahead of that of n1, the
- * node that accepted the command.
+ * Returns a `RuntimeSettingExpirer` for the DC n2, whose wall clock is `ahead` ms ahead of that of
+ * n1, the node that accepted the command.
  */
 function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
   const wall = { at: () => 1_000_000 + ahead };
-  return new SettingExpiry(N2, { settings }, leadership, wall);
+  return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
 }
 
 Deno.test("clock skew affects when a timed standby expires only if the node that accepted the command is offline", () => {
-  const key = standbyKey(N3);
-  const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
+  const key = standbySettingKey(N3);
+  const settings = setSettingTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {
     const expiry = follower(settings, ahead, members);
     expiry.view(instant(0));
@@ -130,10 +130,16 @@ Deno.test("clock skew affects when a timed standby expires only if the node that
 });
 
 Deno.test("a time limit does not apply to a setting that an older hb has since rewritten", () => {
-  const timed = setTimeLimit(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
+  const timed = setSettingTimeLimit(
+    setStandby({}, N3, true, N1, 1000),
+    standbySettingKey(N3),
+    MINUTE,
+    N1,
+    1000,
+  );
   const rewritten = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
   assertEquals(follower(rewritten, 0, [N2]).view(instant(0)), []);
-  const other = setOverride(
+  const other = setRuntimeOverride(
     timed,
     { kind: "nodeMaintenance", node: nodeName("n3"), value: true },
     N1,

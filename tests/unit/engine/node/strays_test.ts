@@ -3,7 +3,7 @@
  * host scans.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { type NodeName, resourceId, type Stray } from "../../../../src/model/mod.ts";
+import { type NodeName, resourceId, type StrayResource } from "../../../../src/model/mod.ts";
 import { alertOf } from "../../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/text/nagios.ts";
@@ -11,10 +11,10 @@ import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const nginx = resourceId("nginx");
-const UNIT: Stray = { resource: nginx, kind: "unit", name: "nginx.service" };
-const SOCKET: Stray = { resource: nginx, kind: "trigger", name: "nginx.socket" };
-const ENABLED: Stray = { ...UNIT, kind: "enabled" };
-const ADDRESS: Stray = {
+const UNIT: StrayResource = { resource: nginx, kind: "unit", name: "nginx.service" };
+const SOCKET: StrayResource = { resource: nginx, kind: "trigger", name: "nginx.socket" };
+const ENABLED: StrayResource = { ...UNIT, kind: "enabled" };
+const ADDRESS: StrayResource = {
   resource: resourceId("vip"),
   kind: "address",
   name: "10.0.0.9/24",
@@ -27,7 +27,7 @@ const statusOn = (rig: Rig, name: NodeName) =>
 const logged = (rig: Rig, name: NodeName): readonly string[] =>
   rig.reports(name).map(({ kind }) => kind).filter((kind) => kind.startsWith("stray"));
 
-function scan(rig: Rig, name: NodeName, findings: readonly Stray[], times = 2): void {
+function scan(rig: Rig, name: NodeName, findings: readonly StrayResource[], times = 2): void {
   for (let round = 0; round < times; round += 1) {
     rig.sendInput(name, { kind: "hostScanned", findings });
     rig.run(100);

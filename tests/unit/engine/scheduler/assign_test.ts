@@ -5,7 +5,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { INFINITY } from "../../../../src/model/mod.ts";
 import {
-  allocationScores,
+  allocationScoreLinesOf,
   applyIndependentNodeScores,
   assignAllResources,
   unpackPlacementConstraints,
@@ -34,7 +34,9 @@ const places = (working: WorkingSet): readonly string[] =>
 
 /** The scores with which a primitive was assigned. */
 const scores = (working: WorkingSet, id: string): readonly string[] =>
-  allocationScores(working).filter((line) => line.startsWith(`pcmk__primitive_assign: ${id} `))
+  allocationScoreLinesOf(working).filter((line) =>
+    line.startsWith(`pcmk__primitive_assign: ${id} `)
+  )
     .map((line) => line.slice(line.lastIndexOf(" on ") + 4));
 
 Deno.test("resources without preferences are spread evenly, with node names breaking ties", () => {

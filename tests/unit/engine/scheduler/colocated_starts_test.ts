@@ -1,7 +1,7 @@
 /** Tests that a colocated unit does not start before its primary can. */
 import { assertEquals } from "@std/assert";
 import { INFINITY, reasonText } from "../../../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { parseScheduleScenario } from "./story.ts";
 
@@ -27,7 +27,7 @@ function tied(...lines: readonly string[]): ScheduleInput {
 }
 
 function planOf(input: ScheduleInput) {
-  const transition = schedule(input);
+  const transition = computePlan(input);
   assertEquals(planViolations(transition, input), []);
   const { actions, blocked } = transition;
   return {

@@ -10,7 +10,7 @@ import {
   unitName,
   unitsOf,
 } from "../../../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { randomCluster } from "./random_cluster.ts";
 import { executeUntilIdle } from "./execute_plans.ts";
@@ -112,7 +112,7 @@ function chainOfPromotions(): ScheduleInput {
 
 Deno.test("a resource is reported as blocked instead of being started if the next plan would stop it again", () => {
   const input = chainOfPromotions();
-  const { actions, blocked } = schedule(input);
+  const { actions, blocked } = computePlan(input);
   assertEquals(actions.map(({ id }) => id), []);
   assertEquals(
     blocked.filter(({ unit }) => unit as string === "all-c").map((

@@ -1,7 +1,7 @@
 /** Tests that the stops of extra copies after a split brain follow the order constraints. */
 import { assertEquals } from "@std/assert";
 import { type OrderConstraint, resourceId } from "../../../../src/model/mod.ts";
-import { schedule } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 const order = (first: string, then: string): OrderConstraint => ({
@@ -26,7 +26,7 @@ function firstActions(duplicates: string): readonly string[] {
     `n2: ${duplicates}`,
   ]);
   const config = { ...input.config, orders: [order("disk", "db"), order("db", "app")] };
-  return schedule({ ...input, config }).actions
+  return computePlan({ ...input, config }).actions
     .filter(({ after, waits }) => after.length === 0 && !waits)
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
@@ -41,7 +41,7 @@ Deno.test("after a split brain, a stopping resource waits until the duplicate in
   ]);
   const config = { ...input.config, orders: [order("disk", "db")] };
   const wishes = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
-  const stop = schedule({ ...input, config, wishes }).actions.find(({ resource }) =>
+  const stop = computePlan({ ...input, config, wishes }).actions.find(({ resource }) =>
     resource === "disk"
   );
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
@@ -58,7 +58,7 @@ Deno.test("after a split brain, a duplicate instance stops only after its depend
     ]);
     const config = { ...input.config, orders: [order("disk", "db")] };
     const wishes = { ...input.wishes, targetRoles: { db: "stopped" as const } };
-    const { actions } = schedule({ ...input, config, wishes });
+    const { actions } = computePlan({ ...input, config, wishes });
     assertEquals(actions.map(({ id, after }) => `${id} after ${after}`), [
       "stop db on n2 after ",
       "stop disk on n2 after stop db on n2",

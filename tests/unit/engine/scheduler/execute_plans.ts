@@ -1,13 +1,17 @@
 /** Executes successive plans, as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
 import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
-import type { ClusterNodeState, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
+import type {
+  ClusterNodeState,
+  DispatchedActionName,
+  ResourceReport,
+} from "../../../../src/model/mod.ts";
 import {
+  computePlan,
   nextScheduleInput,
   type PlannedAction,
   prerequisitesOf,
   type PreviousPlan,
-  schedule,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
@@ -74,7 +78,7 @@ const during = (input: ScheduleInput, actions: readonly PlannedAction[]): Schedu
     ...node,
     ordered: Object.fromEntries(
       actions.flatMap(({ node: name, resource, kind }) =>
-        name === node.name ? [[resource, kind as OrderAction] as const] : []
+        name === node.name ? [[resource, kind as DispatchedActionName] as const] : []
       ),
     ),
   })),
@@ -112,7 +116,7 @@ export function executeUntilIdle(
       ...hooks.beforePlan(known),
       lastHolders: Object.fromEntries(lastActive.byResource),
     });
-    const transition = schedule(given);
+    const transition = computePlan(given);
     assertEquals(planViolations(transition, given), []);
     last = { input: given, transition };
     hooks.planned(transition);

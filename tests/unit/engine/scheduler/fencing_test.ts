@@ -9,9 +9,9 @@ import {
   type ResourceReport,
   unitsOf,
 } from "../../../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
-import { simulateHbCluster, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import { renderSimulationLines, simulateHbCluster } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { fencingConfigFor, STOPPED } from "./story.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
@@ -48,8 +48,8 @@ function cluster(config: ClusterConfig, told: NodeSpecs): ScheduleInput {
 }
 
 function plan(input: ScheduleInput): readonly string[] {
-  const { actions, fences } = schedule(input);
-  assertEquals(planViolations({ ...schedule(input) }, input), []);
+  const { actions, fences } = computePlan(input);
+  assertEquals(planViolations({ ...computePlan(input) }, input), []);
   return [...fences.map(({ node }) => `fence ${node}`), ...actions.map(({ id }) => id)];
 }
 
@@ -63,7 +63,7 @@ Deno.test("no instance is promoted until the node with the promoted instance is 
   const others = [["online", { db: RUNS }], ["online", { db: RUNS }]] as const;
   const silent = cluster(DB, [["unclean", { db: PROMOTED }], ...others]);
   assertEquals(plan(silent), ["fence n1"]);
-  const reason = schedule(silent).blocked[0]?.reason;
+  const reason = computePlan(silent).blocked[0]?.reason;
   assertEquals(reason?.kind === "unclean" ? reason.node : null, nodeName("n1"));
   assertEquals(plan(cluster(DB, [["offline", {}], ...others])), ["promote db on n3"]);
 });
@@ -116,13 +116,13 @@ Deno.test("a witness gets no clone instance, and the clone is not reported as bl
     ["witness", {}],
   ]);
   assertEquals(plan(input), []);
-  assertEquals(schedule(input).blocked, []);
+  assertEquals(computePlan(input).blocked, []);
 });
 
 Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's format", () => {
   const config = clusterConfig({ nodes: 2, alone: ["vip"] });
   const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
-  const text = simulationLines(simulateHbCluster(input)).join("\n");
+  const text = renderSimulationLines(simulateHbCluster(input)).join("\n");
   assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
   assertStringIncludes(text, "Fence (reboot) n1 'it stopped sending heartbeats'");
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");

@@ -8,8 +8,8 @@ import { nodeName } from "../../../../src/model/mod.ts";
 import { withholdUnsafeActions } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
 import { liveSchedulerInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
 import {
+  computePlan,
   type PlannedAction,
-  schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
@@ -34,13 +34,13 @@ function remaining(actions: readonly PlannedAction[], input: ScheduleInput): rea
 }
 
 Deno.test("the planner's final safety check returns a safe plan unchanged", () => {
-  const plan = schedule(MOVING);
+  const plan = computePlan(MOVING);
   assertEquals(plan.actions.length, 4);
   assertStrictEquals(withholdUnsafeActions(plan, liveSchedulerInput(MOVING), MOVING), plan);
 });
 
 Deno.test("a start that does not wait for the stop on the old node is removed from the plan, together with its dependent actions", () => {
-  const actions = schedule(MOVING).actions
+  const actions = computePlan(MOVING).actions
     .map((action) => action.id === "start vip on n2" ? { ...action, after: [] } : action);
   assertEquals(remaining(actions, MOVING), ["stop nginx on n1", "stop vip on n1"]);
 });
@@ -48,12 +48,12 @@ Deno.test("a start that does not wait for the stop on the old node is removed fr
 Deno.test("a start is removed from the plan if another node may be running the resource", () => {
   const peers = ["n1: vip", "n1: vip=unknown", "n1: vip=busy start", "n1 silent", "n1 unclean"];
   for (const peer of peers) {
-    assertEquals(remaining(schedule(IDLE).actions, cluster("fencing", peer, "n2:")), [], peer);
+    assertEquals(remaining(computePlan(IDLE).actions, cluster("fencing", peer, "n2:")), [], peer);
   }
 });
 
 Deno.test("if a plan starts one resource on two nodes, both starts are removed", () => {
-  const { actions } = schedule(IDLE);
+  const { actions } = computePlan(IDLE);
   const second = { ...actions[0]!, id: "start vip on n1", node: nodeName("n1") };
   assertEquals(remaining([...actions, second], IDLE), []);
 });

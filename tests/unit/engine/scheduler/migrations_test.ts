@@ -8,7 +8,7 @@ import {
   type ResourceReport,
   unitName,
 } from "../../../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { parseScheduleScenario, STOPPED } from "./story.ts";
 
@@ -53,7 +53,7 @@ const offline = (input: ScheduleInput, gone: string): ScheduleInput => ({
 
 /** The actions of the plan, in their order. */
 const plan = (input: ScheduleInput): readonly string[] =>
-  schedule(input).actions.map(({ kind, node, after }) =>
+  computePlan(input).actions.map(({ kind, node, after }) =>
     `${kind} ${node}${after.length > 0 ? ` after ${after.length}` : ""}`
   );
 
@@ -78,7 +78,7 @@ Deno.test("after migrate_to, migrate_from runs before the stop on the source", (
 
 Deno.test("no action begins while migrate_to or migrate_from is running", () => {
   const begun = (input: ScheduleInput) =>
-    schedule(input).actions.filter(({ after, waits }) => after.length === 0 && !waits);
+    computePlan(input).actions.filter(({ after, waits }) => after.length === 0 && !waits);
   const migration: Migration = { kind: "from", node: N1 };
   assertEquals(
     begun(moved({ ...RUNS, migration: LEFT.migration, busy: "migrate_to" }, STOPPED)),
@@ -104,7 +104,7 @@ Deno.test("after a failed migrate_from, the resource stops on both nodes before 
 Deno.test("after a failed migration to a node that already runs the resource, each node gets one stop", () => {
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
   const kept = { ...input, kept: { [unitName("vm")]: N1 } };
-  assertEquals(planViolations(schedule(kept), kept), []);
+  assertEquals(planViolations(computePlan(kept), kept), []);
   assertEquals(plan(kept), ["stop n2", "stop n1", "start n1 after 2"]);
 });
 
@@ -156,7 +156,7 @@ Deno.test("a resource is restarted instead of live-migrated if a resource that m
       resources: { ...node.resources, [resourceId("web")]: STOPPED },
     })),
   };
-  const transition = schedule(tight);
+  const transition = computePlan(tight);
   assertEquals(planViolations(transition, tight), []);
   assertEquals(transition.actions.map(({ id, after }) => [id, ...after].join(" after ")), [
     "stop vm on n1",

@@ -1,11 +1,11 @@
 /** Placement while `ocf:hb:check` has no result yet. */
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { nodeName, resourceId, STOPPED_REPORT } from "../../../../src/model/mod.ts";
+import { nodeName, resourceId, STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
 import {
+  computePlan,
   forecastPlan,
   initialScheduleInput,
-  schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
@@ -41,12 +41,12 @@ function cluster(
     "",
   );
   assert(config !== null, JSON.stringify(problems));
-  const started = { ...STOPPED_REPORT, state: "started" } as const;
+  const started = { ...STOPPED_RESOURCE_REPORT, state: "started" } as const;
   const reports = {
-    booting: { ...STOPPED_REPORT, state: "unknown" },
-    unprobed: { ...STOPPED_REPORT, state: "unknown" },
-    stopped: STOPPED_REPORT,
-    starting: { ...STOPPED_REPORT, busy: "start" },
+    booting: { ...STOPPED_RESOURCE_REPORT, state: "unknown" },
+    unprobed: { ...STOPPED_RESOURCE_REPORT, state: "unknown" },
+    stopped: STOPPED_RESOURCE_REPORT,
+    starting: { ...STOPPED_RESOURCE_REPORT, busy: "start" },
     0: started,
     1: started,
   } as const;
@@ -61,7 +61,7 @@ function cluster(
         ? started
         : check === "booting"
         ? reports.booting
-        : STOPPED_REPORT,
+        : STOPPED_RESOURCE_REPORT,
     },
   }));
   const lastHolders = Object.fromEntries(active === null ? [] : [["vip", nodeName(active)]]);
@@ -69,9 +69,9 @@ function cluster(
 }
 
 const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>
-  schedule(cluster(...given)).actions.filter(({ resource }) => resource === "vip").map(({ id }) =>
-    id
-  );
+  computePlan(cluster(...given)).actions.filter(({ resource }) => resource === "vip").map((
+    { id },
+  ) => id);
 
 for (const rule of ["chk eq 0", "chk ne 1"]) {
   Deno.test(`a virtual IP with the location rule "${rule}" waits for the health check's first result`, () => {

@@ -1,12 +1,12 @@
 /** Tests the placements and node scores that the status shows. */
 import { assertEquals } from "@std/assert";
-import { schedule } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s move', () => {
   const story = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
-  const { placements } = schedule({
+  const { placements } = computePlan({
     ...story,
     config: {
       ...story.config,
@@ -30,7 +30,7 @@ Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s m
 Deno.test("a virtual IP moves to a node with carrier, and stays if no node has carrier", () => {
   const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWithout = (...withoutCarrier: readonly string[]) =>
-    schedule({
+    computePlan({
       ...story,
       nodes: story.nodes.map((node) =>
         withoutCarrier.includes(node.name) ? { ...node, attributes: { "cable-vip": "out" } } : node
@@ -45,7 +45,7 @@ Deno.test("a virtual IP moves to a node with carrier, and stays if no node has c
 Deno.test("a virtual IP prefers a node with a default route, then one without a route, then one without carrier", () => {
   const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWith = (...attributes: readonly Record<string, string>[]) =>
-    schedule({
+    computePlan({
       ...story,
       nodes: story.nodes.map((node, index) => ({ ...node, attributes: attributes[index] ?? {} })),
     }).placements[0]?.node as string | null | undefined;

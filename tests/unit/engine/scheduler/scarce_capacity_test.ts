@@ -1,6 +1,6 @@
 /** Tests that with scarce capacity, replanning halfway gives the capacity to the same resource. */
 import { assertEquals } from "@std/assert";
-import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { parseScheduleScenario } from "./story.ts";
 
@@ -41,7 +41,7 @@ function crowded(...lines: readonly string[]): ScheduleInput {
 }
 
 const ids = (input: ScheduleInput): readonly string[] => {
-  const transition = schedule(input);
+  const transition = computePlan(input);
   assertEquals(planViolations(transition, input), []);
   return transition.actions.map(({ id }) => id);
 };

@@ -5,20 +5,20 @@ import fc from "fast-check";
 import {
   type ClusterNodeState,
   isIpAddressAgent,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import {
+  computePlan,
   isMultipleActive,
   type PlannedAction,
   type PlannedFencing,
-  schedule,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
   overlapCopiesIn,
-  overlappingUnits,
+  unitsWithOverlapMembers,
 } from "../../../../src/engine/scheduler/planner/rules/overlap.ts";
 import { planViolations } from "./verify.ts";
 import { arbitraryHealthyInput, arbitraryScheduleInput } from "./arbitrary_input.ts";
@@ -90,7 +90,7 @@ function prefix({ actions }: Transition, picks: readonly number[]): readonly Pla
 
 /** Removes finished and impossible moves, as the DC does. */
 function withoutMovesDone(input: ScheduleInput): ScheduleInput {
-  const { placements } = schedule(input);
+  const { placements } = computePlan(input);
   const moves = Object.entries(input.moves).filter(([name, { to }]) => {
     const unit = input.units.find((each) => each.name as string === name);
     const target = input.nodes.find((node) => node.name === to);
@@ -104,7 +104,7 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
 Deno.test("no plan for a random cluster state violates the invariants in planViolations", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
-      assertEquals(planViolations(schedule(input), input), []);
+      assertEquals(planViolations(computePlan(input), input), []);
     }),
     RUNS,
   );
@@ -113,7 +113,7 @@ Deno.test("no plan for a random cluster state violates the invariants in planVio
 Deno.test("a group member stops only after the later members on its node", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
-      const plan = schedule(input);
+      const plan = computePlan(input);
       for (const { kind, resource, node, after, id } of plan.actions) {
         if (kind !== "stop") continue;
         const unit = input.units.find(({ members }) => members.some((one) => one.id === resource));
@@ -122,7 +122,7 @@ Deno.test("a group member stops only after the later members on its node", () =>
         const isSpared = agent !== undefined && isIpAddressAgent(agent);
         // Skip the virtual IPs of a group that has members with `overlap = true`. Those members may
         // briefly keep running after the virtual IP has stopped.
-        if (unit && isSpared && overlappingMembersOf(unit, input.config).length > 0) continue;
+        if (unit && isSpared && overlapEnabledMembersOf(unit, input.config).length > 0) continue;
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
           return report?.state === "started" || report?.state === "failed";
@@ -152,13 +152,13 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       // Skip extra copies of `overlap` resources in clusters with an unclean node. The scheduler
       // plans a start for such a copy, which may wait for a node that cannot be fenced, so the
       // group needs a second plan. The next test checks that those plans converge.
-      const hasCopies = overlapCopiesIn(input, overlappingUnits(input)).length > 0;
+      const hasCopies = overlapCopiesIn(input, unitsWithOverlapMembers(input)).length > 0;
       fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
-      const plan = schedule(input);
+      const plan = computePlan(input);
       const actions = prefix(plan, order);
       assertEquals(actions.length, plan.actions.length);
       const finalState = withoutMovesDone(after(input, actions));
-      const again = schedule(finalState);
+      const again = computePlan(finalState);
       const left = again.actions.filter(({ kind }) => kind !== "announce");
       assertEquals(left, [], formatPlan(plan) + formatPlan(again));
       assert(
@@ -171,7 +171,7 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
 
 /** Completes all fencing, in rounds, because the DC is fenced after the other nodes. */
 function withFencesDone(input: ScheduleInput): ScheduleInput {
-  const { fences } = schedule(input);
+  const { fences } = computePlan(input);
   const ready = fences.filter(({ waits }) => !waits);
   assert(fences.length === 0 || ready.length > 0, "all fencings wait");
   return fences.length === 0 ? input : withFencesDone(after(input, [], ready));
@@ -187,7 +187,7 @@ Deno.test("plans stay valid and converge wherever their execution is interrupted
       let input = first;
       const planTexts: string[] = [];
       for (const picks of rounds) {
-        const plan = schedule(input);
+        const plan = computePlan(input);
         planTexts.push(formatPlan(plan));
         assertEquals(planViolations(plan, input), []);
         if (plan.actions.length + plan.fences.length === 0) return;
@@ -203,7 +203,7 @@ Deno.test("plans stay valid and converge wherever their execution is interrupted
 Deno.test("in a healthy cluster, all members of a unit run on its target node and nowhere else", () => {
   fc.assert(
     fc.property(arbitraryHealthyInput, (input) => {
-      const plan = schedule(input);
+      const plan = computePlan(input);
       const finalState = after(input, plan.actions);
       for (const unit of input.units) {
         const at = plan.placements.find((each) => each.unit === unit.name)?.node ?? null;
@@ -238,7 +238,7 @@ Deno.test("the order of nodes and units does not affect the plan if there are no
           nodes: input.config.nodes.toReversed(),
         },
       };
-      assertEquals(shortly(schedule(turned)), shortly(schedule(input)));
+      assertEquals(shortly(computePlan(turned)), shortly(computePlan(input)));
     }),
     RUNS,
   );

@@ -9,12 +9,12 @@ import {
   effectiveMeta,
   INFINITY,
   isMember,
+  mustStopWithoutQuorum,
   type NodeName,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   type ResourceConfig,
   type ResourceId,
   type ResourceMeta,
-  stopsWithoutQuorum,
   stripInstanceSuffix,
   type Unit,
 } from "../../../../src/model/mod.ts";
@@ -135,12 +135,12 @@ function misplaced(action: PlannedAction, input: ScheduleInput): readonly string
       resource.id === action.resource && limit.promoted > 0
     );
   const unasked = metaIn(action.resource, input).requires === "nothing";
-  const fine = quorum || demoted || unasked || !stopsWithoutQuorum(config);
+  const fine = quorum || demoted || unasked || !mustStopWithoutQuorum(config);
   return fine ? [] : [`${action.id}: there is no quorum`];
 }
 
 const overlaps = (resource: ResourceId, unit: Unit, { config }: ScheduleInput): boolean =>
-  overlappingMembersOf(unit, config).some(({ id }) => id === resource);
+  overlapEnabledMembersOf(unit, config).some(({ id }) => id === resource);
 
 /**
  * Checks that a started resource is stopped on all other nodes, or that the plan stops it there

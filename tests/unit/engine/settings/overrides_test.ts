@@ -15,27 +15,27 @@ import {
   dueCleanups,
   isInMaintenance,
   isStandby,
-  type Override,
-  overridesIn,
+  nodeToRestartOn,
   pendingMoves,
   requestCleanup,
   requestFence,
   requestMove,
-  restartNodeOf,
+  type RuntimeOverride,
+  runtimeOverridesIn,
   setClusterProperty,
-  setOverride,
   setPermanentNodeValue,
+  setRuntimeOverride,
+  setSettingTimeLimit,
   setStandby,
-  setTimeLimit,
-  standbyKey,
+  standbySettingKey,
 } from "../../../../src/engine/settings/mod.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");
 const WEB = unitName("web");
 const VIP = resourceId("vip");
-const withOverrides = (settings: Settings, ...overrides: readonly Override[]): Settings =>
-  overrides.reduce((all, override) => setOverride(all, override, N1, 5), settings);
+const withOverrides = (settings: Settings, ...overrides: readonly RuntimeOverride[]): Settings =>
+  overrides.reduce((all, override) => setRuntimeOverride(all, override, N1, 5), settings);
 
 Deno.test("standby can be set and cleared for one node", () => {
   const on = setStandby({}, N2, true, N1, 5);
@@ -98,14 +98,14 @@ Deno.test("each override is read back as written, and a null value removes it", 
     { kind: "maintenance", value: true },
     { kind: "nodeMaintenance", node: N2, value: true },
   );
-  assertEquals(overridesIn(all), {
+  assertEquals(runtimeOverridesIn(all), {
     targetRoles: { web: "stopped", db: "started" },
     managed: { vip: false },
     restarting: ["app"],
     maintenance: true,
   });
   assertEquals([isInMaintenance(all, N1), isInMaintenance(all, N2)], [false, true]);
-  assertEquals(restartNodeOf(all, "app"), N2);
+  assertEquals(nodeToRestartOn(all, "app"), N2);
   const none = withOverrides(
     all,
     { kind: "target", name: "web", value: null },
@@ -115,7 +115,7 @@ Deno.test("each override is read back as written, and a null value removes it", 
     { kind: "maintenance", value: null },
     { kind: "nodeMaintenance", node: N2, value: null },
   );
-  assertEquals(overridesIn(none), NO_OVERRIDES);
+  assertEquals(runtimeOverridesIn(none), NO_OVERRIDES);
   assertEquals(isInMaintenance(none, N2), false);
 });
 
@@ -133,7 +133,7 @@ Deno.test("setting values from a newer hb version are ignored", () => {
   const stamp = { counter: 1, by: N1 };
   const strange = (value: string) => ({ value, stamp });
   assertEquals(
-    overridesIn({
+    runtimeOverridesIn({
       "target/web": strange("promoted"),
       "managed/web": strange("perhaps"),
       maintenance: strange("soon"),
@@ -143,7 +143,7 @@ Deno.test("setting values from a newer hb version are ignored", () => {
 });
 
 Deno.test("setting or removing an override has the expected log text", () => {
-  const described = (override: Override) =>
+  const described = (override: RuntimeOverride) =>
     Object.entries(withOverrides({}, override)).map(([key, { value }]) =>
       describeSetting(key, value)
     );
@@ -195,7 +195,7 @@ Deno.test("setting keys and values keep the format that every hb version reads",
     withOverrides({}, { kind: "nodeMaintenance", node: N2, value: true }),
     requestFence({}, { node: N2, action: "off" }, n1, 5),
     confirmNodeOff({}, { node: N2, generation: 9 }, n1, 5),
-    setTimeLimit(setStandby({}, N2, true, N1, 5), standbyKey(N2), 60_000, N1, 5),
+    setSettingTimeLimit(setStandby({}, N2, true, N1, 5), standbySettingKey(N2), 60_000, N1, 5),
     ...facts,
   ];
   assertEquals(

@@ -4,9 +4,9 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
 import {
+  buildSimulationDocument,
+  renderSimulationLines,
   simulatePacemakerCluster,
-  simulationDocument,
-  simulationLines,
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
 import { cibXml, dummyPrimitiveXml, metaAttributesXml } from "./small_cib.ts";
@@ -83,8 +83,8 @@ Deno.test("readCib either rejects a mutated CIB with reasons or returns input th
       }
       good += 1;
       const simulation = simulatePacemakerCluster(read.value, true);
-      assert(simulationLines(simulation, { date: null }).length > 0);
-      JSON.stringify(simulationDocument(simulation));
+      assert(renderSimulationLines(simulation, { date: null }).length > 0);
+      JSON.stringify(buildSimulationDocument(simulation));
     }),
     fuzzRuns(300),
   );

@@ -3,10 +3,10 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { ConfigDraft } from "../../../../src/interop/convert/draft.ts";
+import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
 import { ConversionOutcomes } from "../../../../src/interop/convert/statement.ts";
-import { STOPPED_REPORT } from "../../../../src/model/mod.ts";
+import { STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import {
   DEFAULT_CLUSTER_STATE,
@@ -24,7 +24,7 @@ function converted(kind: string, definition: string, onB = definition) {
       `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
   }));
   const account = new ConversionOutcomes();
-  const draft = new ConfigDraft(account);
+  const draft = new ConvertedConfigBuilder(account);
   convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
   const { config, problems } = parseConfig(draft.lines.join("\n"), "");
   assert(config !== null, JSON.stringify(problems));
@@ -35,8 +35,8 @@ function converted(kind: string, definition: string, onB = definition) {
       standing: "online" as const,
       attributes: Object.fromEntries(name in values ? [["c", String(values[name])]] : []),
       resources: {
-        c: { ...STOPPED_REPORT, state: "started" },
-        V: { ...STOPPED_REPORT, state: name === active ? "started" : "stopped" },
+        c: { ...STOPPED_RESOURCE_REPORT, state: "started" },
+        V: { ...STOPPED_RESOURCE_REPORT, state: name === active ? "started" : "stopped" },
       } as const,
     }));
     return forecastPlan(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome

@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { ConfigDraft } from "../../../../src/interop/convert/draft.ts";
+import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
 import { ConversionOutcomes } from "../../../../src/interop/convert/statement.ts";
 import type { LocalHostFacts } from "../../../../src/interop/convert/task.ts";
@@ -36,7 +36,7 @@ function converted(
   here: LocalHostFacts | null = null,
 ): Converted {
   const account = new ConversionOutcomes();
-  const draft = new ConfigDraft(account);
+  const draft = new ConvertedConfigBuilder(account);
   const files = Object.entries(texts).map(([name, text]) => ({ name, text }));
   const task = { files, draft, account, randomBytes: (count: number) => new Uint8Array(count) };
   convertKeepalived(task, here);

@@ -4,9 +4,9 @@ import { parseConfig } from "../../../../src/config/mod.ts";
 import {
   agentOfPcsCommand,
   applyPcsCommand,
-  configuredProperties,
-  findSubcommand,
-  parseCommandLine,
+  findPcsSubcommand,
+  pacemakerPropertiesInToml,
+  parsePcsCommandLine,
   PCS_EDIT_SUBCOMMANDS,
 } from "../../../../src/interop/convert/mod.ts";
 
@@ -22,7 +22,7 @@ interface = "eth0"
 `;
 
 function apply(line: string, text: string) {
-  const command = findSubcommand(PCS_EDIT_SUBCOMMANDS, parseCommandLine(line.split(" ")))!;
+  const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, parsePcsCommandLine(line.split(" ")))!;
   const name = agentOfPcsCommand(command, null) ?? "";
   return applyPcsCommand(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
 }
@@ -72,7 +72,7 @@ Deno.test("stonith-timeout applies to fence devices that are created later and h
   );
   const timeouts = (one: typeof config) => one.fencing.devices.map(({ timeout }) => timeout);
   assertEquals(timeouts(config), [900_000, 1_200_000]);
-  assertEquals(configuredProperties(text)["stonith-timeout"], "15m");
+  assertEquals(pacemakerPropertiesInToml(text)["stonith-timeout"], "15m");
   const unset = run(
     "stonith create a fence_x",
     "property set stonith-timeout=900",

@@ -4,7 +4,11 @@ import { createHash } from "node:crypto";
 import { parseMetadata } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import type { PcsAgent } from "../../../../src/interop/convert/pcs/agents.ts";
-import { type EditRequest, type HbCommands, runTool } from "../../../../src/interop/tools/mod.ts";
+import {
+  type ConfigEditRequest,
+  type HbCommands,
+  runTool,
+} from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import { type ClusterConfig, NO_OVERRIDES, nodeName } from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
@@ -48,7 +52,7 @@ class Cluster {
   async #run(args: readonly string[], expected: number): Promise<string> {
     const output: string[] = [];
     this.effects = [];
-    const run = (request: HbCommands | EditRequest): Promise<number> => {
+    const run = (request: HbCommands | ConfigEditRequest): Promise<number> => {
       if ("hb" in request) this.effects.push(...request.hb.map((words) => words.join(" ")));
       else {
         const edited = request.edit(this.text);

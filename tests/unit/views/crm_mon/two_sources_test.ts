@@ -8,7 +8,7 @@ import {
   resourceLines,
   type ResourceRow,
 } from "../../../../src/views/crm_mon/mod.ts";
-import { plain } from "../../../../src/base/mod.ts";
+import { withoutColour } from "../../../../src/base/mod.ts";
 import { nodeName, unitName } from "../../../../src/model/mod.ts";
 import type { ResourceOnNode, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import { clusterRowsOf } from "../../../../src/views/status/mod.ts";
@@ -21,7 +21,7 @@ import {
   unitViewOf,
 } from "../status/documents.ts";
 
-const LAYOUT = { depth: 2, paint: plain, inactive: true, columns: null };
+const LAYOUT = { depth: 2, paint: withoutColour, inactive: true, columns: null };
 
 const node1 = nodeName("node1");
 const node2 = nodeName("node2");

@@ -1,7 +1,10 @@
 /** Simulations of shutdown-lock, restart-type and container resources. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { simulatePacemakerCluster, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import {
+  renderSimulationLines,
+  simulatePacemakerCluster,
+} from "../../../../src/views/simulation/mod.ts";
 import {
   type CibParts,
   dummyPrimitiveXml,
@@ -15,10 +18,11 @@ import {
 
 /** Returns the simulation's lines for the current resources and the planned actions. */
 function simulatedLines(parts: CibParts): readonly string[] {
-  const text = simulationLines(simulatePacemakerCluster(readSmallCib(parts))).join("\n").replaceAll(
-    /[ \t]+/g,
-    " ",
-  );
+  const text = renderSimulationLines(simulatePacemakerCluster(readSmallCib(parts))).join("\n")
+    .replaceAll(
+      /[ \t]+/g,
+      " ",
+    );
   const [, now = ""] = text.split("Full List of Resources:\n");
   return now.split("Revised Cluster Status")[0]?.match(/(?<=^ \* ).+/gm) ?? [];
 }

@@ -3,11 +3,14 @@
  */
 import { assert } from "@std/assert";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
-import { simulatePacemakerCluster, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import {
+  renderSimulationLines,
+  simulatePacemakerCluster,
+} from "../../../../src/views/simulation/mod.ts";
 import { replayGoldenCases } from "../../../support/replay.ts";
 
 replayGoldenCases("golden/simulation", (given) => {
   const read = readCib(given.join("\n"), { now: 1_600_000_000 });
   assert(read.ok);
-  return `${simulationLines(simulatePacemakerCluster(read.value)).join("\n")}\n`;
+  return `${renderSimulationLines(simulatePacemakerCluster(read.value)).join("\n")}\n`;
 });

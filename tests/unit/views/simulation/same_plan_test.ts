@@ -5,16 +5,16 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { simulatedClusterFromState } from "../../../../src/cli/inspect/cluster_source.ts";
 import { type ClusterNodeState, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import {
+  computePlan,
   configuredInstancesOf,
   prerequisitesOf,
-  schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
+  buildSimulationDocument,
   explainPlacement,
+  renderSimulationLines,
   type Simulation,
-  simulationDocument,
-  simulationLines,
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
@@ -29,7 +29,7 @@ const line = (action: string, earlier: readonly string[]): string =>
 
 /** Lists each action of the daemon's plan with all its predecessors. */
 function daemonOrder(input: ScheduleInput): readonly string[] {
-  const { actions } = schedule(input);
+  const { actions } = computePlan(input);
   const byId = new Map(actions.map((action) => [action.id, action]));
   const name = (id: string): string => {
     const { kind, resource, node } = byId.get(id)!;
@@ -45,7 +45,7 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
 function simulatedOrder(simulation: Simulation): readonly string[] {
   const earlier = new Map<number, ReadonlySet<number>>();
   const names = new Map<number, string>();
-  return simulationDocument(simulation).actions.flatMap(
+  return buildSimulationDocument(simulation).actions.flatMap(
     ({ id, after, task, resource, node, pseudo }) => {
       const all = new Set(after.flatMap((one) => [one, ...earlier.get(one)!]));
       earlier.set(id, all);
@@ -70,7 +70,7 @@ const withNodes = (
  */
 function assertSamePlan(input: ScheduleInput, known = input): number {
   const simulation = simulated(input);
-  const { fences, actions } = schedule(known);
+  const { fences, actions } = computePlan(known);
   const fenced = fences.map(({ node }) => node as string);
   for (const name of fenced) {
     assert(
@@ -148,7 +148,9 @@ Deno.test("the simulation matches the daemon's plan if an ordering constraint de
 });
 
 const textOf = (...story: readonly string[]): string =>
-  simulationLines(simulated(parseScheduleScenario(["group web: vip nginx", ...story]))).join("\n")
+  renderSimulationLines(simulated(parseScheduleScenario(["group web: vip nginx", ...story]))).join(
+    "\n",
+  )
     .replaceAll(
       /[ \t]+/g,
       " ",

@@ -1,13 +1,13 @@
 /** The expected log messages for configuration events. */
 import type { Event } from "../../../../src/model/mod.ts";
-import type { EventLevel } from "../../../../src/views/status/mod.ts";
+import type { EventLogLevel } from "../../../../src/views/status/mod.ts";
 import { n2 } from "./documents.ts";
 
 /** The test cases for each kind of event: its fields, the expected level and the expected text. */
 export type EventDescriptionCases = {
   readonly [Kind in Event["kind"]]: readonly (readonly [
     Omit<Extract<Event, { kind: Kind }>, "kind">,
-    EventLevel,
+    EventLogLevel,
     string,
   ])[];
 };

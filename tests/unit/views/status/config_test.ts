@@ -4,9 +4,9 @@ import type { Snapshot } from "../../../../src/engine/node/mod.ts";
 import {
   createStatusApp,
   nagiosResultOf,
-  renderHtml,
+  renderStatusPageHtml,
   type StatusDocument,
-  warningsOf,
+  statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
@@ -20,7 +20,7 @@ import {
 import { assertGolden } from "./golden.ts";
 
 const texts = (document: StatusDocument): readonly string[] =>
-  warningsOf(document).map(({ text }) => text);
+  statusWarningsOf(document).map(({ text }) => text);
 
 const nextOf = (next: Snapshot["config"]["next"], changes: Partial<Snapshot> = {}) =>
   statusDocumentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
@@ -37,7 +37,7 @@ Deno.test("the DC's status names the nodes that a pending configuration waits fo
   assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
   assertEquals(nagiosResultOf(waiting).code, 1);
   const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
-  assertStringIncludes(renderHtml(waiting, "UTC"), `(nodes, deadtime): n3: ${marked}`);
+  assertStringIncludes(renderStatusPageHtml(waiting, "UTC"), `(nodes, deadtime): n3: ${marked}`);
   await assertGolden(
     "new_configuration",
     "n1 and n2 have read a new configuration, n3 has not",

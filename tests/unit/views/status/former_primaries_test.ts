@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { ResourceOnNode } from "../../../../src/engine/node/mod.ts";
-import { warningsOf } from "../../../../src/views/status/warnings/warnings.ts";
+import { statusWarningsOf } from "../../../../src/views/status/warnings/warnings.ts";
 import { PROMOTABLE_CLONE_VIEW } from "./clones.ts";
 import {
   FAILED_MONITOR,
@@ -27,7 +27,9 @@ function adviceFor(former: ResourceOnNode, promoted = true, agent = "pgsql"): st
     former,
     reportOnNode(n2, "started", { promoted }),
   ]);
-  return warningsOf(statusDocumentOf({ units: [{ ...PROMOTABLE_CLONE_VIEW, resources: [db] }] }))
+  return statusWarningsOf(
+    statusDocumentOf({ units: [{ ...PROMOTABLE_CLONE_VIEW, resources: [db] }] }),
+  )
     .map(({ text }) => text)
     .filter((text) => text.startsWith("Former primary")).join("\n");
 }

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
 import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
-import { renderHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { renderStatusPageHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
   n1,
@@ -134,7 +134,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
 
 for (const [name, document, state, sentence] of CASES) {
   Deno.test(`the page's headline and state are correct for ${name}`, () => {
-    const page = renderHtml(document, "UTC");
+    const page = renderStatusPageHtml(document, "UTC");
     const heading = /<h1>(.*?)<\/h1>/.exec(page)?.[1]?.replace(/<[^>]+>/g, "");
     assertEquals(heading, sentence);
     assertStringIncludes(page, `<body class="${state}"`);

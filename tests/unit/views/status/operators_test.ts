@@ -6,9 +6,9 @@ import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
   createStatusApp,
   nagiosResultOf,
-  renderHtml,
+  renderStatusPageHtml,
   type StatusDocument,
-  warningsOf,
+  statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
   CLONE_VIEWS,
@@ -175,7 +175,7 @@ Deno.test("the notice of a time-limited setting shows the remaining time", () =>
       { wish: "standby", node: n1, left: 7_200_000 },
     ],
   });
-  assertEquals(warningsOf(document).map(({ text }) => text), [
+  assertEquals(statusWarningsOf(document).map(({ text }) => text), [
     "Cluster in maintenance for another 1m 30s: hb does not start, stop or monitor " +
     "resources (hb maintenance off)",
     "Node in maintenance: n2 (hb maintenance off n2)",
@@ -188,14 +188,14 @@ Deno.test("a runtime setting whose time limit has passed, but which the cluster 
     nodes: [localNodeView({ maintenance: true }), peerView()],
     limited: [{ wish: "maintenance", node: n1, left: 0 }],
   });
-  assertEquals(warningsOf(document).map(({ text }) => text), [
+  assertEquals(statusWarningsOf(document).map(({ text }) => text), [
     "Node in maintenance: n1, time limit expired, waiting for the cluster to end it " +
     "(hb maintenance off n1)",
   ]);
 });
 
 Deno.test("the page shows clones, disabled groups and the maintenance banner as the text status does", () => {
-  const page = renderHtml(
+  const page = renderStatusPageHtml(
     statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS, maintenance: true }),
     "UTC",
   );
@@ -204,7 +204,10 @@ Deno.test("the page shows clones, disabled groups and the maintenance banner as 
   assertMatch(page, / Unpromoted <span class="good">n1<\/span>/);
   assertStringIncludes(page, '<span class="bad">FAILED n2</span>');
   assertStringIncludes(page, "*** Resource management is DISABLED ***");
-  assertStringIncludes(renderHtml(STATUS_WITH_OVERRIDES, "UTC"), "Resource Group: web (disabled)");
+  assertStringIncludes(
+    renderStatusPageHtml(STATUS_WITH_OVERRIDES, "UTC"),
+    "Resource Group: web (disabled)",
+  );
 });
 
 Deno.test("the metrics show disabled and unmanaged resources and node maintenance", async () => {
@@ -258,7 +261,7 @@ Deno.test("if a resource is stopped only because it depends on a disabled group,
 Deno.test("the status gives the remedy for a resource that a node's unknown state blocks", () => {
   const why = "the state of nginx on n2 is not known yet";
   const blockedWarnings = (node: Parameters<typeof peerView>[0]) =>
-    warningsOf(statusDocumentOf({
+    statusWarningsOf(statusDocumentOf({
       nodes: [localNodeView(), peerView(node)],
       units: [
         unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), {

@@ -1,5 +1,5 @@
 import { assert, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { renderHtml } from "../../../../src/views/status/mod.ts";
+import { renderStatusPageHtml } from "../../../../src/views/status/mod.ts";
 import { resourceId } from "../../../../src/model/mod.ts";
 import {
   FAILED_MONITOR,
@@ -15,7 +15,7 @@ import {
 const EVIL = `<script>alert("x")</script>&'`;
 
 Deno.test("the page escapes HTML in untrusted text", () => {
-  const page = renderHtml(
+  const page = renderStatusPageHtml(
     statusDocumentOf({
       cluster: EVIL,
       warnings: [EVIL],
@@ -44,7 +44,7 @@ Deno.test("the page escapes HTML in untrusted text", () => {
 });
 
 Deno.test("the static page has no scripts or external resources, and reloads itself", () => {
-  const page = renderHtml(statusDocumentOf(), "UTC");
+  const page = renderStatusPageHtml(statusDocumentOf(), "UTC");
   assertNotMatch(page, /<script|<img|@import|url\(|https?:|\son\w+=|\sstyle=/);
   assertMatch(page, /<link rel="icon" href="data:/);
   assertMatch(page, /<meta http-equiv="refresh" content="\d+"\/?>/);
@@ -52,13 +52,13 @@ Deno.test("the static page has no scripts or external resources, and reloads its
 });
 
 Deno.test("the page shows warnings above the nodes, and omits the section if there are none", () => {
-  const page = renderHtml(statusDocumentOf({ warnings: ["look here"] }), "UTC");
+  const page = renderStatusPageHtml(statusDocumentOf({ warnings: ["look here"] }), "UTC");
   assert(page.indexOf("look here") < page.indexOf("<h2>Nodes"));
-  assertNotMatch(renderHtml(statusDocumentOf(), "UTC"), /<h2>Warnings/);
+  assertNotMatch(renderStatusPageHtml(statusDocumentOf(), "UTC"), /<h2>Warnings/);
 });
 
 Deno.test("the page shows the active node, and when and on which node it was generated", () => {
-  const page = renderHtml(
+  const page = renderStatusPageHtml(
     statusDocumentOf({
       units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "started")))],
     }),

@@ -1,9 +1,12 @@
 /** Supervised programs ([[run]]) in the status. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { type ProgramView, warningsOf } from "../../../../src/views/status/mod.ts";
+import {
+  statusWarningsOf,
+  type SupervisedProgramStatus,
+} from "../../../../src/views/status/mod.ts";
 import { statusDocumentOf, statusTextOf } from "./documents.ts";
 
-const program = (changes: Partial<ProgramView>): ProgramView => ({
+const program = (changes: Partial<SupervisedProgramStatus>): SupervisedProgramStatus => ({
   name: "watch-disk",
   user: "hacluster",
   state: "runs",
@@ -31,11 +34,11 @@ Deno.test("the status lists each supervised program, and warns after three exits
   * once (user hacluster): exited and will not be restarted: exit status 100
 `,
   );
-  assertEquals(warningsOf(document).map(({ text }) => text), [
+  assertEquals(statusWarningsOf(document).map(({ text }) => text), [
     "Program keeps exiting: typo ([[run]]) exited 3 times in a row: there is no /x; install it",
   ]);
   assertEquals(
-    warningsOf(statusDocumentOf({}, { programs: [program({ ...failing, ends: 2 })] })),
+    statusWarningsOf(statusDocumentOf({}, { programs: [program({ ...failing, ends: 2 })] })),
     [],
   );
 });

@@ -10,10 +10,10 @@ import { pingName } from "../../../../src/model/mod.ts";
 import {
   createStatusApp,
   nagiosResultOf,
-  renderHtml,
+  renderStatusPageHtml,
   type StatusDocument,
+  statusWarningsOf,
   type Warning,
-  warningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
@@ -47,7 +47,7 @@ const waiting = { ...FENCING, devices: [], history: [], pending: [] };
 const critical = (document: StatusDocument): readonly string[] => texts(document, "critical");
 
 const texts = (document: StatusDocument, wanted: Warning["severity"]): readonly string[] =>
-  warningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
+  statusWarningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
 Deno.test("an unclean node causes a critical warning with the reason, the last failure and the remedy", () => {
   const nodes = [localNodeView(), unclean];
@@ -207,7 +207,7 @@ Deno.test("the warnings distinguish a node's lost connectivity from an unreachab
 });
 
 Deno.test("a cluster whose safeguards all work has no warnings", () => {
-  assertEquals(warningsOf(STATUS_WITH_HEALTHY_SAFEGUARDS), []);
+  assertEquals(statusWarningsOf(STATUS_WITH_HEALTHY_SAFEGUARDS), []);
   assertEquals(nagiosResultOf(STATUS_WITH_HEALTHY_SAFEGUARDS).code, 0);
 });
 
@@ -242,7 +242,7 @@ Deno.test("/metrics has a metric for each safeguard", async () => {
 });
 
 Deno.test("the page shows the safeguards, pending fencing and the guarantees", () => {
-  const page = renderHtml(STATUS_WITH_FAILING_SAFEGUARDS, "UTC");
+  const page = renderStatusPageHtml(STATUS_WITH_FAILING_SAFEGUARDS, "UTC");
   assertStringIncludes(page, '<b class="bad">UNCLEAN (offline)</b>');
   assertStringIncludes(page, "<small>witness</small>");
   assertStringIncludes(page, "Arbiter (etcd /hb/shop): this node has its vote");

@@ -1,5 +1,5 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { type ScreenFlags, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { type StatusDisplayFlags, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   eth0,
   eth1,
@@ -25,7 +25,7 @@ import { FENCING } from "./fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
 import { assertGolden } from "./golden.ts";
 
-const ALL: ScreenFlags = { attributes: true, failcounts: true, inactive: true };
+const ALL: StatusDisplayFlags = { attributes: true, failcounts: true, inactive: true };
 
 const silent = peerView({
   standing: "offline",
@@ -51,7 +51,7 @@ const alone = unitViewOf(
 interface Case {
   readonly name: string;
   readonly about: string;
-  readonly flags: ScreenFlags;
+  readonly flags: StatusDisplayFlags;
   readonly document: StatusDocument;
 }
 

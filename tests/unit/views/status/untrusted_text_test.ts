@@ -15,7 +15,7 @@ import {
   createStatusApp,
   nagiosResultOf,
   renderFencing,
-  renderHtml,
+  renderStatusPageHtml,
 } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../../model/hostile_text.ts";
@@ -126,9 +126,9 @@ Deno.test("untrusted text adds no control codes or lines to the text status", ()
 Deno.test("untrusted text adds no control codes or elements to the status page", () => {
   const tags = (page: string) => page.match(/<\w+/g)?.length;
   fc.assert(fc.property(hostileText, (text) => {
-    const page = renderHtml(documentWithText(text), "UTC");
+    const page = renderStatusPageHtml(documentWithText(text), "UTC");
     for (const line of page.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
-    assertEquals(tags(page), tags(renderHtml(documentWithText("x"), "UTC")));
+    assertEquals(tags(page), tags(renderStatusPageHtml(documentWithText("x"), "UTC")));
   }));
 });
 

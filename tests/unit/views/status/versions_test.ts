@@ -4,8 +4,8 @@ import type { NodeView } from "../../../../src/engine/node/mod.ts";
 import {
   createStatusApp,
   nagiosResultOf,
-  renderHtml,
-  warningsOf,
+  renderStatusPageHtml,
+  statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import { localNodeView, n3, peerView, statusDocumentOf, statusTextOf } from "./documents.ts";
 import { assertGolden } from "./golden.ts";
@@ -36,8 +36,8 @@ Deno.test("the text status matches its golden file during a rolling upgrade", as
 });
 
 Deno.test("every view warns of mixed versions and lists the version of each node", async () => {
-  assertEquals(warningsOf(MIXED), [{ severity: "warning", text: MIXED_WARNING }]);
-  const page = renderHtml(MIXED, "UTC");
+  assertEquals(statusWarningsOf(MIXED), [{ severity: "warning", text: MIXED_WARNING }]);
+  const page = renderStatusPageHtml(MIXED, "UTC");
   assertStringIncludes(page, MIXED_WARNING);
   assertStringIncludes(page, "MIXED-VERSION partition");
   assertEquals(nagiosResultOf(MIXED).code, 1);
@@ -77,7 +77,7 @@ Deno.test("the status of an older daemon without version fields is still rendere
 });
 
 Deno.test("a node without a common protocol level causes a critical warning", () => {
-  const [first] = warningsOf(APART);
+  const [first] = statusWarningsOf(APART);
   assertEquals(first, {
     severity: "critical",
     text: "Incompatible versions: n2 runs hb 3.0.0 (protocol levels 3 to 4) and cannot " +

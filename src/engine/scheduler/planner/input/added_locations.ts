@@ -4,7 +4,7 @@
  * node.
  */
 import {
-  bansNode,
+  banAppliesToNode,
   type ClusterNodeState,
   CONNECTIVITY_LEVELS,
   connectivityOf,
@@ -49,7 +49,7 @@ export const temporaryLocationConstraints = (
  */
 const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocationConstraint[] =>
   bans.flatMap((ban) =>
-    nodes.filter(({ name }) => bansNode(ban, name)).map(({ name }) => ({
+    nodes.filter(({ name }) => banAppliesToNode(ban, name)).map(({ name }) => ({
       ...locationConstraintForNode(
         `${ban.id} (${formatClearBanCommand(ban)})`,
         ban.resource,

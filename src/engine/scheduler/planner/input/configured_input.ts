@@ -2,7 +2,7 @@
  * Converts cluster.toml, with the runtime settings applied, into the scheduler's resources,
  * constraints and options.
  */
-import { type CloneTraits, resourceInstancesOf } from "../../../executor/mod.ts";
+import { type CloneSettings, resourceInstancesOf } from "../../../executor/mod.ts";
 import {
   type AgentRef,
   applyOverrides,
@@ -24,11 +24,11 @@ import {
 import type {
   AgentName,
   ClusterOptions,
-  Constraints,
   GroupInput,
   PlannerLocationConstraint,
   PrimitiveInput,
   ResourceInput,
+  SchedulerConstraints,
 } from "../../input.ts";
 
 /** The number of nodes that may run a resource at the same time. */
@@ -71,7 +71,7 @@ const ONE: InstanceLimit = { active: 1, promoted: 0 };
  * Returns how many nodes may run one resource at the same time. `clone` is the resource's clone, or
  * null if it has none. `able` is the number of nodes that can run resources.
  */
-const limitIn = (clone: CloneTraits | null, able: number): InstanceLimit =>
+const limitIn = (clone: CloneSettings | null, able: number): InstanceLimit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
     promoted: clone.promoted?.max ?? 0,
@@ -98,7 +98,7 @@ export interface ResourceInputContext {
 }
 
 /** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
-export function resourceInputsOf(
+export function schedulerResourceInputsOf(
   config: ClusterConfig,
   circumstances: ResourceInputContext,
 ): readonly ResourceInput[] {
@@ -221,7 +221,7 @@ const LOW_STICKINESS: Score = 10_000;
 export function schedulerConstraintsOf(
   config: ClusterConfig,
   more: readonly PlannerLocationConstraint[],
-): Constraints {
+): SchedulerConstraints {
   const preferences = preferencesOf(config)
     .map(({ resource, node, score }) => locationConstraintForNode("prefer", resource, node, score));
   return {
@@ -278,7 +278,7 @@ export const clusterOptionsOf = (
  * The given resources and units, plus all that are transitively connected to them by groups, clones
  * and colocations.
  */
-export function colocationClosureOf(
+export function withColocatedResources(
   config: ClusterConfig,
   first: Iterable<string>,
 ): ReadonlySet<string> {

@@ -1,8 +1,9 @@
 /**
  * The DC's record of the node on which each resource was last active or was last ordered to start.
  *
- * Only `mayRunOn` relies on it for safety; all other uses are placement preferences. The record is
- * discarded when the DC's epoch ends, so a new DC waits for every node whose state is unknown.
+ * Only `mayResourceRunOn` relies on it for safety; all other uses are placement preferences. The
+ * record is discarded when the DC's epoch ends, so a new DC waits for every node whose state is
+ * unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
@@ -22,7 +23,7 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
  * resource was last active, no other node can have started it since. The loss of contact with any
  * other node therefore delays no restart or move.
  */
-export const mayRunOn = (
+export const mayResourceRunOn = (
   id: ResourceId,
   node: NodeName,
   clusterState: Memory & Pick<ClusterState, "nodes">,

@@ -7,15 +7,19 @@ import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
-  isPending,
+  isNodePending,
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
-import { currentTargetsOf, isIdlePlan, stateAfterActions } from "../prediction/state_after_plan.ts";
-import { continuedPlanHistory, isPausedByCycle, newPlanHistory } from "../rules/cycles.ts";
+import {
+  isIdlePlan,
+  placementTargetsAtCurrentNodes,
+  stateAfterActions,
+} from "../prediction/state_after_plan.ts";
+import { appendToPlanHistory, isPausedByCycle, newPlanHistory } from "../rules/cycles.ts";
 import { initialScheduleInput, type ScheduleInput, type UnitTarget } from "./schedule_input.ts";
-import { readinessKey } from "../rules/unready_nodes.ts";
+import { nodeReadinessComparisonKey } from "../rules/unready_nodes.ts";
 
 /** A plan, and the input that it was made from. */
 export interface PreviousPlan {
@@ -49,7 +53,7 @@ export function nextScheduleInput(
     targets: discardsTargets ? [] : targetsAfter(last),
     history: isNewStart
       ? newPlanHistory(next)
-      : continuedPlanHistory(input.history, transition, next),
+      : appendToPlanHistory(input.history, transition, next),
   };
 }
 
@@ -64,7 +68,7 @@ function targetsAfter(
   { input, transition: { actions, blocked } }: PreviousPlan,
 ): readonly UnitTarget[] {
   const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
-  const begun = currentTargetsOf(actions, stateAfterActions(actions, input))
+  const begun = placementTargetsAtCurrentNodes(actions, stateAfterActions(actions, input))
     .filter(({ unit, nodes }) => nodes.size > 0 || !waiting.has(unit));
   const renewed = new Set(begun.map(({ unit }) => unit));
   return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
@@ -88,10 +92,10 @@ const textOf = (value: unknown): string => JSON.stringify(value);
  */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
-  if (isPending(before) || isPending(now)) return isGone(before) || isGone(now);
+  if (isNodePending(before) || isNodePending(now)) return isGone(before) || isGone(now);
   return before.standing !== now.standing || before.sameConfig !== now.sameConfig ||
     before.reach !== now.reach || before.unfencing !== now.unfencing ||
-    readinessKey(before) !== readinessKey(now) ||
+    nodeReadinessComparisonKey(before) !== nodeReadinessComparisonKey(now) ||
     hasOtherAttributes(before, now) ||
     hasUnplannedChange(before.resources ?? {}, now.resources ?? {});
 }

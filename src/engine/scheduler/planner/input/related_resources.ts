@@ -3,7 +3,7 @@
  * other.
  */
 import type { ClusterConfig } from "../../../../model/mod.ts";
-import { colocationClosureOf } from "./configured_input.ts";
+import { withColocatedResources } from "./configured_input.ts";
 
 /**
  * The given resources and units, plus all that constraints connect to them directly or indirectly.
@@ -19,13 +19,13 @@ export function constraintClosureOf(
     ...config.orders.map(({ first, then }) => [first, then]),
     ...config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),
   ];
-  let related = colocationClosureOf(config, [
+  let related = withColocatedResources(config, [
     ...names,
     ...sharesCapacity ? config.resources.map(({ id }) => id) : [],
   ]);
   for (;;) {
     const ordered = new Set(orders.filter((order) => order.some((id) => related.has(id))).flat());
     if (ordered.isSubsetOf(related)) return related;
-    related = colocationClosureOf(config, related.union(ordered));
+    related = withColocatedResources(config, related.union(ordered));
   }
 }

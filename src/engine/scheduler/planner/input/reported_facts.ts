@@ -9,7 +9,7 @@ import {
   type ClusterNodeState,
   compareEpochs,
   INFINITY,
-  isPending,
+  isNodePending,
   type OnFail,
   type OrderId,
   reasonText,
@@ -35,7 +35,7 @@ import { type FencingRules, isFencedWithoutQuorum } from "../rules/fencing.ts";
 import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
-export const nodeInputOf = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
+export const toSchedulerNodeInput = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
   const configured = input.config.nodes.find(({ name }) => name === node.name);
   const isUnclean = node.standing === "unclean";
   const withoutQuorum = isFencedWithoutQuorum(node, input) ? WITHOUT_QUORUM : null;
@@ -45,7 +45,7 @@ export const nodeInputOf = (node: ClusterNodeState, input: ScheduleInput): NodeI
     kind: "member",
     online: node.standing !== "offline" && !isUnclean,
     unclean: isUnclean ? uncleanText(node) : withoutQuorum,
-    pending: isPending(node),
+    pending: isNodePending(node),
     standby: node.standing === "standby",
     maintenance: node.standing === "maintenance",
     shutdown: node.standing === "leaving",
@@ -64,7 +64,7 @@ const uncleanText = ({ unclean }: ClusterNodeState): string =>
 const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
 
 /** The cluster-wide lookups needed to convert one node's reports. */
-export interface ReportContext {
+export interface ReportConversionContext {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
   readonly limitOf: InstanceLimitLookup;
   readonly fencing: FencingRules;
@@ -74,7 +74,7 @@ export interface ReportContext {
 
 export function reportedResourceStatesOf(
   node: ClusterNodeState,
-  { byId, limitOf, fencing, isGroupOn }: ReportContext,
+  { byId, limitOf, fencing, isGroupOn }: ReportConversionContext,
   { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
 ): readonly ResourceStateOnNode[] {
   if (node.standing === "offline" || node.standing === "witness") return [];
@@ -220,7 +220,7 @@ const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, ty
  * The node's fail counts. They have no time of failure, because the node itself expires them after
  * `failure_timeout`.
  */
-export const failureInputsOf = (node: ClusterNodeState): readonly FailureInput[] =>
+export const toSchedulerFailCounts = (node: ClusterNodeState): readonly FailureInput[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
     failcount === 0 ? [] : [{
       resource,
@@ -242,7 +242,7 @@ export const failureInputsOf = (node: ClusterNodeState): readonly FailureInput[]
 export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,
   instances: readonly ConfiguredInstance[],
-  { limitOf, fencing }: Pick<ReportContext, "limitOf" | "fencing">,
+  { limitOf, fencing }: Pick<ReportConversionContext, "limitOf" | "fencing">,
   nodes: readonly ClusterNodeState[],
 ): readonly ResourceStateOnNode[] =>
   instances.flatMap(({ resource }): readonly ResourceStateOnNode[] => {

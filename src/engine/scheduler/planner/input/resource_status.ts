@@ -3,7 +3,7 @@
  * report with the actions that were dispatched to the node and are not finished.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
-import { stopEvidence } from "../../../../model/mod.ts";
+import { findResourceStopEvidence } from "../../../../model/mod.ts";
 import type {
   AgentAction,
   ClusterNodeState,
@@ -40,7 +40,7 @@ export function resourceStatusOn(
   const hasReport = node.standing !== "offline" && node.standing !== "witness" &&
     node.standing !== "unclean" && node.resources !== null;
   const report = hasReport ? node.resources[resource.id] : undefined;
-  const presumed = stopEvidence(node, resource.id) === null
+  const presumed = findResourceStopEvidence(node, resource.id) === null
     ? IDLE_STATUS.unknown
     : IDLE_STATUS.stopped;
   if (!hasReport) return presumed;

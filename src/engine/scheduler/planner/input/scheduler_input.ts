@@ -23,13 +23,13 @@ import {
 } from "./added_locations.ts";
 import {
   clusterOptionsOf,
-  colocationClosureOf,
   configuredInstancesOf,
   type InstanceLimitLookup,
   instanceLimitLookup,
   monitorOperationsOf,
-  resourceInputsOf,
   schedulerConstraintsOf,
+  schedulerResourceInputsOf,
+  withColocatedResources,
 } from "./configured_input.ts";
 import { mapPrimitives } from "../rules/corrected_input.ts";
 import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
@@ -38,10 +38,10 @@ import { lastResortRanksOf } from "../rules/last_resorts.ts";
 import { withSplitBrainCopiesHidden } from "../rules/multiple_active.ts";
 import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
 import {
-  failureInputsOf,
-  nodeInputOf,
   reportedResourceStatesOf,
   resourceStatesOnUncleanNode,
+  toSchedulerFailCounts,
+  toSchedulerNodeInput,
 } from "./reported_facts.ts";
 import { activeNodesOf, isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
@@ -74,9 +74,9 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
     options: clusterOptionsOf({ ...config, noQuorum: effectiveNoQuorumPolicy(input) }, wishes),
     quorum: input.quorum,
     nodes: nodes.filter((node) => !isWitness(config, node.name))
-      .map((node) => nodeInputOf(node, input)),
+      .map((node) => toSchedulerNodeInput(node, input)),
     resources: runningFirst(
-      resourceInputsOf({ ...config, autoFailback: isFailbackAllowed(input) }, {
+      schedulerResourceInputsOf({ ...config, autoFailback: isFailbackAllowed(input) }, {
         overrides: wishes,
         mayMove,
         requiresOf: fencing.requiresOf,
@@ -92,7 +92,7 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
         ? resourceStatesOnUncleanNode(node, instances, known, shown)
         : reportedResourceStatesOf(node, known, { ...input, nodes: shown })
     ),
-    failures: nodes.flatMap(failureInputsOf),
+    failures: nodes.flatMap(toSchedulerFailCounts),
     obstacles,
     ensureConvergence: true,
     ranOn: last,
@@ -162,7 +162,7 @@ function mayMoveIn(input: ScheduleInput) {
     const worse = fewer.union(nodesWithWorseConnectivity(unit, nodes));
     return activeNodes.length > 1 || [...activeNodes, ...last].some((name) => worse.has(name));
   });
-  const tied = colocationClosureOf(config, [
+  const tied = withColocatedResources(config, [
     ...Object.keys(moves),
     ...moving.map(({ name }) => name),
   ]);

@@ -24,8 +24,8 @@ import {
 import type { BlockReason } from "../../input.ts";
 import {
   type ActionId,
-  actionId,
   type BlockedUnit,
+  formatActionId,
   type PlannedAction,
   prerequisitesOf,
 } from "../../transition_plan.ts";
@@ -34,9 +34,9 @@ import { type FencingRules, uncleanNodeBlockReason } from "../rules/fencing.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { pendingOperationBlockReason, unknownStateBlockReason } from "../rules/obstacles.ts";
 import { actionsAwaitingHealthChecks } from "../rules/pending_checks.ts";
-import { createAwaitedProbeFinder } from "../rules/pending_probes.ts";
+import { createPendingProbeLookup } from "../rules/pending_probes.ts";
 import { dependentActionsIn, type ExtractedPlan } from "./read_plan.ts";
-import { mayRunOn } from "../input/last_active.ts";
+import { mayResourceRunOn } from "../input/last_active.ts";
 import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -63,7 +63,7 @@ export interface ColocationBlock {
 /**
  * Removes the planned actions that are unsafe or premature, and all actions that depend on them.
  */
-export function filterActions(
+export function removeUnsafePlannedActions(
   actions: readonly PlannedAction[],
   stalled: ExtractedPlan["stalled"],
   { limitOf, fencing }: Pick<LiveSchedulerInput, "limitOf" | "fencing">,
@@ -71,7 +71,7 @@ export function filterActions(
 ): FilteredActions {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
-  const awaitedProbe = createAwaitedProbeFinder(input);
+  const awaitedProbe = createPendingProbeLookup(input);
   const refused: ActionId[] = [];
   const blocked: BlockedUnit[] = [];
   for (const action of actions) {
@@ -306,7 +306,7 @@ function activeOnNodeReason(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    return mayRunOn(id, name, input) ? unknownStateBlockReason(id, name) : null;
+    return mayResourceRunOn(id, name, input) ? unknownStateBlockReason(id, name) : null;
   }
   if (promotes && !promoted) return null;
   if (state === "off" && !changing) return null;
@@ -337,7 +337,7 @@ function cloneNodeMaxBlock(
   const there = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) =>
     id !== resource && baseResourceId(id) === baseResourceId(resource) &&
     isActiveStatus(resourceStatusOn(node, { id })) &&
-    !before.has(actionId("stop", id, name))
+    !before.has(formatActionId("stop", id, name))
   );
   const [first] = there;
   return first === undefined || there.length < (unit.clone.meta.cloneNodeMax ?? 1)
@@ -357,7 +357,8 @@ function laterMemberBlock(
   const later = unit.members.slice(unit.members.findIndex(({ id }) => id === resource) + 1);
   const needing = later.find((member) => {
     const { state } = resourceStatusOn(here, member);
-    return (state === "on" || state === "failed") && !byId.has(actionId("stop", member.id, node));
+    return (state === "on" || state === "failed") &&
+      !byId.has(formatActionId("stop", member.id, node));
   });
   if (needing === undefined) return null;
   return { reason: { kind: "needed", resource, by: needing.id, node }, passing: false };

@@ -3,7 +3,7 @@
  */
 import {
   type ActionReason,
-  bansAgainst,
+  bansOfUnitOnNode,
   disabledDependencyFinder,
   type NodeName,
   type Reason,
@@ -159,7 +159,7 @@ export class ActionReasons {
   #ban({ baseId }: Primitive, node: NodeName, promoted: boolean): Reason | null {
     const unit = this.#unitOf.get(baseId);
     const ban = unit &&
-      bansAgainst(this.input.bans ?? [], unit, node).find((one) => one.promoted === promoted);
+      bansOfUnitOnNode(this.input.bans ?? [], unit, node).find((one) => one.promoted === promoted);
     return ban === undefined ? null : { kind: "runtimeBan", ban };
   }
 

@@ -1,9 +1,9 @@
 /** Finds the units that the plan cannot bring to their wanted state, with one reason for each. */
 import { baseResourceId } from "../../../executor/mod.ts";
-import { assert, getOwn } from "../../../../base/mod.ts";
+import { assert, getOwnProperty } from "../../../../base/mod.ts";
 import {
   disabledDependencyFinder,
-  isPending,
+  isNodePending,
   type NoQuorumPolicy,
   type Reason,
   type ResourceId,
@@ -19,7 +19,7 @@ import type { BlockedUnit, Placement, PlannedAction } from "../../transition_pla
 import { uncleanNodeBlockReason } from "../rules/fencing.ts";
 import { unknownStateBlockReason } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
-import { reportedIdOf } from "./read_plan.ts";
+import { resourceIdInReports } from "./read_plan.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { withNextRetryTime } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
@@ -89,7 +89,7 @@ const duplicatesOutOfReach = (
 ): readonly BlockReason[] =>
   unit.name in kept
     ? nodes.flatMap((node) => {
-      if (!isPending(node) || node.name === kept[unit.name]) return [];
+      if (!isNodePending(node) || node.name === kept[unit.name]) return [];
       const active = unit.members.find((member) => isActiveStatus(resourceStatusOn(node, member)));
       return active === undefined ? [] : [outOfReach(active.id, node.name)];
     })
@@ -107,7 +107,9 @@ function heldByObstacles(
   const stays = isPinnedByBlockedStart(placement);
   return obstacles.filter(({ resource, task, node }) =>
     stays && node === null ||
-    instances.some((one) => reportedIdOf(one) as string === resource && isHeld(one, task, node))
+    instances.some((one) =>
+      resourceIdInReports(one) as string === resource && isHeld(one, task, node)
+    )
   ).map(({ reason, passing }) => ({ reason, passing }));
 }
 
@@ -275,7 +277,7 @@ const DONE: Readonly<Record<string, string>> = {
 
 function awaitedBy({ reason, awaits }: GraphAction): Reason {
   if (awaits?.resource) {
-    const role = getOwn(DONE, awaits.task) ?? awaits.task;
+    const role = getOwnProperty(DONE, awaits.task) ?? awaits.task;
     return { kind: "waitsUntil", resource: stripInstanceSuffix(awaits.resource.id), role };
   }
   return { kind: "told", text: reason ?? "a prerequisite action cannot run" };

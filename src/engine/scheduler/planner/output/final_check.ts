@@ -6,24 +6,24 @@
  * occurs. In production the check withholds the action and reports the resource as blocked.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
-import type { ClusterNodeState, NodeName, OrderAction } from "../../../../model/mod.ts";
+import type { ClusterNodeState, DispatchedActionName, NodeName } from "../../../../model/mod.ts";
 import {
   type BlockedUnit,
   type PlannedAction,
   prerequisitesOf,
   type Transition,
 } from "../../transition_plan.ts";
-import { overlappingUnits } from "../rules/overlap.ts";
+import { unitsWithOverlapMembers } from "../rules/overlap.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { dependentActionsIn } from "./read_plan.ts";
-import { mayRunOn } from "../input/last_active.ts";
+import { mayResourceRunOn } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
 /** Maps each action that starts or promotes a resource on a node to the actions that undo it. */
-const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
+const UNDONE_BY: Partial<Record<DispatchedActionName, readonly DispatchedActionName[]>> = {
   start: ["stop", "migrate_to"],
   migrate_from: ["stop", "migrate_to"],
   promote: ["demote", "stop"],
@@ -68,7 +68,7 @@ function violationsIn(
   const byId = new Map(actions.map((action) => [action.id, action]));
   const gainsOf = Map.groupBy(gains, ({ resource }) => resource);
   const overlapping = new Set(
-    overlappingUnits(input).flatMap(({ members }) => members.map(({ id }) => id)),
+    unitsWithOverlapMembers(input).flatMap(({ members }) => members.map(({ id }) => id)),
   );
   return gains.flatMap((action): readonly Violation[] => {
     const { kind, resource } = action;
@@ -106,6 +106,6 @@ function mayConflict(
 ): boolean {
   if (node.standing === "unclean") return fencing.isAwaited(resource, node);
   const status = resourceStatusOn(node, { id: resource });
-  if (status.state === "unknown") return mayRunOn(resource, node.name, input);
+  if (status.state === "unknown") return mayResourceRunOn(resource, node.name, input);
   return kind === "promote" ? status.promoted : isActiveStatus(status) && !mayOverlap;
 }

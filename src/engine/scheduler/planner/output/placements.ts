@@ -17,7 +17,10 @@ import type { CandidateNode, Placement, PlacementScorePart } from "../../transit
 import { configPreventsStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonly Placement[] =>
+export const unitPlacementsWithScores = (
+  working: WorkingSet,
+  input: ScheduleInput,
+): readonly Placement[] =>
   input.units.map((unit) => {
     const instance = firstInstance(working, unit);
     const stickiness = stickinessName(input);

@@ -21,7 +21,7 @@ import {
   actionIdOf,
   type ExecutableAction,
   isExecutableAction,
-  reportedIdOf,
+  resourceIdInReports,
 } from "./read_plan.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -128,7 +128,7 @@ function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: Sc
   // start may already have happened.
   const isDone = task === "start" && node !== undefined &&
     !resource.runningOn.includes(action.node) &&
-    resourceStatusOn(node, { id: reportedIdOf(resource) }).state === "on";
+    resourceStatusOn(node, { id: resourceIdInReports(resource) }).state === "on";
   const removed = new Set<GraphAction>([action]);
   for (const one of removed) {
     one.inPlan = false;
@@ -151,7 +151,9 @@ function add(
   { kind, resource: id, node: name, meta, because }: PlannedAction,
 ): GraphAction {
   const node = graph.nodeByName.get(name);
-  const instances = graph.resources.flatMap(primitivesOf).filter((one) => reportedIdOf(one) === id);
+  const instances = graph.resources.flatMap(primitivesOf).filter((one) =>
+    resourceIdInReports(one) === id
+  );
   const isThere = (one: Primitive): boolean =>
     one.assignedTo === node || one.runningOn.some((on) => on === node);
   const resource = instances.find(isThere) ?? instances[0];

@@ -4,16 +4,16 @@
  * prerequisites.
  */
 import { assert } from "../../../../base/mod.ts";
-import type { NodeName, OrderAction, Reason, ResourceId } from "../../../../model/mod.ts";
+import type { DispatchedActionName, NodeName, Reason, ResourceId } from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
 import type { SchedulerNode } from "../../state/node.ts";
 import { ORDERING_FLAGS } from "../../state/ordering.ts";
 import { type Primitive, primitivesOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { type ActionId, actionId, type PlannedAction } from "../../transition_plan.ts";
+import { type ActionId, formatActionId, type PlannedAction } from "../../transition_plan.ts";
 
 /** Maps the scheduler's tasks to the actions that can be dispatched to nodes. */
-const KINDS: ReadonlyMap<string, OrderAction> = new Map([
+const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
   ["start", "start"],
   ["stop", "stop"],
   ["promote", "promote"],
@@ -29,7 +29,7 @@ const KINDS: ReadonlyMap<string, OrderAction> = new Map([
  * `node`. `wanted` is the waiting action's task, or null if that action belongs to another
  * resource.
  */
-export type BusyPredicate = (
+export type MustWaitPredicate = (
   resource: ResourceId,
   node: NodeName,
   wanted: string | null,
@@ -55,7 +55,7 @@ export interface PostponedAction {
 
 export function extractPlan(
   working: WorkingSet,
-  isBusy: BusyPredicate,
+  isBusy: MustWaitPredicate,
   reasonOf: (action: GraphAction) => Reason,
 ): ExtractedPlan {
   const ids = new Map(
@@ -67,10 +67,10 @@ export function extractPlan(
   const all = [...ids].map(([action, id]): PlannedAction => {
     const before = new PrerequisiteCollector(ids, isBusy);
     before.collect(action);
-    const [resource, node] = [reportedIdOf(action.resource), action.node.name as NodeName];
+    const [resource, node] = [resourceIdInReports(action.resource), action.node.name as NodeName];
     const order = {
       id,
-      kind: KINDS.get(action.task) as OrderAction,
+      kind: KINDS.get(action.task) as DispatchedActionName,
       resource,
       node,
       after: [...before.ids],
@@ -82,7 +82,7 @@ export function extractPlan(
     const [dependent] = before.unstoppable;
     const [host] = dependent?.runningOn ?? [];
     if (dependent && host && (order.kind === "stop" || order.kind === "demote")) {
-      const by = reportedIdOf(dependent);
+      const by = resourceIdInReports(dependent);
       stalled.set(id, { kind: "needed", resource, by, node: host.name as NodeName });
     }
     return order;
@@ -105,7 +105,11 @@ export function actionIdOf({ task, meta, resource, node }: ExecutableAction): Ac
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);
-  return actionId(operation as OrderAction, reportedIdOf(resource), node.name as NodeName);
+  return formatActionId(
+    operation as DispatchedActionName,
+    resourceIdInReports(resource),
+    node.name as NodeName,
+  );
 }
 
 /**
@@ -181,7 +185,7 @@ interface Prerequisites {
  * The id that nodes use for a resource: `db` for an anonymous clone instance, and `db:1` for a
  * unique one.
  */
-export const reportedIdOf = (resource: Primitive): ResourceId =>
+export const resourceIdInReports = (resource: Primitive): ResourceId =>
   (resource.unique ? resource.id : resource.baseId) as ResourceId;
 
 /** Collects the real operations that precede an action, searching through pseudo actions. */
@@ -201,7 +205,7 @@ class PrerequisiteCollector {
 
   constructor(
     private readonly planned: ReadonlyMap<ExecutableAction, ActionId>,
-    private readonly isBusy: BusyPredicate,
+    private readonly isBusy: MustWaitPredicate,
   ) {}
 
   /**
@@ -219,7 +223,11 @@ class PrerequisiteCollector {
       if (follows) this.unstoppable.push(...blockersOf(first));
       if (!isExecutableAction(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
-        this.waits ||= this.isBusy(reportedIdOf(first.resource), first.node.name as NodeName, null);
+        this.waits ||= this.isBusy(
+          resourceIdInReports(first.resource),
+          first.node.name as NodeName,
+          null,
+        );
       } else if (follows) {
         const id = this.planned.get(first);
         assert(id !== undefined, "an action of the plan is not in its list");

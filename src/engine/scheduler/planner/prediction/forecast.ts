@@ -5,7 +5,7 @@
  * forecast supplies those results: fencing succeeds, and a resource that has no report is found
  * stopped. All resource actions and their order come from the daemon's planner.
  */
-import { type ClusterNodeState, isMember, STOPPED_REPORT } from "../../../../model/mod.ts";
+import { type ClusterNodeState, isMember, STOPPED_RESOURCE_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
 import { runScheduler, runToCompletion } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
@@ -86,7 +86,7 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
     isMember(node) && node.standing !== "witness" && node.resources !== null &&
     ids.some((id) => node.resources?.[id] === undefined && !lacksResourceDefinition(node, id));
   if (!input.nodes.some(isUnprobed)) return input;
-  const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_REPORT]));
+  const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_RESOURCE_REPORT]));
   const nodes = input.nodes.map((node) =>
     isUnprobed(node) ? { ...node, resources: { ...stopped, ...node.resources } } : node
   );

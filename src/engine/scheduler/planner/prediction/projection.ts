@@ -3,7 +3,7 @@ import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import { stateAfterActions } from "./state_after_plan.ts";
 import { withPendingChecksPassed } from "../rules/pending_checks.ts";
-import { scheduleInStages } from "../schedule.ts";
+import { computePlanInStages } from "../schedule.ts";
 import { initialScheduleInput } from "../input/schedule_input.ts";
 
 export interface ProjectedPlan {
@@ -18,8 +18,8 @@ export interface ProjectedPlan {
  */
 export function* projectPlanInStages(clusterState: ClusterState): Generator<void, ProjectedPlan> {
   const first = initialScheduleInput(clusterState);
-  const planned = yield* scheduleInStages(first);
+  const planned = yield* computePlanInStages(first);
   const checked = withPendingChecksPassed(planned.actions, first);
-  const transition = checked === null ? planned : yield* scheduleInStages(checked);
+  const transition = checked === null ? planned : yield* computePlanInStages(checked);
   return { transition, outcome: stateAfterActions(transition.actions, checked ?? first) };
 }

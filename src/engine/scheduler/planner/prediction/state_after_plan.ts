@@ -105,7 +105,7 @@ function reportAfter(
  * the nodes where it runs in the given cluster state. Each instance of a unique clone gets its own
  * target.
  */
-export function currentTargetsOf(
+export function placementTargetsAtCurrentNodes(
   actions: readonly PlannedAction[],
   { config, units, nodes }: ScheduleInput,
 ): readonly UnitTarget[] {

@@ -29,7 +29,7 @@ import { extractPlan } from "../output/read_plan.ts";
  * Example: a web server is ordered after a database clone. The clone should get another instance,
  * but on a node whose state is unknown. Pacemaker would restart the web server in every plan.
  */
-export function withoutWaitingInstances<Input extends SchedulerInput>(
+export function deferBlockedCloneInstances<Input extends SchedulerInput>(
   working: WorkingSet,
   input: Input,
 ): Input | null {

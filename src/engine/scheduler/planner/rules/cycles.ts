@@ -9,14 +9,14 @@
  */
 import {
   type ClusterNodeState,
-  isPending,
+  type DispatchedActionName,
+  isNodePending,
   type Millis,
   type NodeName,
-  type OrderAction,
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import { actionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
+import { formatActionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
 import { runningResourceCountOn } from "../prediction/state_after_plan.ts";
 import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
@@ -49,7 +49,7 @@ export const newPlanHistory = (input: ScheduleInput): PlanHistory =>
  * Appends the cluster state that followed `plan` to the cycle detection history. Begins a new
  * history if the planned actions do not explain that state.
  */
-export function continuedPlanHistory(
+export function appendToPlanHistory(
   history: PlanHistory,
   plan: Transition,
   input: ScheduleInput,
@@ -64,17 +64,18 @@ export function continuedPlanHistory(
     const before = history.nodes.get(name)?.resources;
     if (resources === null || resources === before) return true;
     return (Object.entries(resources) as [ResourceId, ResourceReport][]).every(([id, report]) =>
-      causesOf(before?.[id], report)?.some((kind) => planned.has(actionId(kind, id, name))) ?? true
+      causesOf(before?.[id], report)?.some((kind) => planned.has(formatActionId(kind, id, name))) ??
+        true
     );
   });
   // Detect a node that has rejoined in a different state, for example online after it was shutting
   // down.
   const hasRejoinedChanged = input.nodes.some((node) =>
-    !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
+    !isNodePending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
   // An action sent to a node that is now unreachable may have been lost. A return to an earlier
   // state then does not prove a cycle.
-  const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
+  const unreachable = new Set(input.nodes.filter(isNodePending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newPlanHistory(input);
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
@@ -92,7 +93,7 @@ const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeSta
 function causesOf(
   before: ResourceReport | undefined,
   { state, promoted, failcount }: ResourceReport,
-): readonly OrderAction[] | null {
+): readonly DispatchedActionName[] | null {
   if (before?.failcount !== failcount) return [];
   if (before.state !== state) {
     if (state === "started") return ["start", "migrate_from"];
@@ -153,7 +154,7 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
   const nodes = new Map(input.nodes.map((node) => {
     const before = history.nodes.get(node.name);
     const summary = (node.resources === null ? before : undefined) ?? summaryOf(node, instances);
-    const conditions = isPending(node) ? before?.conditions ?? null : conditionsOf(node);
+    const conditions = isNodePending(node) ? before?.conditions ?? null : conditionsOf(node);
     return [node.name, { ...summary, conditions }] as const;
   }));
   const all = [...nodes.values()];

@@ -11,7 +11,7 @@ import {
   isMember,
   type Millis,
   type NodeName,
-  powerDevicesOf,
+  powerFenceDevicesOf,
   type Reason,
   type ResourceId,
   type ResourceMeta,
@@ -20,7 +20,7 @@ import type { BlockReason, SchedulerInput } from "../../input.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
 import { isPlannedFencing, type PostponedAction } from "../output/read_plan.ts";
-import { mayRunOn } from "../input/last_active.ts";
+import { mayResourceRunOn } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -56,7 +56,7 @@ export function fencingRulesFor(input: ScheduleInput): FencingRules {
   const isAwaited = (id: ResourceId, node: ClusterNodeState): boolean => {
     const { requires, cloned } = metas.get(baseResourceId(id)) ?? { cloned: false };
     if (requires === "nothing" || requires === "quorum") return false;
-    return requires === "fencing" || cloned || mayRunOn(id, node.name, input);
+    return requires === "fencing" || cloned || mayResourceRunOn(id, node.name, input);
   };
   return {
     isAwaited,
@@ -76,7 +76,7 @@ export function fencingRulesFor(input: ScheduleInput): FencingRules {
 
 /** Whether the node has a power fencing device. Storage fencing does not stop a failed resource. */
 const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): boolean =>
-  isFencingEnabled(fencing) && powerDevicesOf(fencing, name).length > 0;
+  isFencingEnabled(fencing) && powerFenceDevicesOf(fencing, name).length > 0;
 
 /**
  * With `no_quorum = "fence"`, a partition that loses quorum fences its own members, the DC last. A

@@ -9,7 +9,7 @@ import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
 import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
-import { colocationClosureOf } from "../input/configured_input.ts";
+import { withColocatedResources } from "../input/configured_input.ts";
 import { lastActiveNode } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { cloneConfigOf, retryStatusesOn } from "./retries.ts";
@@ -53,7 +53,7 @@ export function lastResortRanksOf(
     }
   }
   if (ranks.size === 0) return ranks;
-  const affected = colocationClosureOf(input.config, ranks.keys());
+  const affected = withColocatedResources(input.config, ranks.keys());
   const reachingFewer = nodesWithFewerPingNodes(input.nodes);
   for (const unit of input.units.filter(({ name }) => affected.has(name))) {
     for (const node of reachingFewer.union(nodesWithWorseConnectivity(unit, input.nodes))) {
@@ -104,7 +104,7 @@ const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
   locations: readonly PlannerLocationConstraint[],
 ): ReadonlySet<string> =>
-  colocationClosureOf(config, [
+  withColocatedResources(config, [
     ...Object.entries(moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
     ...Object.keys(kept),
     ...locations.flatMap(({ aim, resource }) => aim === "stay" ? resource : []),

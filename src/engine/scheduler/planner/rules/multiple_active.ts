@@ -4,7 +4,7 @@
  * there. The extra copies on the other nodes (duplicates) are hidden from the scheduler, and their
  * stops are added to its plan.
  */
-import { baseResourceId, stopOrder, type StopStep } from "../../../executor/mod.ts";
+import { baseResourceId, localStopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
   applyOverrides,
   type ClusterNodeState,
@@ -12,13 +12,13 @@ import {
   isMember,
   isVirtualIp,
   type NodeName,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   type ResourceReport,
   type Unit,
 } from "../../../../model/mod.ts";
 import {
   type ActionId,
-  actionId,
+  formatActionId,
   type PlannedAction,
   prerequisitesOf,
 } from "../../transition_plan.ts";
@@ -39,7 +39,7 @@ export function isMultipleActive(
     activeNodesOf({ ...unit, members: [member] }, nodes).length > 1
   );
   if (twice.length === 0) return false;
-  const overlapping = quorum ? overlappingMembersOf(unit, config) : [];
+  const overlapping = quorum ? overlapEnabledMembersOf(unit, config) : [];
   return twice.some((member) => !overlapping.includes(member));
 }
 
@@ -54,13 +54,13 @@ export const withSplitBrainCopiesHidden = (input: ScheduleInput): readonly Clust
     const resources = { ...node.resources };
     for (const { id } of hidden.flatMap(({ members }) => members)) {
       const report = resources[id];
-      if (report !== undefined) resources[id] = reportAsStopped(report);
+      if (report !== undefined) resources[id] = asStoppedReport(report);
     }
     return { ...node, resources };
   });
 
 /** The report as if the resource had been stopped. */
-export const reportAsStopped = (report: ResourceReport): ResourceReport =>
+export const asStoppedReport = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
@@ -121,7 +121,7 @@ function duplicateStopsOn(
   const byId = new Map(planned.map((action) => [action.id, action]));
   const plannedFor = Map.groupBy(
     planned,
-    ({ kind, resource, node }) => actionId(kind, baseResourceId(resource), node),
+    ({ kind, resource, node }) => formatActionId(kind, baseResourceId(resource), node),
   );
   // A start may wait for the stop of an extra copy. To avoid a deadlock, that stop must not wait
   // for any action that follows a start.
@@ -132,7 +132,7 @@ function duplicateStopsOn(
    * step that stops nothing inherits the conditions of its predecessors.
    */
   const conditions = new Map<StopStep, Conditions>();
-  for (const step of stopOrder(input.config)) {
+  for (const step of localStopOrder(input.config)) {
     const { resource, action } = step;
     const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);
     const after = [...new Set(earlier.flatMap((each) => each.after))];
@@ -141,14 +141,14 @@ function duplicateStopsOn(
     const waits = earlier.some((each) => each.waits) ||
       (keeper !== undefined && mayTurnOutActive(status));
     if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
-      const own = plannedFor.get(actionId(action, resource, node.name)) ?? [];
+      const own = plannedFor.get(formatActionId(action, resource, node.name)) ?? [];
       const duplicates = after.filter((id) => stops.has(id));
       for (const { id } of own) awaited.push([id, duplicates]);
       const more = own.filter((each) => !followsStart(each)).map(({ id }) => id);
       conditions.set(step, { after: [...after, ...more], waits });
       continue;
     }
-    const id = actionId("stop", resource, node.name);
+    const id = formatActionId("stop", resource, node.name);
     const because = { kind: "kept", by: keeper } as const;
     stops.set(id, { id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
     conditions.set(step, { after: [id], waits });
@@ -223,7 +223,7 @@ export function gratuitousArpActions(
       );
       if (!isSoonAlone) return [];
       return [{
-        id: actionId("announce", member.id, node.name),
+        id: formatActionId("announce", member.id, node.name),
         kind: "announce",
         resource: member.id,
         node: node.name,

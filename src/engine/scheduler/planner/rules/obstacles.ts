@@ -15,7 +15,7 @@ import {
 import type { BlockedTask, BlockReason } from "../../input.ts";
 import type { ConfiguredInstance } from "../input/configured_input.ts";
 import { type FencingRules, uncleanNodeBlockReason } from "./fencing.ts";
-import { mayRunOn } from "../input/last_active.ts";
+import { mayResourceRunOn } from "../input/last_active.ts";
 import { lacksResourceDefinition, startsBlockedByOutdatedConfig } from "./other_config.ts";
 import { type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -100,7 +100,7 @@ function clusterWideBlock(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    if (!mayRunOn(id, node.name, input)) return null;
+    if (!mayResourceRunOn(id, node.name, input)) return null;
     return isMember(node) && lacksResourceDefinition(node, id)
       ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
       : unknownStateBlockReason(id, node.name);

@@ -14,7 +14,7 @@ import {
   type ResourceId,
   type ResourceReport,
   sameDigest,
-  STOPPED_REPORT,
+  STOPPED_RESOURCE_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { BlockedTask } from "../../input.ts";
@@ -97,7 +97,7 @@ function translate(
   // unknown state, because it would otherwise seem absent and its group would move.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
     if (!Object.hasOwn(reports, id) && foreign.some((other) => sameDigest(digest, other))) {
-      reports[id] = { ...STOPPED_REPORT, state: "unknown" };
+      reports[id] = { ...STOPPED_RESOURCE_REPORT, state: "unknown" };
     }
   }
   return reports;

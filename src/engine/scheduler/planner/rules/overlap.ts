@@ -12,12 +12,12 @@
 import {
   type ClusterNodeState,
   type NodeName,
-  overlappingMembersOf,
+  overlapEnabledMembersOf,
   type ResourceConfig,
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import { reportAsStopped } from "./multiple_active.ts";
+import { asStoppedReport } from "./multiple_active.ts";
 import { definitionChangeOf } from "../input/reported_facts.ts";
 import { lastActiveNodes } from "../input/last_active.ts";
 import { activeNodesOf, isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
@@ -35,7 +35,7 @@ export interface OverlapCopy {
 }
 
 /** A unit and those of its members that allow `overlap`. */
-export interface OverlappingUnit {
+export interface UnitWithOverlapMembers {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
 }
@@ -44,18 +44,18 @@ export interface OverlappingUnit {
  * Returns the units that have members with `overlap = true`, which may run on two nodes during a
  * move. Returns an empty list without quorum.
  */
-export const overlappingUnits = (
+export const unitsWithOverlapMembers = (
   { units, config, kept, quorum }: ScheduleInput,
-): readonly OverlappingUnit[] =>
+): readonly UnitWithOverlapMembers[] =>
   !quorum ? [] : units.flatMap((unit) => {
-    const members = overlappingMembersOf(unit, config);
+    const members = overlapEnabledMembersOf(unit, config);
     // After a split brain, one node keeps the unit and the others stop all of its members.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
 export const overlapCopiesIn = (
   input: ScheduleInput,
-  overlapping: readonly OverlappingUnit[],
+  overlapping: readonly UnitWithOverlapMembers[],
 ): readonly OverlapCopy[] =>
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
@@ -113,7 +113,7 @@ export function withoutOverlapCopies(
     if (hidden.size === 0 || node.resources === null) return node;
     const resources = Object.entries(node.resources).map((
       [id, report],
-    ) => [id, hidden.has(id as ResourceId) ? reportAsStopped(report) : report]);
+    ) => [id, hidden.has(id as ResourceId) ? asStoppedReport(report) : report]);
     const ordered = Object.entries(node.ordered).filter(([id]) => !hidden.has(id as ResourceId));
     return {
       ...node,

@@ -13,11 +13,11 @@ import {
 import type { WorkingSet } from "../../state/working_set.ts";
 import {
   type ActionId,
-  actionId,
+  formatActionId,
   type PlannedAction,
   prerequisitesOf,
 } from "../../transition_plan.ts";
-import type { OverlapCopy, OverlappingUnit } from "./overlap.ts";
+import type { OverlapCopy, UnitWithOverlapMembers } from "./overlap.ts";
 import { mayStopUnit } from "./multiple_active.ts";
 import { inTopologicalOrder } from "../output/read_plan.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
@@ -25,7 +25,7 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export function withOverlappingMoves(
   actions: readonly PlannedAction[],
-  overlapping: readonly OverlappingUnit[],
+  overlapping: readonly UnitWithOverlapMembers[],
   copies: readonly OverlapCopy[],
   input: ScheduleInput,
   working: WorkingSet,
@@ -101,7 +101,7 @@ function changesTo(
   }
   if (to === undefined || done.size + early.size === 0) return null;
   const isLate = ({ resource }: PlannedAction) => {
-    const start = actionId("start", resource, to);
+    const start = formatActionId("start", resource, to);
     return done.has(start) || early.has(start);
   };
   return {
@@ -201,13 +201,13 @@ function stopOf(
     : [];
   const later = others.filter((one) => one.node === node);
   return {
-    id: actionId("stop", resource, node.name),
+    id: formatActionId("stop", resource, node.name),
     kind: "stop",
     resource,
     node: node.name,
     after: [
       ...elsewhere.map(({ id }) => id),
-      ...later.map((one) => actionId("stop", one.resource, node.name)),
+      ...later.map((one) => formatActionId("stop", one.resource, node.name)),
     ],
     waits: isChanging(unit, input),
     meta: {},

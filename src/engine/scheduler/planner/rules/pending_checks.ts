@@ -11,7 +11,7 @@ import {
   trackedFileWeight,
 } from "../../../executor/mod.ts";
 import {
-  attributesReadBy,
+  nodeAttributesUsedBy,
   type NodeName,
   type ResourceConfig,
   type Unit,
@@ -49,7 +49,9 @@ export function actionsAwaitingHealthChecks(
   const usesCheck = ({ name, members }: Unit, { check }: PendingCheck): boolean =>
     !members.some(({ id }) => id === check.id) &&
     [name, ...members.map(({ id }) => id)].flatMap((one) => locations.get(one) ?? [])
-      .some((location) => attributesReadBy(location).includes(attributeNameOfCheckAgent(check)));
+      .some((location) =>
+        nodeAttributesUsedBy(location).includes(attributeNameOfCheckAgent(check))
+      );
   const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseResourceId(resource)));
   return [...byUnit].flatMap(([unit, actions]) => {
     if (unit === undefined) return [];

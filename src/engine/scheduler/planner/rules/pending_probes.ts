@@ -10,7 +10,7 @@ import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/
 import type { BlockReason } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
 import { unknownStateBlockReason } from "./obstacles.ts";
-import { mayRunOn } from "../input/last_active.ts";
+import { mayResourceRunOn } from "../input/last_active.ts";
 import { isExpectedToProbe } from "./other_config.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
@@ -26,7 +26,7 @@ interface Probe {
 }
 
 /** Returns a function that names the probe for which an action must wait, or null. */
-export function createAwaitedProbeFinder(
+export function createPendingProbeLookup(
   input: ScheduleInput,
 ): (action: PlannedAction) => BlockReason | null {
   let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
@@ -71,7 +71,7 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
     const isFound = input.nodes.map((node) => resourceStatusOn(node, { id }))
       .some((status) => clone?.meta.promotable ? status.promoted : isActiveStatus(status));
     const isCandidate = (name: NodeName): boolean =>
-      clone !== null || (!isFound && mayRunOn(id, name, input));
+      clone !== null || (!isFound && mayResourceRunOn(id, name, input));
     return input.nodes.filter((node) =>
       isExpectedToProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
       isCandidate(node.name)

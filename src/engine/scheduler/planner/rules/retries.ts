@@ -21,7 +21,7 @@ import {
 } from "../../../../model/mod.ts";
 import { topLevelResourceOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { colocationClosureOf } from "../input/configured_input.ts";
+import { withColocatedResources } from "../input/configured_input.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -110,7 +110,7 @@ function isDown(
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
-  const tied = colocationClosureOf(config, [baseResourceId(id)]);
+  const tied = withColocatedResources(config, [baseResourceId(id)]);
   const isReady = target.readiness?.failed[baseResourceId(id)] === undefined;
   return config.resources.some((resource) => {
     if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;

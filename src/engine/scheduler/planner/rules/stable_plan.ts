@@ -6,8 +6,8 @@
 import type { BlockedTask } from "../../input.ts";
 import type { PlannedAction, Transition } from "../../transition_plan.ts";
 import {
-  currentTargetsOf,
   isIdlePlan,
+  placementTargetsAtCurrentNodes,
   runningResourceCountOn,
   stateAfterActions,
 } from "../prediction/state_after_plan.ts";
@@ -44,11 +44,14 @@ export function* targetsPinningUnstableMoves(
   // cannot repeat forever.
   const isMore = servicesIn(then) > servicesIn(now);
   if (
-    isMore && isIdlePlan(yield* planOf({ ...then, targets: currentTargetsOf(plan.actions, then) }))
+    isMore &&
+    isIdlePlan(
+      yield* planOf({ ...then, targets: placementTargetsAtCurrentNodes(plan.actions, then) }),
+    )
   ) {
     return [];
   }
-  return currentTargetsOf(moves, now);
+  return placementTargetsAtCurrentNodes(moves, now);
 }
 
 /**

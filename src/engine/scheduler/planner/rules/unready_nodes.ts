@@ -11,7 +11,7 @@
 import {
   type ClusterNodeState,
   INFINITY,
-  isFullyActive,
+  isUnitFullyActive,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
@@ -19,7 +19,7 @@ import { runSchedulerInStages } from "../../run.ts";
 import type { Primitive } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
-import { colocationClosureOf, locationConstraintForNode } from "../input/configured_input.ts";
+import { locationConstraintForNode, withColocatedResources } from "../input/configured_input.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { unitPrimitivesIn } from "../output/placements.ts";
 import { lastActiveNode } from "../input/last_active.ts";
@@ -35,10 +35,10 @@ export function* runSchedulerAvoidingUnreadyNodes(
   input: ScheduleInput,
 ): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
-  if (input.nodes.every((node) => readinessKey(node) === "")) return [live, plain];
+  if (input.nodes.every((node) => nodeReadinessComparisonKey(node) === "")) return [live, plain];
   // Do not ban nodes for units that an administrator has moved to a specific node. When the move
   // was accepted, that node was either ready or the administrator forced the move.
-  const directed = colocationClosureOf(
+  const directed = withColocatedResources(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
   );
@@ -52,7 +52,7 @@ export function* runSchedulerAvoidingUnreadyNodes(
     const trial = yield* runSchedulerInStages(restricted, true);
     const harmed = [...degraded(plain, trial), ...stranded(plain, trial, input)];
     if (harmed.length === 0) return [restricted, trial];
-    const tied = colocationClosureOf(input.config, harmed);
+    const tied = withColocatedResources(input.config, harmed);
     const remaining = bans.filter(({ resource }) => !tied.has(resource));
     bans = remaining.length < bans.length ? remaining : [];
   }
@@ -63,8 +63,9 @@ export function* runSchedulerAvoidingUnreadyNodes(
  * A comparison key for the part of a node's readiness that affects plans. Empty if the node is
  * fully ready.
  */
-export const readinessKey = ({ readiness }: Pick<ClusterNodeState, "readiness">): string =>
-  readiness?.state === "starting" ? "*" : Object.keys(readiness?.failed ?? {}).join();
+export const nodeReadinessComparisonKey = (
+  { readiness }: Pick<ClusterNodeState, "readiness">,
+): string => readiness?.state === "starting" ? "*" : Object.keys(readiness?.failed ?? {}).join();
 
 function bansFor(
   unit: Unit,
@@ -81,7 +82,7 @@ function bansFor(
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
   const isHealthy = nodes.some(({ resources }) =>
-    isFullyActive(wanted.map(({ id }) => resources?.[id]), false)
+    isUnitFullyActive(wanted.map(({ id }) => resources?.[id]), false)
   );
   // Do not move a healthy unit to a node that has just started until that node reports its first
   // readiness result.

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
-import { ConfigDraft } from "../../../../../src/interop/convert/draft.ts";
+import { ConvertedConfigBuilder } from "../../../../../src/interop/convert/draft.ts";
 import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
 import { ConversionOutcomes } from "../../../../../src/interop/convert/statement.ts";
 import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
@@ -15,7 +15,7 @@ const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.u
 
 function accountOf(name: string, text: string): ConversionOutcomes {
   const account = new ConversionOutcomes();
-  const draft = new ConfigDraft(account);
+  const draft = new ConvertedConfigBuilder(account);
   const randomBytes = (count: number) => new Uint8Array(count);
   convertPacemaker({ files: [{ name, text }], draft, account, randomBytes });
   return account;

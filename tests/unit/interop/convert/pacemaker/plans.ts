@@ -15,9 +15,9 @@ import type {
   SchedulerInput,
 } from "../../../../../src/engine/scheduler/mod.ts";
 import {
+  renderSimulationLines,
   simulatePacemakerCluster,
   type Simulation,
-  simulationLines,
 } from "../../../../../src/views/simulation/mod.ts";
 import { parseSections } from "../../../../contracts/conformance/sections.ts";
 
@@ -58,11 +58,13 @@ const rank = ({ kind }: ResourceInput): number => ["group", "primitive", "clone"
 const isFence = ({ agent }: PrimitiveInput): boolean => agent.class === "stonith";
 
 function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
-  if (resource.kind === "primitive") return isFence(resource) ? [] : [settled(resource)];
+  if (resource.kind === "primitive") {
+    return isFence(resource) ? [] : [withMinimumStickiness(resource)];
+  }
   if (resource.kind === "clone") {
     return withoutFences(resource.child).length === 0 ? [] : [resource];
   }
-  const members = resource.members.filter((member) => !isFence(member)).map(settled);
+  const members = resource.members.filter((member) => !isFence(member)).map(withMinimumStickiness);
   return members.length === 0 ? [] : [{ ...resource, members }];
 }
 
@@ -70,7 +72,7 @@ function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
  * Replaces a stickiness of 0 with 1. This imitates hb, which does not move a resource to an equally
  * good node.
  */
-const settled = (resource: PrimitiveInput): PrimitiveInput => ({
+const withMinimumStickiness = (resource: PrimitiveInput): PrimitiveInput => ({
   ...resource,
   meta: {
     ...resource.meta,
@@ -100,7 +102,7 @@ function planOf(input: SchedulerInput): readonly string[] {
 
 /** Returns the actions of a simulation, sorted so that their order does not matter. */
 function linesOf(simulation: Simulation): readonly string[] {
-  const { summary, executed } = parseSections(simulationLines(simulation).join("\n"));
+  const { summary, executed } = parseSections(renderSimulationLines(simulation).join("\n"));
   return [...summary, ...executed]
     // Strip the id from `one-or-more` pseudo-actions, because resource sets have no ids in
     // cluster.toml.

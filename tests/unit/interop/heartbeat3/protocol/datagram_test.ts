@@ -8,7 +8,7 @@ import {
   type AuthKeys,
   type DatagramFormat,
   FIELD_TYPES,
-  fieldValue,
+  messageFieldValue,
   parseHexField,
   readDatagram,
   signWithAuthkeys,
@@ -53,7 +53,7 @@ Deno.test("every captured datagram is parsed and re-encoded byte for byte", () =
     assertEquals(writeDatagram(message, form, keys), bytes, name);
     const [type = ""] = name.split(/[.-](?=[a-z_]+)/);
     if (name !== "classic-text") {
-      assert(fieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
+      assert(messageFieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
     }
     assert((parseHexField(message, "hg") ?? 0) > 0x6b000000, name);
   }

@@ -8,7 +8,7 @@ import {
   type AuthKey,
   type AuthKeys,
   buildHeartbeatMessage,
-  fieldValue,
+  messageFieldValue,
   parseAuthkeys,
   readDatagram,
   ReliableChannel,
@@ -25,7 +25,7 @@ const newExchange = (self: NodeName, generation = 7) =>
 
 const typeOf = (bytes: Uint8Array): string => {
   const read = readDatagram(bytes, KEYS);
-  return read.ok ? fieldValue(read.value.message, "t") ?? "" : read.problem;
+  return read.ok ? messageFieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
 Deno.test("every message is delivered exactly once despite loss, duplication and reordering", () => {
@@ -42,7 +42,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
       const deliver = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
-        if (news !== null) heard.push(fieldValue(news.message, "number") ?? "");
+        if (news !== null) heard.push(messageFieldValue(news.message, "number") ?? "");
         return answers;
       };
       const send = (number: number) =>
