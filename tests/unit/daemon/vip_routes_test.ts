@@ -50,7 +50,8 @@ namespaceTest("a stop removes the routes before the address", async () => {
   await using spaces = await TestNamespaces.open(["host"], LAN);
   await using host = new NamespaceChild(spaces, "host");
   await host.ask({ kind: "vip", action: "start", params: ROUTED });
-  await using _monitor = spaces.spawn("host", ["sh", "-c", "exec ip -o monitor >/run/changes"]);
+  await using monitor = spaces.spawn("host", ["sh", "-c", "exec ip -o monitor >/run/changes"]);
+  await Promise.all([monitor.stdin.close(), monitor.stdout.cancel()]);
   const changes = () => spaces.sh(["touch /run/changes; cat /run/changes"]);
   await eventually(async () => {
     await spaces.sh(["ip -n host addr replace 10.7.0.1/32 dev lo"]);

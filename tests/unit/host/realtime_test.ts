@@ -31,7 +31,7 @@ Deno.test("mapped files, the heap and the stack are locked in memory, but V8's m
  */
 async function policies(prefix: readonly string[] = []) {
   const script = `
-    import { becomeRealtime, stayInMemory } from "${
+    import { enableRealtimePriority, protectFromSwapAndOomKiller } from "${
     import.meta.resolve("../../../src/host/system/realtime.ts")
   }";
     import { runProgram } from "${import.meta.resolve("../../../src/host/process/program.ts")}";
@@ -39,7 +39,7 @@ async function policies(prefix: readonly string[] = []) {
       Promise.all(Array.from({ length }, () => Deno.readTextFile("/proc/self/maps")));
     // The runtime starts worker threads before and after the change.
     await readFiles(1);
-    const refused = [becomeRealtime() ?? [], stayInMemory()].flat();
+    const refused = [enableRealtimePriority() ?? [], protectFromSwapAndOomKiller()].flat();
     // A busy host can delay the daemon while the new child already runs.
     const read = Deno.readTextFileSync;
     Deno.readTextFileSync = (path) => {
@@ -87,9 +87,9 @@ Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async ()
   assertEquals((await policies(wasRefused ? [] : prefix)).agents, "0\n0\n");
 });
 
-Deno.test("readWholeProgram loads every page of the executable into memory", async () => {
+Deno.test("prefetchAndLockProgramPages loads every page of the executable into memory", async () => {
   const script = `
-    import { readWholeProgram } from "${
+    import { prefetchAndLockProgramPages } from "${
     import.meta.resolve("../../../src/host/system/realtime.ts")
   }";
     const missing = () => {
@@ -100,7 +100,7 @@ Deno.test("readWholeProgram loads every page of the executable into memory", asy
       return sum("Size") - sum("Rss");
     };
     const before = missing();
-    await readWholeProgram();
+    await prefetchAndLockProgramPages();
     console.log(JSON.stringify([before, missing()]));`;
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["eval", "--ext=ts", script],
