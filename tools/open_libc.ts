@@ -1,10 +1,10 @@
 /**
- * Prevents false leak reports in the unit tests on Deno 2.4.2, which reports everything that a test
- * leaves open.
+ * Prevents false resource leak errors in the unit tests. Deno 2.4.2 reports everything that a test
+ * leaves open as a leak.
  *
- * It opens the C library before any test, because hb keeps that open until it exits. It also makes
- * each test wait for the zero-delay timer that hb sets after starting a child process
- * (`src/host/process/child.ts`), because the child can exit before that timer fires.
+ * - This module opens the C library before any test, because hb never closes that library.
+ * - It makes each test wait for pending zero-delay timers. hb sets one after starting a child
+ *   process (`src/host/process/child.ts`), and the child can exit before that timer fires.
  */
 import { libc } from "../src/host/system/libc.ts";
 

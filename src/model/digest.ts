@@ -15,8 +15,8 @@ export function sameDigest(one: string, other: string): boolean {
 }
 
 /**
- * Returns the configured resources to which the resource `id` may have been renamed: those whose
- * definition has the same digest. Returns none if `id` is still configured.
+ * Returns the possible new names of the resource `id` after a rename. These are the configured
+ * resources whose definition has the given digest. The result is empty if `id` is still configured.
  *
  * @param definitions the digest of each configured resource.
  */

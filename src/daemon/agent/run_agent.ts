@@ -48,9 +48,9 @@ export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
   readonly #leftovers: LeftoverAgents;
   /**
-   * For each resource, the environment variable values by which hb finds the child processes of
-   * timed-out operations. hb leaves those processes running, because one of them may be the
-   * service.
+   * For each resource, the markers of processes that timed-out agents left behind. A marker is the
+   * value of an environment variable that those processes inherited. hb does not kill them yet,
+   * because one of them may be the service.
    */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
@@ -183,7 +183,7 @@ export class AgentRunner {
 }
 
 /**
- * The agent actions that may leave the service running as a process outside of the agent's process
+ * The agent actions that may start a service process that keeps running outside the agent's process
  * group.
  */
 const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([

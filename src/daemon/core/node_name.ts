@@ -1,8 +1,10 @@
 /**
- * Keeps a node's name while its resources may be running. NetworkManager can rename a host that has
- * no static name, and a daemon that restarts after a crash must still find itself in cluster.toml.
+ * Remembers the node's name while its resources may be running. NetworkManager can rename a host
+ * that has no static name. After a crash, the restarted daemon needs the old name to find its node
+ * in cluster.toml.
  *
- * The name is kept for one boot only. A renamed copy of a node's disk must not join as that node.
+ * The name is forgotten at reboot, so that a renamed clone of the host cannot join as the original
+ * node.
  */
 import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";

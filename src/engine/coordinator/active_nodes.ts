@@ -45,8 +45,8 @@ export class LastActiveNodes {
    */
   readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
   /**
-   * Resources that ran on a node in maintenance mode, and so may have been moved manually. They
-   * stay in this set until all nodes have probed them again.
+   * The resources that an administrator may have moved manually, because their node was in
+   * maintenance mode. A resource stays in this set until all nodes have probed it again.
    */
   readonly #mayHaveMoved = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
@@ -186,7 +186,8 @@ export class UnitLocationTracker {
       if (known?.holds === true && last !== undefined && holds(last)) return [];
       const node = nodes.find((one) => isMember(one) && holds(one))?.name;
       if (node === undefined) {
-        // An unreachable node has not reported a stop, so it remains the unit's recorded location.
+        // If the node that last ran these resources is unreachable, keep it as their recorded
+        // location. It has not reported that they stopped.
         const isUnreachable = known?.holds === true && last !== undefined && !isMember(last);
         if (!isUnreachable) this.#known.set(name, { node: known?.node ?? null, holds: false });
         return [];
@@ -212,7 +213,10 @@ export interface SplitBrainInput {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly units: readonly Unit[];
-  /** The time since the node was last disconnected from the others. Null if it never was. */
+  /**
+   * Returns the time since the node was last disconnected from the other nodes, or null if it was
+   * never disconnected.
+   */
   readonly cutOffFor: (node: NodeName) => number | null;
 }
 

@@ -65,8 +65,8 @@ const newCleanups = (
   );
 
 /**
- * The keys of the requested cleanups that the node has not performed yet and that will reset one of
- * its fail counts.
+ * Returns the IDs of the cleanup requests that the node has not performed yet. Requests that would
+ * reset none of its fail counts are omitted.
  */
 const outstandingOn = (
   { name, resources }: ClusterNodeState,

@@ -143,8 +143,8 @@ type SeenResources =
 function peerResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
   const peer = sources.membership.peer(name);
-  // With `no_quorum = "ignore"`, each partition runs all resources and does not wait for leases to
-  // expire.
+  // Normally, wait for an absent node's lease to expire. With `no_quorum = "ignore"`, do not wait,
+  // because each partition runs all resources anyway.
   const isSure = absence.isLeaseExpired ||
     (sources.config.noQuorum === "ignore" && !hasReturnedElsewhere(name, peer, sources));
   const report = sources.reports.of(name);
@@ -245,7 +245,8 @@ const hasFinalReport = (
 function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
   const report = sources.reports.of(name);
-  // A report that was written under another configuration cannot be interpreted under this one.
+  // Check that the peer's heartbeat and report both use this node's configuration. A report is
+  // meaningful only with the configuration that it was written for.
   const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
     digest !== undefined && sameDigest(digest, sources.configDigest)
   );
@@ -282,8 +283,7 @@ function withoutOutdatedProbes(
 }
 
 /**
- * True if a peer's report was written under the DC and epoch that this node currently accepts.
- * `followed` is the DC and epoch that the report names.
+ * True if the DC and epoch in a peer's report (`followed`) match this node's current DC and epoch.
  */
 const isInThisEpoch = (
   followed: FollowedDc | null,
@@ -406,7 +406,10 @@ function departed(
   return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
 }
 
-/** The state of a node whose resources are unknown. A witness runs none, so it blocks nothing. */
+/**
+ * Returns the state of a node for which it is unknown which resources are running. A witness is the
+ * exception: it is known to run no resources.
+ */
 function unknown(name: NodeName, sources: Sources): SeenResources {
   const peer = sources.membership.peer(name);
   const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);

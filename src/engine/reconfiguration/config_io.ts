@@ -57,8 +57,8 @@ export type ConfigInput =
   /** The result of a task on cluster.toml that a `file` effect requested. */
   | { readonly kind: "fileAnswered" } & ConfigFileResult
   /**
-   * The result of saving the configuration state, which a `config` effect requested. `problem` is
-   * null on success.
+   * The daemon's answer to a `config` effect, which asked it to save the configuration to disk.
+   * `problem` is null on success.
    */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 

@@ -16,8 +16,9 @@ import type { TransactionReplica } from "./replica.ts";
 
 export class RevisionReencryptor {
   /**
-   * Identifies the committed revision and the keys that were last checked for re-encryption. Each
-   * combination is checked only once, so that nodes do not keep overwriting each other.
+   * The ID of the configuration revision and the cluster keys at the last check for re-encryption.
+   * The check runs again only if one of them changes. Otherwise nodes would keep overwriting each
+   * other's encrypted copy.
    */
   #checked = "";
 

@@ -266,9 +266,9 @@ async function set(
 }
 
 /**
- * Returns the control socket path that applies a meta attribute as a runtime setting, or null if
- * this name and value have no runtime setting.
- * @param value null restores the default.
+ * Returns the control API endpoint, such as `/control/stop`, that has the same effect as setting
+ * this meta attribute. Returns null if there is none.
+ * @param value the attribute's new value, or null to restore its default.
  */
 function controlPathForMeta(name: string | undefined, value: string | null): string | null {
   const lowerCase = value?.toLowerCase() ?? null;

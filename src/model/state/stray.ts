@@ -1,6 +1,6 @@
 /**
- * Describes a resource that is active outside of hb's control, or a systemd unit that would start
- * such a resource. hb calls both "strays".
+ * Defines the data type for a stray: a resource that is active outside of hb's control. A systemd
+ * unit that would start such a resource also counts as a stray.
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";

@@ -65,7 +65,7 @@ export interface ArbiterWriteCheck {
 
 export type RejectedFileKind = "configuration" | "executable";
 
-/** The status of a program that the daemon supervises. */
+/** The status of a `[[run]]` program, which the daemon starts and restarts after it exits. */
 export interface SupervisedProgramStatus {
   readonly name: string;
   readonly user: string;

@@ -6,8 +6,9 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
 /**
- * Picks an exit status for a failing agent. The status never misrepresents whether the resource is
- * running. Agents that do misrepresent it are simulated separately, by the `AgentFault` "lies".
+ * Picks a random exit status for a failing agent. It avoids misleading statuses, such as "not
+ * running" from the probe of a running resource. The `AgentFault` "lies" simulates those
+ * separately.
  */
 export function randomFailureStatus(
   random: Random,

@@ -79,7 +79,7 @@ async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
 }
 
 scenario(
-  "with constraints.toml, the database and both sites run again after a power failure, and the backup avoids the database's node",
+  "constraints.toml example: after a power failure, the database and web sites recover, and the backup runs apart from the database",
   THREE_NODES,
   async (lab) => {
     const survivors = [lab.guest(2), lab.guest(3)] as const;

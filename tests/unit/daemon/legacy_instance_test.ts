@@ -76,7 +76,7 @@ Deno.test("if a host has several hb instances, only the instance that wrote the 
   }
 });
 
-Deno.test("an hb instance keeps its legacy state directory after its configuration becomes invalid and systemd is upgraded", async () => {
+Deno.test("an hb instance keeps using an older release's state directory, even with an invalid configuration and a newer systemd", async () => {
   using host = new Host({ web: WEB, copy: WEB });
   assert(await host.inherits("web"));
   host.write("etc", "web.toml", "[");

@@ -1,7 +1,7 @@
 /**
- * Helper processes, such as the HTTP client, that run inside the test cluster's namespaces. hb
- * executes itself with the helper's name and arguments in the environment, and the helper reports
- * back in JSON lines.
+ * Runs child processes, such as the HTTP client, inside the test cluster's namespaces. Each child
+ * is another hb process, which reads its task's name and arguments from environment variables. It
+ * prints its results as JSON lines.
  */
 import { JsonLinesOutputFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
@@ -52,8 +52,8 @@ export function helperCommandLine(
 }
 
 /**
- * Returns the command line that runs hb as the named child process at real-time priority. Use it
- * for processes that measure time.
+ * Like `helperCommandLine`, but the child process runs at real-time priority. Use it for processes
+ * that measure time.
  */
 export const realTimeHelperCommandLine = (
   ...part: Parameters<typeof helperCommandLine>

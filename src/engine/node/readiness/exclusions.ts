@@ -52,7 +52,8 @@ export function excludedResources(
   }
   const overrides = { ...runtimeOverridesIn(settings), restarting: [] };
   return new Set(units.flatMap(({ name, members }) => {
-    // A disabled group member also stops the members after it.
+    // Find the first group member that must not run on this node. The members after it cannot run
+    // either.
     const first = banned.has(name) ? 0 : members.findIndex(({ id }) => {
       const part = parts.get(id);
       return part !== undefined &&

@@ -47,9 +47,9 @@ export class VirtualIpTakeoverGuard {
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
   /**
-   * The takeover that is currently delayed, if any: the unseen peer, and the virtual IP that
-   * answers pings. Always null before initdead has passed, because a healthy peer may answer pings
-   * before it sends its first heartbeat.
+   * The reason why a takeover is delayed: a peer has sent no heartbeat, but a virtual IP answers
+   * pings. Null if there is no delay. It is always null until `initdead` has passed, because a
+   * healthy peer may answer pings before its first heartbeat.
    */
   get current(): Hold | null {
     return this.#hold;

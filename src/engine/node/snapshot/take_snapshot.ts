@@ -225,9 +225,9 @@ function viewSelf(seen: ObservedNodeState, sources: SnapshotSources): NodeView {
 }
 
 /**
- * Classifies a peer: it sends heartbeats, has shut down, is unreachable, or was never seen.
- * `ending` is the saved record of the peer's shutdown or fencing. It preserves the peer's status
- * across a restart of this node's daemon.
+ * Returns whether a peer is alive, has shut down, is unreachable, or was never seen.
+ * @param ending the saved record that the peer shut down or was fenced. This record survives a
+ * restart of the local daemon.
  */
 function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";

@@ -6,8 +6,8 @@ import { type CrmCommand, CrmSyntaxError, splitCrmCommands } from "../pacemaker/
 import type { CibChange, NvPairUpdates } from "./cib_change.ts";
 
 /**
- * The commands that define objects, in the order in which `load update` applies them. The order
- * allows forward references in a file.
+ * The crm commands that define objects. `crm configure load update` applies them in this order, so
+ * a file may refer to an object that it defines later.
  */
 const CRM_DEFINITIONS: readonly string[] = [
   "primitive",
@@ -50,7 +50,10 @@ export const readCrmArguments = (args: readonly string[]): Parsed =>
 interface Script {
   readonly file: string;
   readonly text: string;
-  /** As in `load update`, definitions replace existing objects and may appear in any order. */
+  /**
+   * If true, the script behaves like `crm configure load update`: its definitions replace existing
+   * objects and may appear in any order.
+   */
   readonly replace: boolean;
   /** The `node` lines of `crm configure show`, which a script may repeat but not change. */
   readonly nodeLines: string;

@@ -20,7 +20,7 @@ export interface VrrpUnit {
 export interface SyncGroup {
   /** The sync group's own keepalived.conf directives, parsed like those of a `vrrp_instance`. */
   readonly shared: VrrpInstance;
-  /** The lines that list the group's instances. */
+  /** The lines of keepalived.conf that list the VRRP instances of this sync group. */
   readonly lines: readonly KeepalivedEntry[];
   readonly members: readonly VirtualRouter[];
 }

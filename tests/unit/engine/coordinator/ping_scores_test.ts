@@ -14,7 +14,10 @@ const ping = (name: typeof GATE): PingConfig => ({
 });
 const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
 
-/** `DampenedPingCounts` in which both nodes have reached both ping nodes for deadtime. */
+/**
+ * Returns a `DampenedPingCounts` in a stable state: both cluster nodes have reached both ping
+ * targets for a full deadtime.
+ */
 function settled(): DampenedPingCounts {
   const reach = new DampenedPingCounts(CONFIG);
   for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));

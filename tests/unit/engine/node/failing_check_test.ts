@@ -152,7 +152,7 @@ Deno.test("a standby whose start failed earlier gets one more start attempt when
   }
 });
 
-Deno.test("retries of a service that fails its health check everywhere become rare, and do not delay dependent resources", () => {
+Deno.test("if a health check fails on all nodes, hb retries the service only rarely, and dependent resources stay available", () => {
   const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
   failOn(rig, rig.names);
   rig.during(MINUTE);
@@ -196,7 +196,7 @@ Deno.test("a service that fails its check does not move to an unready standby", 
   assertEquals(rig.during(MINUTE), []);
 });
 
-Deno.test("a slowly starting service gets its full start timeout to pass its health check, even on a node where it failed earlier", () => {
+Deno.test("a slow service gets its full start timeout to become healthy, even on a node where it failed before", () => {
   for (const result of [WARMING_UP, FROZEN]) {
     const rig = cluster();
     failOn(rig, [n1], result);

@@ -16,8 +16,8 @@ const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
 class Rollout extends TransactionRig {
   /**
-   * Returns a numbered version of the configuration. Versions differ only in a node attribute, so
-   * each node activates them without joint consensus.
+   * Returns the test configuration with the given version number. Versions differ only in a node
+   * attribute, so a change of version does not need joint consensus.
    */
   override file(version: number) {
     const { config } = this.rig;

@@ -34,7 +34,7 @@ function scan(rig: Rig, name: NodeName, findings: readonly StrayResource[], time
   }
 }
 
-Deno.test("a service or address that runs outside hb's control on the standby warns on every node until it is gone, and stops nothing", () => {
+Deno.test("if a service or address runs outside hb's control on the standby, all nodes warn until it is gone, but hb stops nothing", () => {
   const cases = [
     [UNIT, "systemctl stop nginx.service"],
     [SOCKET, "systemctl stop nginx.socket"],
@@ -63,7 +63,7 @@ Deno.test("a service or address that runs outside hb's control on the standby wa
   }
 });
 
-Deno.test("on the active node, a scan for services outside hb's control reports only systemd units that are enabled at boot", () => {
+Deno.test("on the active node, only systemd units that are enabled at boot count as outside hb's control", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);

@@ -276,7 +276,8 @@ function runsOrStarts(
   const { state, busy } = resourceStatusOn(node, member);
   // A failed resource that the plan does not stop counts as running.
   const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
-  // An action that waits for a running operation is planned again when that operation ends.
+  // Also accept an action that waits while `member` has an operation in progress. The DC plans that
+  // action again when the operation ends.
   return runs || (action.waits && busy) ||
     plan.before(action).some((before) =>
       (before.kind === "start" || before.kind === "migrate_from") &&

@@ -68,8 +68,9 @@ const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredInstance[]>();
 const ONE: InstanceLimit = { active: 1, promoted: 0 };
 
 /**
- * Returns how many nodes may run one resource at the same time. `clone` is the resource's clone, or
- * null if it has none. `able` is the number of nodes that can run resources.
+ * Returns how many nodes may run one resource at the same time.
+ * @param clone the settings of the resource's clone, or null if it is not cloned.
+ * @param able the number of nodes that can run resources.
  */
 const limitIn = (clone: CloneSettings | null, able: number): InstanceLimit =>
   clone === null ? ONE : {

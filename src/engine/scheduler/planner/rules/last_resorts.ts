@@ -1,9 +1,10 @@
 /**
- * Ranks the nodes on which a resource has failed, so that it uses them only as a last resort. A
- * lower rank is better, and `assign/last_resort.ts` applies the ranks.
+ * Ranks the nodes on which a resource has failed, so that the scheduler uses them only as a last
+ * resort. A lower rank is better. `assign/last_resort.ts` applies the ranks.
  *
- * A resource whose health check fails moves to each node once per incident, and then stays on the
- * last of them. No rank forbids a node, so a check that fails everywhere never stops the resource.
+ * While a resource's health check keeps failing, the resource tries each node once and then stays
+ * on the last one. No rank bans a node, so the resource keeps running even if its check fails
+ * everywhere.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
@@ -74,8 +75,8 @@ function rankOf(
   const report = node.resources?.[id];
   const status = resourceStatusOn(node, { id });
   if (cause !== "check") {
-    // Do not penalize the node if the resource already runs there, or if the fail count still bans
-    // the node anyway.
+    // Give the node the best rank if the resource already runs there. Do the same if the resource
+    // still has a fail count there, because that already bans the node.
     if (report?.failcount !== 0 || isActiveStatus(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }
