@@ -3,8 +3,9 @@ import type { AgentRef } from "../../model/mod.ts";
 import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
 
 /**
- * A parsed [[resource]] table, merged with its template. Null marks a key that neither sets, and
- * that may be inherited from the group, the clone or [defaults].
+ * A parsed [[resource]] table, merged with its template. A key is null if neither the resource nor
+ * the template sets it. Such a key may still inherit a value from the group, the clone or
+ * [defaults].
  */
 export interface ResourceWithTemplate extends Omit<ResourceDraft, "agent"> {
   readonly agent: AgentRef | undefined;

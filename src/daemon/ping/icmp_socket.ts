@@ -57,7 +57,11 @@ export class IcmpSocket {
     this.#hasHeader = isRaw && version === 4;
   }
 
-  /** `identifier`: 16 bits that no other ping of this host is likely to have. */
+  /**
+   * Opens an ICMP socket.
+   * @param identifier the 16-bit ICMP echo identifier. It should differ from those of other pings
+   * on this host.
+   */
   static open(version: IpVersion, identifier: number): Result<IcmpSocket, SystemError> {
     const raw = openSocket(FAMILY[version], SOCK_RAW, PROTOCOL[version]);
     if (!raw.ok) {

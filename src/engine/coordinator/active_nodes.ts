@@ -1,6 +1,8 @@
 /**
- * The DC's memory, within one epoch, of where resources run: the last active node of each resource,
- * the location of each unit, and the node that keeps a unit after a split brain.
+ * What the DC remembers during one epoch about where resources run:
+ * - the node on which each resource was last active;
+ * - the location of each group, clone or standalone resource;
+ * - the node chosen to keep the resources after a split brain.
  */
 import { baseResourceId } from "../executor/mod.ts";
 import {

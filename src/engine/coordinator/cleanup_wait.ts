@@ -28,7 +28,9 @@ export class CleanupWait {
   #settings: Settings = {};
   #until: Instant = NEVER;
 
-  /** Whether an operator has requested a cleanup since the last call. */
+  /**
+   * True if an administrator has requested a cleanup (a reset of fail counts) since the last call.
+   */
   hasNewRequest(settings: Settings, nodes: readonly ClusterNodeState[]): boolean {
     const before = this.#settings;
     this.#settings = settings;

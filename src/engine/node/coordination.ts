@@ -136,9 +136,9 @@ export class Coordination {
   }
 
   /**
-   * Warms up the planner on a standby node: plans for the failure of the DC and discards the
-   * result. The first run of this code takes ten times as long (30 ms), which would delay a real
-   * failover. Call this only while the node is idle.
+   * Warms up the planner's code on a node that is not the DC. It computes a plan for the DC's
+   * failure and discards it. The first run takes ten times as long (30 ms), which would delay a
+   * real failover. Call this only while the node is idle.
    */
   rehearse(view: () => ClusterView, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
@@ -204,8 +204,9 @@ export class Coordination {
   }
 
   /**
-   * True if a connected peer is still joining. A new DC waits for such peers, so that it spreads
-   * resources over all nodes. Joining takes one exchange of messages, or longer on busy hosts.
+   * True if a connected peer has not finished joining the cluster. A new DC delays planning for
+   * such peers, so that it can spread resources over all nodes. Joining takes one exchange of
+   * messages, or longer on busy hosts.
    */
   #isWaitingForJoins(nodes: readonly ObservedNodeState[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();

@@ -268,8 +268,8 @@ function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): 
 }
 
 /**
- * Returns the report's resources, but marks as unknown those that an administrator may have started
- * manually since their last probe.
+ * Returns the resource states from a node's report. A state becomes "unknown" if an administrator
+ * may have started the resource manually since its last probe.
  */
 function withoutOutdatedProbes(
   report: NodeReport,
@@ -372,7 +372,10 @@ function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, Reso
   );
 }
 
-/** The state of an unreachable node whose lease has expired and that is not fenced. */
+/**
+ * Returns the state of an unreachable node after its lease has expired, for the case that the node
+ * has not been fenced.
+ */
 function timedOut(name: NodeName, sources: Sources): SeenResources {
   const { config } = sources;
   return absent(

@@ -21,8 +21,8 @@ export interface ProposedHealthCheck extends HealthCheckAttempt {
 
 export type ConfigFileTask =
   /**
-   * Validates the text for this host and writes it durably beside cluster.toml. Then tries out the
-   * changed health checks that `trials` lists.
+   * Validates the new configuration text for this host, and saves it durably in a temporary file
+   * beside cluster.toml. Then runs the changed health checks (`trials`) to test them.
    */
   | { readonly action: "stage"; readonly trials?: readonly ProposedHealthCheck[] } & FileChange
   /**
@@ -75,7 +75,10 @@ export type ConfigEffect =
     readonly number: number;
     readonly next: ClusterConfig | null;
   }
-  /** Runs a file task. The engine waits for `fileAnswered` before it starts another. */
+  /**
+   * Asks the daemon to run a `ConfigFileTask` on cluster.toml. The engine requests no further task
+   * until the result arrives as a `fileAnswered` input.
+   */
   | { readonly kind: "file" } & ConfigFileTask
   /**
    * Notifies the daemon of the loaded revision of cluster.toml, at startup and after each change.

@@ -71,8 +71,8 @@ export class InterfaceCache {
       this.#addresses.clear();
       this.#links = this.#snapshot = null;
       for (const message of addresses.value) this.#apply(message);
-      // A netlink dump can skip entries during a concurrent change. If a change was notified
-      // meanwhile, the next read dumps again.
+      // A netlink dump can miss entries if addresses change while it runs. If a change notification
+      // has arrived, leave the cache expired, so that the next read repeats the dump.
       if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
     }
     if (this.#links === null) {

@@ -11,8 +11,9 @@ const IFLA_INET_CONF = 1;
 const IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
 
 /**
- * Runs `remove` while the kernel promotes a secondary address in place of a removed primary one.
- * Otherwise it would remove the secondary addresses too, with their lifetimes and routes.
+ * Runs `remove` with the interface's `promote_secondaries` setting temporarily enabled. Without
+ * that setting, removing a primary address also removes its secondary addresses, with their
+ * lifetimes and routes.
  */
 export function withSecondaryPromotion<Value>(
   { index }: NetworkInterface,

@@ -97,7 +97,7 @@ const open = () =>
       /** close(2) on another thread, for descriptors that are slow to close. */
       closeBeside: { name: "close", parameters: ["i32"], result: "i32", nonblocking: true },
       open: { parameters: ["buffer", "i32", "u32"], result: "i32" },
-      /** open(2) on another thread. Its errno is not visible to the caller. */
+      /** Calls open(2) on a worker thread. The caller cannot read errno after a failure. */
       openBeside: {
         name: "open",
         parameters: ["buffer", "i32", "u32"],

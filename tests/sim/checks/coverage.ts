@@ -88,7 +88,7 @@ export class CoverageObserver {
     cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
   }
 
-  /** Called when an agent starts or exits. */
+  /** Updates the coverage counts when an agent starts (`begins` is true) or exits. */
   onAgent(name: NodeName, { action, resource }: Operation, begins: boolean): void {
     const isOutrun = action === "start" && begins && resource.overlap === true &&
       [...this.cluster.hosts].some(([other, { running }]) =>

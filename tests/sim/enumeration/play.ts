@@ -13,9 +13,10 @@ import { SimulatedSite } from "./site.ts";
 import { applicableSteps, type SequenceStep } from "./steps.ts";
 
 /**
- * How long the simulation runs after an administrator's command. After any other step it runs for
- * `SHORT_WAIT`. If a node is absent it runs for `LONG_WAIT`, because the other nodes detect that
- * only by a timeout.
+ * How long the simulation runs after each step:
+ * - `COMMAND_WAIT` after an administrator's command;
+ * - `SHORT_WAIT` after any other step;
+ * - `LONG_WAIT` if a node is absent, because the other nodes detect that only by a timeout.
  */
 const COMMAND_WAIT: Millis = 1000;
 const SHORT_WAIT: Millis = DEADTIME / 2;
@@ -135,8 +136,8 @@ class Sequence {
   }
 
   /**
-   * Fails the node in the worst way that hb guarantees to survive in this configuration. From worst
-   * to mildest, the ways are a hang, a network partition and a power loss.
+   * Makes the node fail, with the most severe fault that hb guarantees to survive in this
+   * configuration. A hang is the most severe, then a network partition, then a power loss.
    */
   #lose(name: NodeName): void {
     const { site } = this;

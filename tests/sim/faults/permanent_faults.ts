@@ -50,8 +50,8 @@ export function quorateCoreOf(
     const names = part.map(({ name }) => name);
     if (names.some((one) => names.some((other) => broken.has(`${one}>${other}`)))) continue;
     if (!part.some(({ name, witness }) => !witness && !unfit.includes(name))) continue;
-    // A node that cannot run resources (`unfit`) may still have the arbiter's vote. If such a node
-    // is alive and outside this set, the set cannot count on that vote.
+    // The arbiter may give its vote to a node that cannot run resources (`unfit`). The candidate
+    // set `names` can therefore rely on that vote only if each such node is dead or in the set.
     const isFree = unfit.every((name) => names.includes(name) || lasting.dead.includes(name));
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;

@@ -11,8 +11,8 @@ import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cl
 const HIGHEST_PRIORITY = ["nice", "-n", "-20"];
 
 /**
- * A shell loop that keeps raising the priority of every session. Renicing processes is not enough,
- * because autogroup scheduling weighs sessions: sched(7).
+ * A shell loop that gives every session the highest priority, once a second. `nice` alone is not
+ * enough, because autogroup scheduling divides CPU time among sessions first. See sched(7).
  */
 const RENICE_SESSIONS = `
 while :; do

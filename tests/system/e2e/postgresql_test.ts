@@ -36,7 +36,7 @@ const AGENTS = 240_000;
 const TAKEOVER = DEADTIME + AGENTS;
 
 scenario(
-  "a crash of the primary loses no committed row, and the node rejoins only after a new base backup",
+  "if the PostgreSQL primary crashes, no committed row is lost, and the crashed node needs a new base backup to rejoin",
   {
     nodes: 3,
     needs: POSTGRES_REQUIRED_PROGRAMS,

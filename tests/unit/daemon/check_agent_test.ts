@@ -128,7 +128,7 @@ Deno.test("a check continues from the state file of the previous release", async
   });
 });
 
-Deno.test("with init_fail a check passes only after `rise` successes, and a check with an unknown user fails to start", async () => {
+Deno.test("the check agent with init_fail needs `rise` successes to pass, and it fails to start if its user does not exist", async () => {
   await withCheck(async ({ act, told }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);

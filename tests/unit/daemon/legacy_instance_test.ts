@@ -3,8 +3,8 @@ import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.
 import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-// hb at commit 0af3ec1 wrote the imported `config`, `state` and `generation` files after `hb
-// standby n1`.
+// The next three imports are real state files. hb wrote them at commit 0af3ec1, after the command
+// `hb standby n1`.
 import config from "../../system/upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
 import generation from "../../system/upgrade/state_0af3ec1/generation.txt" with { type: "text" };
 import state from "../../system/upgrade/state_0af3ec1/state.json.txt" with { type: "text" };
@@ -83,7 +83,7 @@ Deno.test("an hb instance keeps using an older release's state directory, even w
   assertEquals([await host.inherits("web", false), await host.inherits("copy")], [true, false]);
 });
 
-Deno.test("a named hb instance does not open a legacy state directory that may belong to hb.service", async () => {
+Deno.test("a named hb instance does not use an older release's state directory if it may belong to the default hb.service", async () => {
   using host = new Host({ cluster: WEB, web: EDITED });
   assertEquals([await host.inherits("web"), host.log], [false, []]);
   using ambiguous = new Host({ cluster: EDITED, web: EDITED });

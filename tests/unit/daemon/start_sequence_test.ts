@@ -9,8 +9,9 @@ import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
 
 /**
- * Probes the resources app and db as stopped. Returns a function that simulates a further
- * one-second operation and returns its `staleBefore` time.
+ * Creates a `StartSequenceTracker` that has seen probes find the resources app and db stopped. The
+ * returned function simulates one more operation, which takes a second, and returns that
+ * operation's `staleBefore` time.
  */
 function probedSequence() {
   let now = 0;

@@ -26,8 +26,8 @@ export const withRealTimePriority = (argv: readonly string[]): readonly string[]
 ];
 
 /**
- * Like `withRealTimePriority`, but threads and children inherit the priority. It is used for
- * servers that tests depend on.
+ * Wraps `argv` to run at real-time priority, which its threads and child processes inherit. Use it
+ * for servers that tests depend on.
  */
 export const withInheritedRealTimePriority = (
   argv: readonly string[],

@@ -142,8 +142,9 @@ function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
 }
 
 /**
- * Returns the units that are blocked because the DC has an older configuration that lacks one of
- * their resources. The DC cannot report these units itself.
+ * Returns the groups, clones and standalone resources that cannot run because the DC's
+ * configuration is older and lacks one of their resources. The DC cannot report this problem
+ * itself.
  */
 function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);

@@ -117,8 +117,9 @@ function enoughInstances(first: Resource, order: OrderConstraint): number {
 }
 
 /**
- * Implements clone-min: `then` waits until at least `enough` instances of the clone `first` can run
- * their action. A pseudo action between them counts those instances. Source: clone_min_ordering.
+ * Implements clone-min. The resource `then` must wait until a minimum number (`enough`) of
+ * instances of the clone `first` are runnable. A pseudo action counts those instances. Source:
+ * Pacemaker's clone_min_ordering.
  */
 function orderAfterEnough(
   working: WorkingSet,

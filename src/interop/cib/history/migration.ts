@@ -12,7 +12,10 @@ interface MigrationNodes {
   readonly target: string;
 }
 
-/** Applies a successful migrate_to. The migration may be complete, dangling, partial or failed. */
+/**
+ * Updates the resource's state for a successful migrate_to in its operation history. The migration
+ * as a whole may still be unfinished or may have failed.
+ */
 export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): void {
   const { records } = state.interpreter;
   const ends = migrationNodesOf(entry, state.node, null);
@@ -60,7 +63,10 @@ export function applyFailedMigrateTo(state: HistoryReplayState, entry: LrmOperat
   }
 }
 
-/** Applies a failed migrate_from, after which the resource may still be active on the source. */
+/**
+ * Updates the resource's state for a failed migrate_from in its operation history. The resource may
+ * still be active on the source node.
+ */
 export function applyFailedMigrateFrom(state: HistoryReplayState, entry: LrmOperation): void {
   const ends = migrationNodesOf(entry, null, state.node);
   if (ends === null) return;
@@ -135,7 +141,9 @@ const isNamed = (node: CibNode, name: string): boolean =>
 const onlineNode = ({ interpreter }: HistoryReplayState, name: string): CibNode | null =>
   interpreter.nodes.find((node) => node.online && isNamed(node, name)) ?? null;
 
-/** True if the resource's history on `node` has a state that is newer than the migration. */
+/**
+ * True if the operation history on `node` records a state of the resource from after the migration.
+ */
 function hasNewerState(
   state: HistoryReplayState,
   node: string,

@@ -33,9 +33,9 @@ export const removedNvPairNames = (values: NvPairUpdates): readonly string[] =>
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
 /**
- * Converts one CIB element by calling `rules` with a copy of it, and returns the resulting TOML
- * tables. A setting that hb adjusts or does not need adds a note for the administrator, or is an
- * error if `refuseNotes` is set.
+ * Converts one CIB element to TOML tables, by calling `rules` with a copy of the element. If hb
+ * adjusts or ignores a setting, the administrator gets a note. With `refuseNotes`, such a setting
+ * is an error instead.
  */
 export function convertCibFragment(
   file: EditedConfigFile,

@@ -12,8 +12,9 @@ const UNNAMED = "corosync.conf does not specify the network interface; set inter
 const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
 
 /**
- * @param named the place in the input where a node is defined. If the input describes no network,
- * the warning about it cites that place.
+ * Writes the [[link]] tables for the rings in corosync.conf.
+ * @param named the statement in the input that defines a node. If the input describes no network,
+ * the warning cites this statement.
  */
 export function convertCorosyncLinks(
   task: ConversionTask,

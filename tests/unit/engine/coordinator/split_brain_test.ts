@@ -18,7 +18,10 @@ const WEB = {
   members: [aResourceConfig("vip"), aResourceConfig("nginx")],
 };
 
-/** A node on which each resource in `runs` has been running for the given time. */
+/**
+ * Builds a node that takes part in a split brain. `runs` maps each of its resources to how long
+ * that resource has been running.
+ */
 const copyOn = (
   name: string,
   runs: Readonly<Record<string, number>>,
@@ -51,7 +54,7 @@ Deno.test("the node that runs more of the group wins a split brain, even if it w
   assertEquals([kept.node, kept.rule], ["n2", "it runs more of the group's resources"]);
 });
 
-Deno.test("a node that was disconnected during a split brain loses it", () => {
+Deno.test("after a split brain, the node that was disconnected does not keep the resources", () => {
   const both = { vip: 5000, nginx: 5000 };
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 90_000, nginx: 90_000 }, 100),

@@ -24,7 +24,7 @@ Deno.test("a resource whose monitors are paused runs none and schedules no timer
   assertEquals(rig.executor.deadline() > 60_000, true);
 });
 
-Deno.test("a resource is probed when its monitors resume, and a stop in the meantime is not a failure", () => {
+Deno.test("a resource that stopped while its monitors were paused is probed afterwards, and does not count as failed", () => {
   const rig = ExecutorRig.busy(A);
   rig.executor.pauseMonitors(all);
   rig.tick(20_000);

@@ -49,7 +49,7 @@ Deno.test("a clean shutdown leaves no lease, so wait_for_all applies at the next
   assertEquals([found, rig.activeNodesOf("vip")], [[], [n2]]);
 });
 
-Deno.test("an isolated daemon that restarts without its lease file in /run stops its resources before another node takes over", () => {
+Deno.test("if an isolated daemon restarts and its lease file is missing, it stops its resources before another node takes over", () => {
   const rig = LossyRig.started(clusterConfig({ nodes: 3, groups: ["web: vip"] }), 4000);
   const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
   for (const name of rig.names) if (name !== activeNode) rig.partition(activeNode, name);

@@ -1,5 +1,6 @@
 /**
- * Rollouts by copying and reloading cluster.toml, on real engines with simulated disks and network.
+ * Tests configuration changes that an administrator makes by copying cluster.toml to the nodes and
+ * reloading it. The disks and the network are simulated.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";

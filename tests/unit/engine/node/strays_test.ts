@@ -94,7 +94,7 @@ Deno.test("a systemd unit that starts as a dependency of another resource is not
   assertEquals(logged(rig, n2), []);
 });
 
-Deno.test("the warning about a service outside hb's control ends without another scan if hb moves the resource to that node", () => {
+Deno.test("the warning about a manually started service ends as soon as hb moves the resource to that node", () => {
   const rig = pair();
   scan(rig, n2, [UNIT]);
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });

@@ -129,7 +129,8 @@ function misplaced(action: PlannedAction, input: ScheduleInput): readonly string
   if (node.standing === "maintenance") return [`${action.id}: the node is in maintenance`];
   if (!ACTIVATIONS.has(action.kind)) return [];
   if (node.standing !== "online") return [`${action.id}: the node is ${node.standing}`];
-  // With no_quorum = "demote", unpromoted instances of a promotable clone may start.
+  // With no_quorum = "demote", an instance of a promotable clone may start without quorum, because
+  // it starts unpromoted.
   const demoted = config.noQuorum === "demote" && action.kind === "start" &&
     configuredInstancesOf(config).some(({ resource, limit }) =>
       resource.id === action.resource && limit.promoted > 0
@@ -331,8 +332,8 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
 }
 
 /**
- * True if the previous group member already runs on the node. The action then continues an existing
- * instance of the group, and does not add a new one.
+ * True if the preceding member of the resource's group already runs on the action's node. In that
+ * case the action does not add a new instance of the group.
  */
 function isBegun({ resource, node }: PlannedAction, { units, nodes }: ScheduleInput): boolean {
   const unit = units.find((one) => one.members.some(({ id }) => id === resource));

@@ -114,8 +114,8 @@ export function schedulerResourceInputsOf(
   ): GroupInput => ({
     kind: "group",
     id: name,
-    // Set `ordered` explicitly, or a cloned group would inherit it from its clone, where it refers
-    // to the instances instead of the members.
+    // Set `ordered` explicitly, so that a cloned group does not inherit it from its clone. On a
+    // clone it orders the instances, but on a group it orders the members.
     meta: { ordered: true, ...applyOverrides(meta, [name, ...around], overrides) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),
@@ -176,9 +176,9 @@ export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
 });
 
 /**
- * Returns the resource's effective stickiness. Without auto_failback it is INFINITY, which keeps
- * the resource on its node. The value is capped if `mayMove` allows the resource to move, as during
- * `hb move`.
+ * Returns the resource's effective stickiness. If `auto_failback` is off, the stickiness is
+ * INFINITY, which keeps the resource on its node. If `mayMove` returns true, as during `hb move`,
+ * the result is at most `LOW_STICKINESS`.
  */
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,
