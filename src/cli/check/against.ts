@@ -127,7 +127,10 @@ async function readBaseline(
 const addedLine = (node: NodeName): string =>
   `${node} is added: start hb on it at any time; it joins after the other nodes have reloaded`;
 
-/** Describes the changes that a rolling reload cannot apply safely. */
+/**
+ * Returns one message for each configuration change that is unsafe to apply by reloading the nodes
+ * one at a time.
+ */
 function orderLines(problem: string | null, notStopped: readonly NodeName[]): readonly string[] {
   return [
     ...problem === null ? [] : [problem],

@@ -65,8 +65,8 @@ function buildMonitor(
   { onFail: usual }: MonitorDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (allowsOnFail("monitor", role, usual) ? usual : null);
-  // The plain monitor (depth 0, no role) shares its timeout with probes. That timeout is stored in
-  // the resource's `timeouts`, so this monitor gets none of its own.
+  // The basic monitor (depth 0, no role) uses the same timeout as probes. That value is stored in
+  // the resource's `timeouts` field, so do not store it on the monitor.
   const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
   return {
     interval,

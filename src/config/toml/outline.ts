@@ -43,7 +43,10 @@ export const scanTomlOutline = (text: string): TomlOutline => new Outliner(text)
 
 const KEY = /[ \t]*([A-Za-z0-9_-]+)[ \t]*=/y;
 const HEADER = /[ \t]*\[/y;
-/** Matches a run of characters that the scan ignores. */
+/**
+ * Matches consecutive characters that do not affect the TOML structure, so the scanner can skip
+ * them.
+ */
 const PLAIN = /[^\n#"'[\]{}.=,]+/y;
 
 class Outliner {

@@ -105,7 +105,8 @@ function link(target: string, path: string): void {
   try {
     if (Deno.readLinkSync(path) === target) return;
   } catch {
-    // The path is missing, or is a script that an older version wrote.
+    // The path is not a symbolic link: it is missing, or is a script that an older hb wrote. Create
+    // the link below.
   }
   replaceAtomically(path, (temporary) => Deno.symlinkSync(target, temporary));
 }

@@ -73,8 +73,9 @@ export async function checkSystemdRestart(
 }
 
 /**
- * Like `checkSystemdRestart`, but for an in-place upgrade. Returns null if the executable has not
- * been replaced.
+ * Checks whether resources can keep running while the daemon executes its upgraded binary. Returns
+ * null if the binary has not been replaced. In the result, `why` is the reason why they cannot keep
+ * running, or null if they can.
  */
 export async function checkInPlaceUpgrade(
   options: DaemonOptions,

@@ -35,8 +35,8 @@ export interface AnnouncementRefresh {
   /** The time between periodic announcements. Infinity disables them. */
   readonly interval: Millis;
   /**
-   * This long after the start, the initial burst of gratuitous ARP is sent once more. Infinity
-   * disables that.
+   * The delay from the virtual IP's start until a second burst of gratuitous ARP. With Infinity, no
+   * second burst is sent.
    */
   readonly delay: Millis;
   /**

@@ -3,8 +3,9 @@ import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mo
 import { haveSameAgentAndParams, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /**
- * Whether the resource `record` was renamed to `adopted`. That is assumed if `record` was removed
- * from the configuration, and a probe of `adopted` has just found the same service running.
+ * Returns true if `adopted` appears to be the resource of `record` under a new name. The old
+ * resource must have been removed from the configuration, and both must have the same agent and
+ * parameters. Call this after a probe has found `adopted` running.
  */
 export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;

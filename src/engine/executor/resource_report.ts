@@ -122,8 +122,8 @@ export function restoreSavedResourceState(
   { running, ...rest }: SavedResource,
 ): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
-  // Earlier hb versions did not save `failedAs` and `backoff`, so derive them for a resource that
-  // has failed.
+  // State saved by an older hb lacks the failed definition's digest (`failedAs`) and the retry
+  // back-off. Compute both if the resource has failed.
   if (record.failedAt === null) return;
   record.failedAs ??= digestOfFailingDefinition(record);
   record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);

@@ -73,8 +73,9 @@ export class PeerLinks {
   }
 
   /**
-   * Returns how long to wait for a peer's report after its heartbeat has announced a new report
-   * version. After that, the report counts as lost. The delay is 0 unless only serial links are up.
+   * Returns how long to wait for a peer's new report once the peer's heartbeat has announced it. A
+   * report that takes longer counts as lost. The result is nonzero only if all working links to the
+   * peer are serial links.
    */
   delay(node: NodeName): Millis {
     const up = [...this.#links.get(node) ?? []].filter(([, record]) => record.up);

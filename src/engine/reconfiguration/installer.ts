@@ -43,8 +43,8 @@ export class RevisionInstaller {
   }
 
   /**
-   * Records the committed revision as installed if `text`, a cluster.toml that was just loaded, is
-   * that revision. Returns false if it is not.
+   * Checks whether `text`, a cluster.toml that was just loaded, is the version that the cluster has
+   * committed. If so, records that version as installed and returns true.
    */
   recognize(text: string): boolean {
     const head = this.loaded.missing;

@@ -24,7 +24,8 @@ export const requestCibChanges = (
   changes: readonly CibChange[],
 ): Promise<ToolOutcome> =>
   withActiveConfig(call, async (_, text) => {
-    // Imported on demand, because the daemon loads this module but never needs the converter.
+    // Import the CIB converter only when it is needed. The daemon loads this file too, but never
+    // converts a CIB.
     const { applyCibChanges, cibChangesToConfigEdit } = await import("../convert/mod.ts");
     const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {

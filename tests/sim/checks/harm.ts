@@ -51,8 +51,8 @@ export class HarmChecker {
   /** When the last quick restart of each node's daemon ends. */
   readonly #restartEnds = new Map<NodeName, number>();
   /**
-   * Resources that have failed. They are remembered because their recovery may begin only after a
-   * later cleanup or retry.
+   * The resources that have failed so far. A later `hb cleanup` or retry may start their recovery,
+   * and the stops of that recovery are justified.
    */
   readonly #failed = new Set<string>();
 
@@ -255,8 +255,8 @@ export class HarmChecker {
     const votesOf = (nodes: typeof config.nodes): number =>
       nodes.reduce((sum, { votes }) => sum + votes, 0);
     const arbiter = config.arbiter === null ? 0 : 1;
-    // The arbiter's vote may be missing if the arbiter is slow and loses requests, or if a faulty
-    // node holds the vote.
+    // The arbiter's vote may be unavailable: a slow arbiter loses requests, and a faulty node may
+    // hold the vote.
     const mayLackArbiter = hardware.slowestArbiter > 0 ||
       this.#any((cause) => cause.arbiter || (cause.unreliable ?? []).length > 0);
     const missing = votesOf(lost) + (mayLackArbiter ? arbiter : 0);

@@ -92,8 +92,8 @@ export class ConfigAdmin {
     const isManual = this.#edited.get(name) === before;
     if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
     for (const marker of lost) this.#ledger.finish(marker, "superseded");
-    // `hb apply --force` is allowed to overwrite a change that the administrator did not see,
-    // because it was committed after the administrator had merged the nodes' files.
+    // `hb apply --force` may overwrite a change that was committed after the administrator merged
+    // the nodes' files. The administrator could not have included such a change.
     const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
     if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
     if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);

@@ -194,8 +194,8 @@ class FaultPairRun {
   #mustKeepRunning(): boolean {
     const { fault: { ways }, event, holder } = this.one;
     const core = quorateCoreOf(this.#config, { ways, dead: [], withoutArbiter: [] });
-    // In a partitioned two-node cluster, a restarted daemon has no peer that could grant it a
-    // lease.
+    // If a two-node cluster is partitioned, a restarted daemon cannot get a lease from its peer. It
+    // may therefore stop the resource.
     const isAlone = isTwoNodeCluster(this.#config) && core?.length === 1;
     if (isAlone && event === "holder's hb killed") return false;
     return HARMLESS_EVENTS.includes(event) && this.#guarantees.atLeastOne &&
@@ -216,8 +216,8 @@ class FaultPairRun {
       this.#unfit,
     );
     if (core === null || !this.#guarantees.atLeastOne) return;
-    // Two partitioned nodes with fencing keep fencing each other, so the resource alternates
-    // between them.
+    // In a partitioned two-node cluster, the nodes keep fencing each other and the resource
+    // alternates between them. It is then enough to see the resource running once.
     const turns = this.#config.nodes.length === 2 && this.#config.fencing.devices.length > 0;
     const enough = turns ? 1 : STEADY;
     let steady = 0;

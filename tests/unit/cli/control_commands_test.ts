@@ -175,7 +175,7 @@ Deno.test("hb move --no-wait returns immediately", async () => {
   assertEquals([code, said], [0, ["move requested for web"]]);
 });
 
-Deno.test("hb cleanup waits until the failures are cleared, and names them", async () => {
+Deno.test("hb cleanup waits until the failures are cleared, then prints the resource and the node", async () => {
   const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const before = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],

@@ -53,7 +53,10 @@ const NOWHERE = statusDocumentOf({
   ],
 });
 
-/** Returns fake I/O for a cluster in which a move takes 200 ms, and the list of requested moves. */
+/**
+ * Creates fake I/O that simulates a cluster in which moving a group takes 200 ms. Also returns a
+ * list that records each move request.
+ */
 function rehearsal(changes: Partial<SystemIo> = {}, first: StatusDocument = ON_N1) {
   const moves: string[] = [];
   const clock = fakeWorld();

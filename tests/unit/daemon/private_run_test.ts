@@ -1,6 +1,6 @@
 /**
- * Tests a resource's preflight command (such as `nginx -t`) if its private mount namespace cannot
- * be set up, although an earlier check found such namespaces available.
+ * Tests a preflight command, such as `nginx -t`, whose private mount namespace cannot be set up. In
+ * these tests, hb has earlier found that the host supports such namespaces.
  */
 import { assertMatch } from "@std/assert";
 import { runPreflight } from "../../../src/daemon/checks/readiness/preflight.ts";

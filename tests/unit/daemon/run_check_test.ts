@@ -131,7 +131,7 @@ Deno.test("an HTTPS check verifies the certificate", () =>
     assertEquals((await runCheck(check)).cause, "tls");
   }));
 
-Deno.test("an HTTPS check names the defect of a certificate that curl would accept", async () => {
+Deno.test("an HTTPS check explains why it rejects a certificate that lacks subjectAltName or is marked as a CA", async () => {
   const cases = [
     [["basicConstraints=CA:FALSE"], /failed: the certificate has no subjectAltName/],
     [["basicConstraints=CA:TRUE", "subjectAltName=DNS:localhost"], /is marked as a CA/],

@@ -128,8 +128,9 @@ const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): reado
   services.filter((one) => providerOf(one, nodes) === null);
 
 /**
- * The limit on consecutive plans for one simulated node failure. Several are needed, because some
- * starts and promotions are planned only after their prerequisites have finished.
+ * The maximum number of consecutive plans that are computed for one simulated node failure. One
+ * plan is not enough: some starts and promotions are planned only after their prerequisites have
+ * finished.
  */
 const MAX_PLANS = 4;
 

@@ -32,7 +32,9 @@ interface OrderSource {
 }
 
 export class ActionDispatch {
-  /** Null while this node accepts no orders. */
+  /**
+   * The DC from which this node accepts action requests. Null while it accepts them from no node.
+   */
   #orderSource: OrderSource | null = null;
 
   constructor(private readonly parts: NodeParts) {}
@@ -86,8 +88,8 @@ export class ActionDispatch {
   }
 
   /**
-   * Executes orders if they come from the DC that this node follows, in the epoch that it has
-   * accepted.
+   * Executes the resource or fencing actions that a message requests. Ignores the message unless it
+   * comes from this node's current DC and belongs to the accepted epoch.
    */
   obey(
     { from, seq }: Sender,

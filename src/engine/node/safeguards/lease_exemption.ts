@@ -164,8 +164,9 @@ export class LeaseExemption {
     const peers = membership.names.filter((peer) =>
       leaseExemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
-    // In a two-node cluster whose peer is off, resources may run without a lease although the peer
-    // has not acknowledged that. The command that enables maintenance mode warns about this case.
+    // Exception for a two-node cluster: if the peer is off, this node does not wait for its
+    // acknowledgement before running resources without a lease. The command that enables
+    // maintenance mode warns about this.
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||

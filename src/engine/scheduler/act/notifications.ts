@@ -120,7 +120,10 @@ function require({ pre, preDone, post, postDone }: NotificationPseudoActions): v
   for (const point of [pre, preDone, post, postDone]) if (point !== null) point.optional = false;
 }
 
-/** The meta attributes of a notification, and the pseudo actions that order it. */
+/**
+ * The data for creating the notify actions of one clone operation: their meta attributes, and the
+ * pseudo actions that they are ordered between.
+ */
 interface Notice {
   readonly working: WorkingSet;
   readonly points: NotificationPseudoActions;

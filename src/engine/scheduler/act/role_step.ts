@@ -88,7 +88,10 @@ export function scheduleRoleChange(
   }
 }
 
-/** Whether a multiply active resource keeps running on this node under stop_unexpected. */
+/**
+ * Returns true if this is the node on which the resource keeps running under `multiple-active =
+ * stop_unexpected`. The copies on all other nodes are stopped.
+ */
 const isExpected = (
   { primitive, stopUnexpected }: RoleChangeContext,
   node: SchedulerNode,

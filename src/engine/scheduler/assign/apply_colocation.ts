@@ -209,8 +209,8 @@ function applyInterleaved(
 }
 
 /**
- * Bans the dependent from all nodes to which none of `instances` is assigned. If `merged` is set,
- * each instance's score on its node is added to the dependent's score there.
+ * Restricts the dependent resource to the nodes that the clone `instances` are assigned to. If
+ * `merged` is true, also adds each instance's node score to the dependent's score on that node.
  */
 function restrictToNodesOf(
   a: AssignmentState,
@@ -272,8 +272,8 @@ function applyWithPromotable(
       scores[node.index] = addScores(old, score);
     }
   }
-  // If both sides of the colocation are promoted roles, ban no nodes. The dependent's unpromoted
-  // instances may still run anywhere.
+  // A colocation between two promoted roles restricts only where the dependent is promoted. Do not
+  // ban any node, because its unpromoted instances may run anywhere.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
   if (score >= INFINITY) restrictToNodesOf(a, dependent, meant, true);
 }

@@ -16,8 +16,9 @@ import { readResourceFacts } from "./facts.ts";
 import type { HistoryContext } from "./state.ts";
 
 /**
- * The input for interpreting the operation histories. Its nodes reflect only their `node_state`
- * elements. A failure in a history may mark a node as unclean later, during interpretation.
+ * The parts of a CIB that are needed to interpret its operation histories. The node states come
+ * only from the `node_state` elements. Interpreting a failed operation may later mark a node as
+ * unclean.
  */
 export interface HistorySource extends HistoryContext {
   readonly states: readonly Element[];

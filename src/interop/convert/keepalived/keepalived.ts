@@ -98,8 +98,9 @@ function reportRemainingEntries(
           ...GLOBAL_DEFS_OMISSION_REASONS.keys(),
         ]);}
     }
-    // The remaining lines of a block are reported as unnecessary only if the whole block has no
-    // effect, such as a `vrrp_script` that no instance tracks. Otherwise they need review.
+    // Report the block's unconverted lines. If the whole block has no effect, such as an unused
+    // `vrrp_script`, report them as unnecessary. In any other block, report them as needing manual
+    // review.
     const isUnused = TOP_LEVEL_OMISSION_REASONS.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {

@@ -13,8 +13,8 @@ export interface IncidentSummary {
 }
 
 /**
- * An event of an incident, with the node that recorded it and the sentence that describes it in `hb
- * why`.
+ * An event that belongs to an incident. It includes the node that recorded the event, and the
+ * sentence that `hb why` prints for it.
  */
 export interface DescribedEvent extends RecordedEvent {
   readonly node: NodeName;

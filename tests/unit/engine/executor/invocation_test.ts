@@ -119,7 +119,7 @@ Deno.test("systemd operations run systemctl with the unit's full name", () => {
   assertEquals(dotted.args[2], "vpn@example.com.service");
 });
 
-Deno.test("invocationOf returns null for a built-in agent, and for announce or notify on an init script", () => {
+Deno.test("no external command is built for a built-in agent, or for an init script's announce and notify actions", () => {
   assertEquals(agentInvocationOf(operation("hb:vip", "start"), HOST), null);
   assertEquals(agentInvocationOf(operation("lsb:nginx", "announce"), HOST), null);
   assertEquals(agentInvocationOf(operation("lsb:nginx", "notify"), HOST), null);

@@ -1,6 +1,6 @@
 /**
- * Distributing one cluster.toml: every node validates it first, and then all nodes apply it or none
- * does.
+ * Tests the distribution of a new cluster.toml. Every node validates the file first. Then either
+ * all nodes apply it or none does.
  */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";

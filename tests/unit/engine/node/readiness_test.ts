@@ -127,7 +127,7 @@ Deno.test("readiness: a move is refused if a colocated resource is not ready", (
   assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: unitName("front") }), REFUSAL);
 });
 
-Deno.test("readiness: a failover prefers a ready node, and uses an unready one last", () => {
+Deno.test("a failover chooses a node that failed its readiness check only if no ready node is left", () => {
   for (const shape of [{ groups: ["web: vip nginx prefer n1 n2"] }, COLOCATED]) {
     for (const [broken, expected] of [[[n2], n3], [[n2, n3], n2]] as const) {
       const rig = cluster({ nodes: 3, ...shape }, ...broken);

@@ -98,7 +98,7 @@ Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and st
   });
 });
 
-Deno.test("Nagios requires the earlier members of a group to run if a later member is disabled", () => {
+Deno.test("if a group's last member is disabled, Nagios reports OK only while the member before it runs", () => {
   const vip = (state: "started" | "stopped") =>
     resourceViewOf("vip", "hb:vip", [reportOnNode(n1, state)]);
   const nginx = {
@@ -220,7 +220,7 @@ Deno.test("the metrics show disabled and unmanaged resources and node maintenanc
   assertStringIncludes(text, "hb_warnings 0");
 });
 
-Deno.test("the JSON status includes target roles, overrides and node maintenance", async () => {
+Deno.test("the JSON status includes target roles, runtime settings and node maintenance", async () => {
   const response = await createStatusApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
   const { snapshot, warnings } = await response.json();
   assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
