@@ -58,7 +58,8 @@ async function measure(hb: HbCommandLine, { address, build }: Network): Promise<
       const began = labNow();
       await act();
       await until(`${next} responds`, TIMEOUT, () => probe.firstFrom(next, began));
-      // The random part puts the next fault anywhere between two heartbeats.
+      // Wait for a random time, so that the next fault can occur at any point between two
+      // heartbeats.
       await pause(2000 + 1000 * random.next());
       return probe.longestGap(began);
     };

@@ -203,8 +203,9 @@ async function findEnd(
 }
 
 /**
- * Returns the step that deletes the saved state of a former cluster member. A new host, or one left
- * by an interrupted `hb node add`, needs no step. Aborts if the host belongs to another cluster.
+ * Returns the setup step that deletes hb's saved state from a host that used to be in this cluster.
+ * Returns no step for a new host, or for one on which `hb node add` was interrupted. Aborts if the
+ * host belongs to another cluster.
  */
 async function planReset(
   inventory: HostInventory,

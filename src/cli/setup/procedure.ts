@@ -147,8 +147,8 @@ async function execute(
 }
 
 /**
- * Calls `obstacle` repeatedly until it returns null. A string result is the reason to keep waiting.
- * After `timeout`, the command is aborted with the last reason.
+ * Polls the callback `obstacle`, which returns a reason to keep waiting, or null when the wait is
+ * over. If `timeout` passes first, aborts the command and shows the last reason.
  */
 export async function pollUntilNoProblem(
   obstacle: () => Promise<string | null>,

@@ -105,8 +105,8 @@ async function openClient(
   try {
     return createHttpClient({ ...options, caCerts });
   } catch {
-    // One invalid certificate makes the whole list fail, so fall back to Deno's built-in
-    // authorities.
+    // A single invalid CA certificate makes Deno reject the whole list. Use only Deno's built-in
+    // certificate authorities in that case.
     return createHttpClient(options);
   }
 }

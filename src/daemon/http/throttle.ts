@@ -6,8 +6,8 @@ export class Throttle {
   readonly #apart: Millis;
   readonly #burst: Millis;
   /**
-   * The time slot of the most recent call. Each call gets a slot at least one interval (`#apart`)
-   * after the previous one.
+   * The time slot that was given to the most recent call. Consecutive slots are at least 1 /
+   * `perSecond` seconds apart.
    */
   #next: Instant | null = null;
 

@@ -15,7 +15,10 @@ import type { SystemError } from "../../host/system/libc.ts";
 import { formatMac } from "./packet_socket.ts";
 import type { VipAddress } from "./address.ts";
 
-/** Delays of the gratuitous ARP packets. The last exceeds the kernel's ARP locktime of 1 s. */
+/**
+ * The times at which gratuitous ARP packets are sent, counted from the first packet. They extend
+ * beyond 1 s, the time for which a Linux neighbour ignores ARP updates (locktime).
+ */
 const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 
 const repeatsWith = (delay: Millis): readonly Millis[] =>
@@ -59,7 +62,9 @@ export class GratuitousArpSender {
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
   /** The addresses on this host, each with the MAC that was last announced. */
   readonly #held = new Map<string, Known>();
-  /** The MAC of another host that also replies for one of these addresses. */
+  /**
+   * For each virtual IP with an address conflict, the MAC of the other host that replies for it.
+   */
   readonly #rivals = new Map<string, string>();
   /** Address conflicts that have begun or ended since the last monitor, which reports them. */
   readonly #notes = new Map<string, AddressConflictNote>();

@@ -52,7 +52,10 @@ export interface AddressProbe {
   /** The socket filter for replies. */
   readonly filter: readonly BpfInstruction[];
   readonly probe: Bytes;
-  /** The probed address, and its offset in a reply. */
+  /**
+   * The IP address that is checked for duplicates. `offset` is the position of that address in a
+   * reply frame.
+   */
   readonly address: Bytes;
   readonly offset: number;
   /**
@@ -126,8 +129,9 @@ class Receiver {
   /** Returns the function that ends the subscription. */
   subscribe(address: Bytes, listener: Listener): () => void {
     clearTimeout(this.#closing);
-    // Drain the queued frames, because their sender may no longer have the address. Reading
-    // SO_ERROR first clears a pending ENETDOWN, which would stop the draining early.
+    // Empty the socket's queue before listening, because an old frame may come from a host that no
+    // longer has the address. Read SO_ERROR first to clear a pending ENETDOWN, which would abort
+    // the reading.
     readSocketOption(this.socket, SO_ERROR, 4);
     this.deliver();
     const key = String(address);

@@ -88,7 +88,7 @@ const SAVED_RESOURCE = v.object({
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
   migration: SAVED_FIELD_SCHEMAS.addedLater(migrationSchema(SAVED_FIELD_SCHEMAS)),
-  /** The additional `CRM_meta` variables that the agent received at the start. */
+  /** The additional `CRM_meta` variables that the agent received when it started the resource. */
   meta: v.optional(recordByNameSchema(v.string()), {}),
 });
 export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}

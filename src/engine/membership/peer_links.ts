@@ -32,8 +32,8 @@ export interface PeerLink {
 }
 
 /**
- * The maximum number of queued report bytes that a heartbeat can be sent ahead of on a serial link.
- * It equals one write to the serial port plus one datagram.
+ * On a serial link, a heartbeat is sent ahead of queued reports. This is the maximum number of
+ * bytes that it can overtake: one write to the serial port plus one datagram.
  */
 const MAX_OVERTAKEN_BYTES = 2000;
 
@@ -127,7 +127,9 @@ export class PeerLinks {
   }
 }
 
-/** Records the gap from the last datagram until now, even if the gap has not ended. */
+/**
+ * Records how long the link has been silent since its last datagram, even if the silence continues.
+ */
 function recordGap({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
   if (heardAt !== null && !isLeft) gaps.note(heardAt, now);
 }

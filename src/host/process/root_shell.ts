@@ -50,7 +50,10 @@ stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$
 /** The number of password prompts, the same as sudo's default. */
 const MAX_PASSWORD_TRIES = 3;
 
-/** Removes the directory $0 after the command ends, even if a signal has ended hb. */
+/**
+ * A shell script that runs a command and then removes the directory given as $0. The directory is
+ * removed even if a signal has killed hb.
+ */
 const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@"; status=$?
 trap '' $signals; rm -rf "$0"; exit $status`;
 

@@ -92,7 +92,10 @@ export function findNodeMatchingPlugName<Name extends string>(
   return only;
 }
 
-/** A plug or management controller that a device switches when it fences `target`. */
+/**
+ * The power plug or management controller (BMC) that a fence device switches off to fence the node
+ * `target`.
+ */
 interface Outlet {
   /** Identifies the outlet. It is the same even if two [[fence]] tables describe the device. */
   readonly id: string;

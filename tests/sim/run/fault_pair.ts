@@ -101,7 +101,10 @@ class FaultPairRun {
     this.cluster.run(this.#config.deadtime * deadtimes);
   }
 
-  /** Sets up the case's DC and active node. Returns true on success. */
+  /**
+   * Makes the nodes that the test case specifies the DC and the active node. Returns true on
+   * success.
+   */
   #setUp(): boolean {
     const { lead, holder } = this.one;
     this.cluster.start(lead);
@@ -190,7 +193,10 @@ class FaultPairRun {
     throw new Violation(`vip runs on ${activeNodes.join(" and ")}`);
   }
 
-  /** Returns true if neither the fault nor the event justifies stopping the resource. */
+  /**
+   * Returns true if the resource must run without interruption in this test case. That is so if
+   * neither the injected fault nor the event after it justifies a stop.
+   */
   #mustKeepRunning(): boolean {
     const { fault: { ways }, event, holder } = this.one;
     const core = quorateCoreOf(this.#config, { ways, dead: [], withoutArbiter: [] });

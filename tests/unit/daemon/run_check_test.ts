@@ -68,7 +68,8 @@ Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", 
     const tcp = `127.0.0.1:${listener.addr.port}`;
     assertEquals((await runCheck({ tcp, timeout })).verdict, "passed");
     for (const http of [`http://${tcp}`, `https://${tcp}`]) {
-      // Retry, because a stall of the test process would report a different cause.
+      // Retry until the check reports a timeout. If the test process stalls, the check reports a
+      // different cause.
       await eventually(async () =>
         (await runCheck({ http, caFile, timeout: 200 })).cause === "timeout"
       );

@@ -33,8 +33,8 @@ export class HostResourceScanner {
   #watched: ReadonlySet<ResourceId> = new Set();
   #owners: VirtualIpOwners = new Map();
   /**
-   * The systemd units and virtual IPs that the last successful scan of this host found. They are
-   * kept if a scan fails, because a failed scan does not prove that they have stopped.
+   * The systemd units and virtual IPs that the last successful search of this host found. A failed
+   * search leaves them unchanged, because it does not prove that they have stopped.
    */
   #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
   #lastReport = "[]";

@@ -46,7 +46,7 @@ import {
 } from "./hypothetical_states.ts";
 import type { FailoverBlocker, FailoverView, UnitFailover } from "./view.ts";
 
-/** A resource in the role that serves clients. */
+/** A resource that must stay available after a failover, and whether it must be promoted. */
 interface Service {
   readonly unit: Unit;
   readonly id: ResourceId;
@@ -135,8 +135,8 @@ const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): reado
 const MAX_PLANS = 4;
 
 /**
- * Simulates consecutive plans until all `services` run or no action is left. Returns the last plan
- * and the cluster state that results from it.
+ * Simulates one plan after another until all resources in `services` run, or until a plan has no
+ * actions. Returns the last plan and the resulting cluster state.
  */
 function* project(
   state: ClusterState,

@@ -25,7 +25,10 @@ const NEEDS_STORAGE: readonly DispatchedAction["action"][] = ["start", "promote"
 
 type Sender = Pick<ReceivedDatagram, "from" | "seq">;
 
-/** The DC whose orders are accepted, and the lowest sequence number that an order may have. */
+/**
+ * The DC from which this node accepts action requests. Messages with a sequence number below `seq`
+ * are rejected.
+ */
 interface OrderSource {
   readonly node: NodeName;
   readonly seq: number;

@@ -79,9 +79,9 @@ export class LeaseExemption {
   update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, runtimeSettings: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
-    // While this node has no lease, a resource that may already run without one keeps that
-    // permission. Otherwise this node would stop a resource that the other nodes cannot take over.
-    // The permission also lasts until the probes at the end of maintenance have finished.
+    // A resource that is allowed to run without a lease keeps that permission until this node has a
+    // lease again. Revoking it earlier would stop a resource that no other node can take over. The
+    // permission also lasts until the probes at the end of maintenance have finished.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);

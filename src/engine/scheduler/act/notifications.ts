@@ -132,8 +132,9 @@ interface Notice {
 
 function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts): void {
   const { operation } = notice.points;
-  // Skip the notifications if no instance performs the operation. Stops are an exception, because a
-  // stop that fencing implies may have no action in the plan.
+  // Send no notifications for an operation that no clone instance performs. Stop notifications are
+  // never skipped, because fencing a node stops its instances even without a stop action in the
+  // plan.
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {

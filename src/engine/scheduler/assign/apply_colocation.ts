@@ -96,8 +96,8 @@ function applyWithPrimitive(
 }
 
 /**
- * Applies a colocation whose primary is a group. A mandatory colocation needs the whole group to
- * run, so the group's last member stands for the primary.
+ * Applies a colocation of a resource with a group. A mandatory colocation requires the whole group
+ * to run, so it is applied to the group's last member.
  */
 function applyWithGroup(
   a: AssignmentState,

@@ -29,7 +29,8 @@ export function applyEdgeFlagsToActions(
 ): number {
   const first = edge.action;
   let changed: number = CHANGED_ACTION_BITS.nothing;
-  // If the action belongs to a clone, only the instances on this node are updated.
+  // Choose the node that the ordering applies to. For a clone, only the instances on that node are
+  // updated.
   let node = then.node;
   if (has(edge, ORDERING_FLAGS.impliesThenThere)) {
     edge.type = (edge.type & ~ORDERING_FLAGS.impliesThenThere) | ORDERING_FLAGS.impliesThen;
@@ -144,8 +145,8 @@ const CONSEQUENCES = ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.impliesFirst |
   ORDERING_FLAGS.restart;
 
 /**
- * Whether the edge begins at the unrunnable stop of a blocked, unmanaged resource. The action at
- * its other end must then become unrunnable.
+ * Returns true if the ordering's first action is a stop that cannot run because its resource is
+ * blocked and unmanaged. The action that is ordered after this stop cannot run either.
  */
 function isStuckStop(edge: IncomingEdge): boolean {
   if (!has(edge, CONSEQUENCES)) return false;

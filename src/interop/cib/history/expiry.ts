@@ -48,7 +48,10 @@ export function checkFailureExpiry(
   return { expired: expired && !isProbeResult(entry), clear };
 }
 
-/** The whole fail count expires together, once the latest failure is older than the timeout. */
+/**
+ * Returns true if the latest failure is older than the timeout. The whole fail count then expires;
+ * failures do not expire one by one.
+ */
 const hasFailcountExpired = (count: number, last: number, timeout: number, now: number): boolean =>
   count > 0 && last > 0 && now > last + timeout;
 

@@ -40,8 +40,9 @@ export type ActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY_HISTORY_SCH
 export type ActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
 
 /**
- * Returns the activity history extended by this snapshot.
- * @param maxGap the longest interval between two snapshots that still counts as continuous.
+ * Returns the history of where resources were active, updated with the current cluster status
+ * `snapshot`.
+ * @param maxGap the longest time between two snapshots that still counts as continuous observation.
  */
 export const recordActivity = (
   before: ActivityHistory,

@@ -20,8 +20,8 @@ export interface DescribedEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
   /**
-   * The outage that this event ended. Set only for a `serves` event, which reports that a resource
-   * is active again.
+   * The service outage that ended with this event. It is set only if the event reports that a
+   * resource is active again (event kind `serves`).
    */
   readonly outage: Outage | undefined;
 }
@@ -73,8 +73,9 @@ const isFault = ({ event }: RecordedEvent): boolean =>
   (event.kind === "quorum" && !event.held);
 
 /**
- * Returns the event that caused the incident: the first fault before hb's first action, or else the
- * last deliberate change (such as a command or a shutdown) before that action.
+ * Returns the event that caused the incident. Only events before hb's first action are considered.
+ * The cause is the first fault among them. If there is no fault, it is the last deliberate change,
+ * such as a command or a shutdown.
  */
 function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined {
   const reaction = events.findIndex(({ event }) =>
@@ -86,8 +87,8 @@ function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined 
 
 interface ActionLine {
   /**
-   * The first words of the line, such as `Started`. The resources and the node are appended to
-   * them. If `node` is undefined, nothing is appended.
+   * The beginning of the summary line, such as `Started`. If `node` is defined, the resource names
+   * and the node name follow it.
    */
   readonly start: string;
   readonly node: NodeName | undefined;
@@ -153,8 +154,9 @@ function downtimeOf(
   );
   if (!hasStarted) return null;
   const { length, after, began } = outage;
-  // The measured downtime is an upper bound if an unreachable node may have kept serving, and a
-  // lower bound if a resource failed, because a failure begins before it is detected.
+  // The measured downtime may be inexact. After a node was declared dead, it is an upper bound,
+  // because that node may have kept serving. After a resource failure, it is a lower bound, because
+  // the failure began before hb detected it.
   const bound = began.kind === "peerDead"
     ? "up to "
     : began.kind === "operation" && !began.good

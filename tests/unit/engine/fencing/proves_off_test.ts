@@ -45,7 +45,7 @@ Deno.test("a failed, unfinished or power-on fence call does not prove that the t
   assertEquals(proves([device("power")], { action: "on" }), false);
 });
 
-Deno.test("a call to one of two fence devices in a level does not prove that the target is off, unless the other device is for a different node", () => {
+Deno.test("one fence device does not prove that a node is off if its fencing level has a second device for that node", () => {
   assertEquals(proves([device("power"), device("second")]), false);
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });

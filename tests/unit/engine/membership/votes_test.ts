@@ -79,7 +79,7 @@ Deno.test("the quorum lease ends when the remaining leases no longer form a majo
   assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });
 
-Deno.test("if a peer has the arbiter's vote, this node counts it for the time that the peer states, but for at most one lease", () => {
+Deno.test("an arbiter vote that a peer holds counts for the duration that the peer announces, up to one lease period", () => {
   // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
     const one = new Voter(configWithVotes([1, 1, 1], true));

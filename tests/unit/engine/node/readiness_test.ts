@@ -138,7 +138,7 @@ Deno.test("a failover chooses a node that failed its readiness check only if no 
   }
 });
 
-Deno.test("readiness: a resource fails over to an unready node if using the ready node would displace another resource", () => {
+Deno.test("a failover chooses a node that failed its readiness check if the ready node has no spare capacity", () => {
   const rig = cluster({
     nodes: 3,
     groups: [],
@@ -167,7 +167,7 @@ Deno.test("readiness: a resource stays on its node when that becomes unready", (
   assertEquals([rig.runsOn(n1), stops(rig, n1)], [ALL, 0]);
 });
 
-Deno.test("readiness: a failback waits until the rebooted node is ready", () => {
+Deno.test("a failback waits until the rebooted node passes its readiness check", () => {
   const rig = cluster({ nodes: 3, ...FAILBACK });
   rig.crash(n1);
   rig.run(6000);
@@ -211,7 +211,7 @@ const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [name, shape] of Object.entries(NO_ALARM)) {
-  Deno.test(`a failed readiness check raises no alarm in the case of ${name}`, () => {
+  Deno.test(`a failed readiness check causes no Nagios warning and no alert for ${name}`, () => {
     const rig = cluster(shape, n2);
     assertEquals([nagiosResultOf(status(rig)).code, alerts(rig)], [0, []]);
   });

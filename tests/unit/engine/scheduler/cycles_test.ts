@@ -76,7 +76,7 @@ Deno.test("the pause after a scheduling cycle doubles with each retry, and an ex
   assertEquals(planner.deadline(now), later(now, 30_000));
 });
 
-Deno.test("retryNow ends the pause after a scheduling cycle early", () => {
+Deno.test("Planner.retryNow resumes planning that was paused because the plans kept repeating", () => {
   const planner = new Planner();
   assert(isPausedByCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
   planner.retryNow(instant(0));

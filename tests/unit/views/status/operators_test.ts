@@ -183,7 +183,7 @@ Deno.test("the notice of a time-limited setting shows the remaining time", () =>
   ]);
 });
 
-Deno.test("a runtime setting whose time limit has passed, but which the cluster has not removed yet, is shown as expired", () => {
+Deno.test("a time-limited runtime setting is shown as expired until the cluster removes it", () => {
   const document = statusDocumentOf({
     nodes: [localNodeView({ maintenance: true }), peerView()],
     limited: [{ wish: "maintenance", node: n1, left: 0 }],
@@ -235,7 +235,7 @@ Deno.test("the JSON status includes target roles, runtime settings and node main
   assertEquals(snapshot.nodes[2].name, n3);
 });
 
-Deno.test("if a resource is stopped only because it depends on a disabled group, Nagios reports OK and names the resource along with the group", async () => {
+Deno.test("Nagios reports OK for a resource that is stopped because it depends on a disabled group, and names both", async () => {
   const app = unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,
