@@ -60,7 +60,8 @@ export async function runSuite(
   });
   const xml = await Deno.readTextFile(report).catch(() => "");
   const tally = parseJunitCounts(xml);
-  // A file that does not compile, or a test that leaks, fails the run without a failed test case.
+  // Count one failure if `deno test` failed although no test case did. That happens if a file does
+  // not compile or a test leaks resources.
   return code !== 0 && tally.failed === 0 ? { ...tally, failed: 1 } : tally;
 }
 

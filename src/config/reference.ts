@@ -45,8 +45,8 @@ export function configReference(): readonly TableReference[] {
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
       const { is } = field.read.form ?? {};
-      // Skip a nested table, which gets its own section in the reference. Any other key is listed,
-      // even if its value has no description.
+      // Skip nested tables, because each gets its own section in the reference. List all other
+      // keys, including those whose valid values have no description.
       if (is === undefined && field.read.form?.keys !== undefined) return [];
       const like = first.get(field) ?? null;
       if (like === null) first.set(field, header);

@@ -127,8 +127,8 @@ function option(name: string): number | null {
 }
 
 /**
- * Searches for each planted bug from a random seed, so that repeated runs go beyond the known
- * seeds.
+ * Checks that the simulator detects each deliberately injected bug, and returns the exit status.
+ * Each search starts at a random seed, so that repeated runs try new seeds.
  */
 async function findAllPlantedBugs(seeds: number): Promise<number> {
   let missed = 0;

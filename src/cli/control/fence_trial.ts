@@ -71,8 +71,8 @@ async function checkMetadata(
 }
 
 /**
- * Returns the operations to test. A STONITH plugin is only monitored, because it cannot report a
- * node's status.
+ * Returns the operations with which to test a fence device. A STONITH plugin gets only a `monitor`
+ * operation, because such plugins cannot query a node's power state.
  */
 function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   const { timeout } = device;

@@ -25,8 +25,8 @@ export function evaluateRuleStatically(rule: Rule, node: string): boolean | null
 }
 
 /**
- * Combines rules with three-valued logic. `decisive` is the value that short-circuits: false for
- * "and", true for "or".
+ * Combines rules with "and" or "or". Each rule evaluates to true, false or null (unknown).
+ * @param decisive the value that decides the result on its own: false for "and", true for "or".
  */
 function combine(rules: readonly Rule[], node: string, decisive: boolean): boolean | null {
   const each = rules.map((rule) => evaluateRuleStatically(rule, node));

@@ -18,9 +18,9 @@ export class ServiceExitWatcher {
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
   /**
-   * For each resource, the PID of the last process that exited before it could be watched. Each
-   * reported exit triggers a monitor, so reporting the same exit again would cause an endless loop
-   * of monitors.
+   * For each resource, the PID of the last process that had already exited when watching began. It
+   * prevents reporting that exit twice. Each report triggers a monitor, which would find the same
+   * PID and report it again, endlessly.
    */
   readonly #missed = new Map<ResourceId, number>();
 

@@ -219,9 +219,11 @@ export const isJsonFields = (value: unknown): value is JsonFields =>
   typeof value === "object" && value !== null;
 
 /**
- * Converts an error response, and recognizes token errors. An unknown token gives Unauthenticated
- * (16), a token issued before the users changed gives "revision of auth store is old", and a
- * missing token gives "user name is empty". Source: api/v3rpc/rpctypes/error.go.
+ * Converts an error response from etcd to an `Error`. Returns a `TokenRefused` in these cases
+ * (source: etcd's api/v3rpc/rpctypes/error.go):
+ * - The token is unknown: gRPC status 16, Unauthenticated.
+ * - The token was issued before etcd's users changed: "revision of auth store is old".
+ * - The token is missing: "user name is empty".
  */
 function refusal(status: number, { message, error }: JsonFields): Error {
   const errorMessage = message ?? (isJsonFields(error) ? error.message : error);

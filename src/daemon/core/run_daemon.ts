@@ -15,8 +15,8 @@ const printLater = (text: string): void =>
 
 /** Runs the daemon. @returns its exit status. */
 export async function runDaemon(initialOptions: DaemonOptions): Promise<number> {
-  // Raise the priority first, because a restarted daemon must send its heartbeat before `deadtime`
-  // expires.
+  // Switch to real-time priority before anything else. A restarted daemon must send a heartbeat
+  // before its peers declare it dead.
   const refusal = enableRealtimePriority();
   const signals = new DaemonSignals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");

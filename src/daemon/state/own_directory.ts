@@ -1,6 +1,6 @@
 /**
- * The lock and the generation file of the state directory. They have their own module, because a
- * restarted daemon needs them for its first heartbeat before it loads the rest of its code.
+ * Locks the state directory and reads its generation file. This is a separate small module, so that
+ * a restarted daemon can send its first heartbeat before it loads the rest of its code.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";

@@ -101,7 +101,8 @@ export class VipRepairs {
   readonly #tracked = new Map<string, Tracked>();
   readonly #pending = new Map<Tracked, Repair>();
   /**
-   * The missing addresses that can be restored now. The others wait for a change of the interfaces.
+   * The missing virtual IPs that are ready for an attempt to restore them. A missing address that
+   * is not in this set waits until a network interface changes.
    */
   readonly #due = new Set<Tracked>();
   #timer: ReturnType<typeof setTimeout> | undefined;

@@ -81,9 +81,9 @@ export const lastMessageFromEachPeer = (
   );
 
 /**
- * True if a trusted peer's heartbeat shows that the message is not a replay. That peer must
- * consider the sender's generation alive, and must not have received a later message from the
- * sender.
+ * True if a third node confirms that the datagram is not a replay. That node must be alive and in
+ * two-way contact with this node. Its recent heartbeat must list the sender's generation as alive,
+ * and must acknowledge no later datagram from the sender.
  */
 export const isConfirmedFreshByPeer = (
   { from, generation, seq }: ReceivedDatagram,

@@ -52,8 +52,9 @@ export class ReplicatedJsonRegister<Value> {
   }
 
   /**
-   * Removes the value that was written with this stamp, by writing null with the next higher stamp.
-   * The appended "!" sorts before every character of a name, so any later value still wins.
+   * Removes the value that was written with the given logical timestamp. It writes null with a
+   * slightly higher timestamp, made by appending "!" to the writer's name. Any later write still
+   * wins, because "!" sorts before every character that a name can contain.
    */
   clear(settings: Settings, { counter, by }: SettingLogicalTimestamp): Settings {
     return this.write(settings, null, { counter, by: `${by}!` as SettingLogicalTimestamp["by"] });

@@ -92,8 +92,9 @@ function targetOf(options: Options, { environment }: ToolCall): Target | string 
 }
 
 /**
- * Returns the attribute name of the promotion score. Returns undefined without `--promotion`, and
- * null if neither the option nor the environment names a resource.
+ * Returns the name of the node attribute that stores a resource's promotion score. Returns
+ * undefined if `--promotion` was not given. Returns null if it was given, but neither the option
+ * nor the environment names a resource.
  */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
   if (!hasOption(options, "promotion")) return undefined;

@@ -32,8 +32,8 @@ export interface ClusterConfig {
   /** If true, a unit moves back to its preferred node when that node returns. */
   readonly autoFailback: boolean;
   /**
-   * How long the nodes must be stable before a unit moves back to its preferred node. Null for an
-   * immediate failback.
+   * How long the nodes must have been stable before resources move back to their preferred node. If
+   * null, they move back immediately.
    */
   readonly failbackDelay: Millis | null;
   /**

@@ -61,7 +61,7 @@ const PREFER_STEP: Score = 1000;
 export interface NodePreference {
   /** The resource, group or clone that has the `prefer` key. */
   readonly owner: string;
-  /** The unit that the score applies to. */
+  /** The standalone resource, group or clone that gets this location score. */
   readonly resource: UnitName;
   readonly node: NodeName;
   readonly score: Score;

@@ -206,7 +206,10 @@ const UNSAVED = v.object({
    * The keys of the unsaved runtime settings. Absent if the daemon has not saved any settings yet.
    */
   settings: v.optional(v.array(NAME_SCHEMA)),
-  /** The nodes that have returned, but that the disk may still record as shut down or fenced. */
+  /**
+   * The peers that are running again, although this node's saved state may still list them as shut
+   * down or fenced.
+   */
   returns: v.array(nameSchema<NodeName>()),
   /** Why the write failed, or null while it is in progress. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),

@@ -112,8 +112,8 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
 }
 
 /**
- * The reasons for a resource's next role that are not listed as remarks, because other parts of the
- * placement explanation already show them.
+ * The reasons for a resource's next role that the placement explanation omits from its remarks.
+ * Other parts of the explanation already show them.
  */
 const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 

@@ -70,8 +70,8 @@ export function formatTime(wall: WallTime, now: WallTime, zone?: string): string
  */
 export function formatTimeLeft(left: Millis | null): string {
   if (left === null) return "";
-  // An expired setting can linger: only the DC or the node that accepted the command removes it,
-  // and both may be unreachable.
+  // A runtime setting can remain after its time limit. Only the DC or the node that accepted the
+  // command can remove it, and both may be unreachable.
   return left < 1
     ? ", time limit expired, waiting for the cluster to end it"
     : ` for another ${formatAge(left)}`;

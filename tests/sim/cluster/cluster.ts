@@ -53,9 +53,9 @@ const MAX_EVENTS_PER_INSTANT = 2000;
  */
 const STORM_RATE = 100;
 /**
- * The event rate is averaged over this many seconds to detect a message storm. A shorter window
- * would give false alarms, because several configuration changes on five nodes exceed `STORM_RATE`
- * for about a second.
+ * The number of seconds over which the event rate is averaged to detect a message storm. A shorter
+ * window would give false alarms: a few configuration changes on five nodes can exceed the rate
+ * limit for about a second.
  */
 const STORM_WINDOW = 3;
 
@@ -76,8 +76,8 @@ export class SimulatedCluster {
   readonly log: TraceEntry[] = [];
   logging = true;
   /**
-   * If true, each daemon records its inputs, so that they can be replayed to simulate the rollback
-   * of a virtual machine to a snapshot.
+   * If true, each daemon records its inputs. Replaying them recreates an earlier state of the
+   * daemon, which simulates restoring a virtual machine from a snapshot.
    */
   recordsInputs = false;
   readonly #agents = new SimulatedAgents(this);

@@ -202,7 +202,7 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
 });
 
 scenario(
-  "a configuration change that only one node has loaded stays pending if that node's daemon restarts or is killed",
+  "if only one node has loaded a configuration change, the change is still pending after that node's daemon restarts or is killed",
   WANTED,
   async (lab) => {
     const service = await Service.up(lab);

@@ -194,8 +194,8 @@ scenarioServedByN1(
       EVENTUAL_TIMEOUT_MS,
       async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
     );
-    // The move's events may have fitted into the last block of history.jsonl despite the full disk.
-    // Rename that file to check that `hb why` works without it.
+    // `hb why` must work without history.jsonl, so move that file away. The full disk alone does
+    // not test this, because new events may still fit into the file's last block.
     await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
     assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
 

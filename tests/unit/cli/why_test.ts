@@ -1,6 +1,6 @@
 /**
- * Tests which incident `hb why` selects. `tests/sim/scenarios/cases` covers the wording of the
- * timeline.
+ * Tests which incident `hb why` chooses to explain. The wording of its timeline is tested in
+ * `tests/sim/scenarios/cases`.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";

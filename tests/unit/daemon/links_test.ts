@@ -296,7 +296,7 @@ linksTest(
   },
 );
 
-Deno.test("a link state change that occurs before any listener is registered is reported once, to the first listener", async () => {
+Deno.test("if a link changes state before any listener exists, the first listener is notified exactly once", async () => {
   const links = new Links();
   links.configure([bcast("nowhere0")], ONE);
   const states: string[] = [];

@@ -105,7 +105,10 @@ export const cannotFailOver = ({ state }: UnitFailover): boolean =>
 /** The maximum number of reasons that a message lists for a unit that cannot fail over. */
 const MAX_LISTED = 3;
 
-/** Formats the reasons why a unit cannot fail over, each with its remedy. */
+/**
+ * Formats the reasons why a resource, group or clone cannot fail over. Each reason is followed by
+ * its remedy.
+ */
 export const describeFailoverObstacles = ({ obstacles }: UnitFailover): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
     "; also, ",

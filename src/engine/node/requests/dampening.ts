@@ -35,7 +35,8 @@ interface Entry {
   latest: string | undefined;
   delay: Millis;
   /**
-   * The times of the first and the last unpublished change. Null while `published` equals `latest`.
+   * The times of the first and the last change that the scheduler has not seen yet. Null if the
+   * scheduler already has the latest value.
    */
   change: { readonly first: Instant; readonly last: Instant } | null;
 }
@@ -77,7 +78,10 @@ export class AttributeDampening {
     }
   }
 
-  /** The values that the scheduler uses in place of the node's current ones. */
+  /**
+   * Returns a node's dampened attributes with the values that the scheduler should see. These lag
+   * behind the node's current values until the delay has passed.
+   */
   published(node: NodeName): Values {
     return Object.fromEntries([...this.#entries].flatMap(([name, entries]) => {
       const entry = entries.get(node);

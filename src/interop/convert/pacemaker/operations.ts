@@ -59,8 +59,8 @@ export class OperationConverter {
       .flatMap((set) => childrenOf(set, "op"))
       .flatMap((op) => configuration.resolve(op) ?? [])
       .map((element) => readOperation(configuration, element));
-    // Write recurring operations first. A monitor without an interval only sets the timeout of the
-    // probe.
+    // Write the recurring operations first, and then those without an interval. A monitor without
+    // an interval is a probe, and only its timeout is used.
     const recurring = all.filter(({ interval }) => interval > 0);
     for (const one of [...recurring, ...all.filter(({ interval }) => interval === 0)]) {
       const reason = this.#write(one);

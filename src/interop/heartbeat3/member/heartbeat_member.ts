@@ -185,8 +185,8 @@ export class HeartbeatMember {
   }
 
   /**
-   * Always null, because the cluster state is the planner's input and Heartbeat 3 mode has no
-   * planner.
+   * Always returns null. Only the scheduler needs a cluster state, and no scheduler runs in
+   * Heartbeat 3 mode.
    */
   clusterState(): null {
     return null;

@@ -22,7 +22,7 @@ Deno.test("the longest heartbeat gap of each minute is kept for an hour", () => 
   assertEquals(new Set(gaps.list(at(70))), new Set([0]));
 });
 
-Deno.test("a heartbeat gap that spans several minutes is recorded in each of them, with its length up to that minute", () => {
+Deno.test("a heartbeat gap of several minutes is recorded in every minute, each time with the length it has reached so far", () => {
   const gaps = new RecentHeartbeatGaps();
   gaps.note(at(10.5), at(12.25));
   assertEquals(last(gaps, 4, 12.25), [0, 30_000, 90_000, 105_000]);

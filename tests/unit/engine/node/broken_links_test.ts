@@ -73,7 +73,7 @@ Deno.test("a standby command takes effect on a node that has no direct link to t
   assertEquals([on.length, on.includes(activeNode)], [1, false]);
 });
 
-Deno.test("a resource moves off a node that receives no messages, without a split brain", () => {
+Deno.test("if a node can send but not receive, its resource moves to another node without a split brain", () => {
   const rig = started(3);
   const coordinator = rig.leader;
   const activeNode = rig.names.find((name) => name !== coordinator)!;

@@ -31,7 +31,7 @@ function firstActions(duplicates: string): readonly string[] {
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
 
-Deno.test("after a split brain, a stopping resource waits until the duplicate instance of its dependent resource has stopped", () => {
+Deno.test("after a split brain, a resource does not stop until the extra copy of a resource that depends on it has stopped", () => {
   const input = parseScheduleScenario([
     "resource disk",
     "resource db",

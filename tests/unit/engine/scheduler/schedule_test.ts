@@ -88,7 +88,10 @@ function prefix({ actions }: Transition, picks: readonly number[]): readonly Pla
   return begun;
 }
 
-/** Removes finished and impossible moves, as the DC does. */
+/**
+ * Returns the scheduler's input without the requested moves that have finished or are impossible.
+ * The real DC removes such moves too.
+ */
 function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   const { placements } = computePlan(input);
   const moves = Object.entries(input.moves).filter(([name, { to }]) => {
@@ -101,7 +104,7 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   return { ...input, moves: Object.fromEntries(moves) };
 }
 
-Deno.test("no plan for a random cluster state violates the invariants in planViolations", () => {
+Deno.test("the scheduler produces a valid plan for every randomly generated cluster state", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
       assertEquals(planViolations(computePlan(input), input), []);
@@ -142,8 +145,8 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
   fc.assert(
     fc.property(arbitraryScheduleInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
-      // Skip cases with a move or a split brain if `auto_failback` or ping nodes are in use. The
-      // unit may then move again to a better node in a second plan.
+      // With `auto_failback` or ping nodes, skip inputs that contain a move or a split brain. Once
+      // that is resolved, a second plan may move the resources again, to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
       // Skip cases with both a split brain and a move, because the unit moves only after its extra
@@ -169,7 +172,10 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
   );
 });
 
-/** Completes all fencing, in rounds, because the DC is fenced after the other nodes. */
+/**
+ * Returns the scheduler's input after all planned fencing has succeeded. This can take several
+ * plans, because the DC is fenced only after the other nodes.
+ */
 function withFencesDone(input: ScheduleInput): ScheduleInput {
   const { fences } = computePlan(input);
   const ready = fences.filter(({ waits }) => !waits);
