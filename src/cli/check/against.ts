@@ -162,8 +162,8 @@ function resourceLines(
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
   const { resources, actions } = buildSimulationDocument(simulateHbCluster(changed));
-  // Take each resource's new node from its start action, because the simulated final state may
-  // number clone instances differently.
+  // Find each resource's new node from its start action. The simulated final state is unsuitable,
+  // because it may number the clone instances differently.
   const starts = new Map(
     actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
   );

@@ -160,8 +160,8 @@ function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
   const needsNewVote = total(nodes.filter(isClusterMember)) * 2 <= total(config.nodes);
-  // With fencing, start the new node first, because a DC that restarts would fence a configured
-  // node that has not started yet.
+  // If fencing is enabled, start hb on the new node before adding the node to the configuration. A
+  // restarting DC would fence a node that is configured but not yet running.
   return needsNewVote || isFencingEnabled(config.fencing);
 }
 

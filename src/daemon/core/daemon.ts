@@ -92,7 +92,10 @@ export class Daemon {
   readonly #services: DaemonServices;
   readonly #notifier: NotifyScriptDispatcher;
   readonly #external: ExternalCheckMonitor | null;
-  /** Null in a Heartbeat 3 cluster, which has no planner. */
+  /**
+   * Monitors whether the resources could fail over. Null if this node is in a Heartbeat 3 cluster,
+   * where hb does not plan resource placement.
+   */
   readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
   readonly #restartHint: RestartHintWriter;
@@ -413,9 +416,9 @@ export class Daemon {
   }
 
   /**
-   * Flushes pending writes before the daemon restarts. Returns null if the process may exit and
-   * leave its resources running, or else the reason why it may not. Writing the `restarting` event
-   * also tests that the disk works.
+   * Flushes pending writes before the daemon restarts. Returns null if the process may exit with
+   * its resources still running. Any other result is the reason why it may not. Writing the
+   * `restarting` event also tests that the disk works.
    */
   #prepareRestart(): Promise<string | null> {
     this.#events.flush();
@@ -451,8 +454,9 @@ export class Daemon {
   }
 
   /**
-   * Applies the configuration that the engine has activated. During a change, `working` also
-   * contains the links and arbiters of the next configuration.
+   * Applies the configuration that the engine has activated. While a configuration change is in
+   * progress, the daemon also uses the new configuration's links and arbiters, which are in
+   * `effect.working`.
    */
   #applyConfigEffect(effect: Effect & { kind: "config" }): Promise<string | null> {
     const { working, active } = effect;

@@ -120,8 +120,8 @@ async function whyNotResumed(
 ): Promise<string | null> {
   const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
-  // If this node's lease needs no acknowledgement from a peer, only a watchdog limits how long a
-  // restart may take.
+  // A restart normally has to finish before the peers declare this node dead. That limit does not
+  // apply if the node's lease needs no peer. Only a watchdog then limits the restart time.
   const needsNoPeer = nodes.length === 1 || isTwoNodeSurvivorLease(lease) ||
     lease?.proxyFor !== undefined;
   const isUnhurried = watchdog === null && needsNoPeer;

@@ -7,7 +7,7 @@
  */
 import { type Bytes, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
 
-/** The limits for one call of `read`. */
+/** The maximum number of bytes and of lines that one call of `LinePipe.read` returns. */
 const MAX_BYTES = 16 * 1024;
 const MAX_LINES = 40;
 

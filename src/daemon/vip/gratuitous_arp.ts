@@ -66,7 +66,10 @@ export class GratuitousArpSender {
    * For each virtual IP with an address conflict, the MAC of the other host that replies for it.
    */
   readonly #rivals = new Map<string, string>();
-  /** Address conflicts that have begun or ended since the last monitor, which reports them. */
+  /**
+   * The address conflicts that have begun or ended since the virtual IP's last monitor. The next
+   * monitor reports them.
+   */
   readonly #notes = new Map<string, AddressConflictNote>();
 
   /**
@@ -98,9 +101,9 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Announces an address again if its interface has a new MAC, as when a bond loses its first port,
-   * or has regained its carrier, perhaps on another switch port. Neighbours and switches would
-   * otherwise keep stale entries.
+   * Sends gratuitous ARP again for each address whose interface has a new MAC or has regained its
+   * carrier. The MAC changes, for example, when a bond loses its first port. A regained carrier may
+   * mean a different switch port. In both cases, neighbours and switches have stale entries.
    */
   review(interfaces: NetworkInterfaces): void {
     for (const [key, before] of this.#held) {
@@ -182,8 +185,8 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Schedules the address's next gratuitous ARP. It cancels the previous one, even if that is
-   * already in the work queue.
+   * Schedules the next gratuitous ARP for the address. Any earlier scheduled one is cancelled, even
+   * if its timer has fired and it is waiting in the work queue.
    */
   #schedule(address: VipAddress, delay: Millis, task: () => void): ReturnType<typeof setTimeout> {
     const key = keyOf(address);

@@ -34,8 +34,8 @@ const MAX_FRAME = 128;
 const SO_ERROR = 4;
 const SO_SNDBUFFORCE = 32;
 /**
- * A socket buffer that fits the frames of a thousand addresses. Without the privilege to set it,
- * the default size remains.
+ * The socket buffer size, which is enough for the frames of a thousand virtual IPs. If the process
+ * lacks the privilege to set it, the socket keeps the default size.
  */
 const BUFFER_BYTES = 2 << 20;
 /**

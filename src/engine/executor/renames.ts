@@ -1,4 +1,7 @@
-/** Detects renamed resources: a removed resource and a new one that may manage the same service. */
+/**
+ * Detects that a resource was renamed in the configuration. A rename appears as a removed resource
+ * and a new resource that manage the same service.
+ */
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
 import { haveSameAgentAndParams, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 

@@ -101,7 +101,7 @@ interface Outlet {
   readonly id: string;
   readonly target: NodeName;
   readonly plug: string | null;
-  /** The node that the outlet is named after. */
+  /** The node whose name matches the plug's name, or null if there is none. */
   readonly owner: NodeName | null;
 }
 

@@ -28,8 +28,8 @@ import { Violation } from "./violation.ts";
 const REACTION = 6;
 
 /**
- * The highest share of lost and late datagrams at which unjustified stops are still reported. Above
- * it, a lease can expire at any time.
+ * The maximum fraction of lost or late datagrams at which this checker is enabled. On a worse
+ * network, a lease can expire at any time, so any stop may be justified.
  */
 const MAX_LOSS = 0.055;
 
@@ -110,9 +110,10 @@ export class HarmChecker {
   }
 
   /**
-   * Records a quick daemon restart, which normally justifies no stop because the new daemon
-   * inherits the lease. The lease may still expire if the daemon restarts again before renewing it,
-   * or if a peer has just failed and is not yet declared dead.
+   * Records a quick restart of a node's daemon. The new daemon inherits the lease, so the restart
+   * normally justifies no resource stop. The lease may still expire in two cases:
+   * - The daemon restarts again before it has renewed the lease.
+   * - A peer has just failed and is not yet declared dead.
    */
   #noteRestart(node: NodeName, length: Millis): void {
     const { now, config: { deadtime } } = this.cluster;

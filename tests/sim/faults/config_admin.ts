@@ -148,9 +148,9 @@ export class ConfigAdmin {
   }
 
   /**
-   * Makes a configuration change that adds a unique node attribute, as `hb set` does, and returns
-   * the attribute's name. With `force`, the change acts as `hb apply --force`, and also includes
-   * the attributes from every node's cluster.toml.
+   * Simulates `hb set` adding a unique node attribute, and returns the attribute's name. With
+   * `force`, simulates `hb apply --force` instead. The applied file then also contains the
+   * attributes from every node's cluster.toml.
    */
   #change(name: NodeName, force = false): string {
     const { cluster } = this;

@@ -1,5 +1,6 @@
 /**
- * Runs one permanent fault and one further event, and checks on how many nodes the resource runs.
+ * Simulates one permanent network fault followed by one event, such as a daemon restart. Checks
+ * that the resource neither runs twice nor stays down.
  */
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
@@ -117,7 +118,7 @@ class FaultPairRun {
     return this.#coordinators.join() === lead && this.#activeNodes.join() === holder;
   }
 
-  /** Reboots the current DC until `lead` is elected. */
+  /** Reboots each elected DC until the given node wins the election. */
   #elect(lead: NodeName): void {
     for (let elections = 0; elections < MAX_ELECTIONS; elections += 1) {
       const others = this.#coordinators.filter((name) => name !== lead);
@@ -235,8 +236,8 @@ class FaultPairRun {
   }
 
   /**
-   * Returns true if the resource runs. If split brain is ruled out, it must run on exactly one
-   * node, which is not in standby.
+   * Returns true if the resource is running. If the configuration guarantees no split brain, the
+   * resource must also run on exactly one node, and that node must not be in standby.
    */
   #isRunningCorrectly(): boolean {
     const [holder, second] = this.#activeNodes;

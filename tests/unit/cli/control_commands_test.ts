@@ -109,7 +109,7 @@ Deno.test("hb move succeeds without a request if the resource already runs on th
   assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
 });
 
-Deno.test("hb move reports that the resource moved back, and why", async () => {
+Deno.test("hb move fails and prints the cause if the resource returns to its original node", async () => {
   const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const back = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],
@@ -122,7 +122,7 @@ Deno.test("hb move reports that the resource moved back, and why", async () => {
   ]);
 });
 
-Deno.test("hb move does not mistake a stop left over from a previous move for a failure of its own move", async () => {
+Deno.test("hb move does not fail because a stop from an earlier move is still in progress", async () => {
   const late = statusDocumentOf({
     units: [
       unitViewOf(

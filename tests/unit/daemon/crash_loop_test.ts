@@ -33,7 +33,7 @@ Deno.test("a daemon that is killed right after each start also backs off", () =>
   assertEquals(waits(8, 300, null), [0, 0, 0, 0, 0, 0, 1, 2]);
 });
 
-Deno.test("a daemon killed during the restart backoff counts as a failed run, and a run recorded in another boot is ignored", () => {
+Deno.test("a kill during the restart backoff counts as a failed run, but a run from an earlier boot does not", () => {
   const killed = { begun: instant(20_000), count: 9, why: null };
   assertEquals(daemonStartDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
   assertEquals(

@@ -43,8 +43,8 @@ export class ActionDispatch {
   constructor(private readonly parts: NodeParts) {}
 
   /**
-   * On the DC, executes this node's own orders and sends the other members their unacknowledged
-   * orders.
+   * Distributes the planned actions if this node is the DC. It executes its own actions, and sends
+   * each other member the actions that the member has not yet acknowledged.
    */
   dispatch(begun: readonly PlannedAction[], now: Instant): readonly Effect[] {
     const { self, leadership, safeguards, outbox, wall } = this.parts;

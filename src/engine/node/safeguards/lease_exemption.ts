@@ -38,8 +38,9 @@ import type { RuntimeSettings } from "../requests/runtime_settings.ts";
  */
 export interface PreviousExemptionState {
   /**
-   * The resources that were published as exempt from the lease, but that peers had not
-   * acknowledged. Null if no state was saved, or if an hb version without exemptions saved it.
+   * The resources that this node had asked to run without a lease, but that its peers had not yet
+   * acknowledged. Null if there is no saved state, or if it comes from an older hb without this
+   * feature.
    */
   readonly unacknowledged: readonly ResourceId[] | null;
   readonly shutDownCleanly: boolean;
@@ -54,7 +55,10 @@ export class LeaseExemption {
   #published: readonly ResourceId[] = [];
   #revision: string | null = null;
   #granted: ReadonlySet<ResourceId> = new Set();
-  /** The state from the previous daemon process. Null once `update` has restored it. */
+  /**
+   * The previous daemon process's record of which resources may run without a lease. It is set to
+   * null once `update` has restored it.
+   */
   #previous: PreviousExemptionState | null;
   #isPublishedAsAll = false;
 

@@ -129,8 +129,8 @@ function applyToScores(
     if (place === null) {
       scores[node.index] = addScores(-score, old);
     } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
-      // Add the score to a matching node only if the colocation is optional. A mandatory colocation
-      // bans all other nodes instead.
+      // This node matches the primary resource's node. An optional colocation adds its score here.
+      // A mandatory colocation leaves this score unchanged and bans the other nodes.
       if (score < INFINITY) scores[node.index] = addScores(score, old);
     } else if (score >= INFINITY) {
       scores[node.index] = addScores(-score, old);
@@ -142,8 +142,8 @@ function applyToScores(
 }
 
 /**
- * Applies a colocation to the dependent's promotion score. While roles are being chosen, that score
- * is stored in `priority`.
+ * Adjusts the dependent resource's promotion score for a colocation. While the scheduler chooses
+ * roles, it keeps the promotion score in the resource's `priority` field.
  */
 function applyToPriority(
   a: AssignmentState,

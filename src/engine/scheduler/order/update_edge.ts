@@ -96,8 +96,8 @@ export function applyEdgeFlagsToActions(
 const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
 /**
- * Clears an action's flag. Returns the caller's `CHANGED_ACTION_BITS` bit (the last parameter) if
- * that changed the action, and otherwise `CHANGED_ACTION_BITS.nothing`.
+ * Clears a flag of the action. Returns `whose`, the bit that marks this action as changed, if the
+ * flag was set. Returns `CHANGED_ACTION_BITS.nothing` if it was already clear.
  */
 const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
   clearActionFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;

@@ -186,8 +186,8 @@ function actionOf(text: string | undefined, { promotable }: ConvertedObject): st
 }
 
 /**
- * Returns the resource that an order would promote or demote although it is not promotable, or
- * null.
+ * Returns the resource that the order constraint tries to promote or demote but that is not
+ * promotable. Returns null if there is none.
  */
 function findUnpromotable({ first, second }: Two, { attributes }: Element): ConvertedObject | null {
   const firstAction = readOrderAction(attributes["first-action"]) ?? "start";

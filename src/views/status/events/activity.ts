@@ -22,7 +22,10 @@ const MAX_UNITS = 1000;
 const SPAN_SCHEMA = v.strictObject({
   from: v.number(),
   to: v.number(),
-  /** The active nodes. Empty if the unit was stopped, and null if its state was unknown. */
+  /**
+   * The nodes on which the resource, group or clone was active. Empty if it was stopped, and null
+   * if its state was unknown.
+   */
   on: v.nullable(v.array(v.string())),
 });
 
@@ -58,7 +61,10 @@ export const recordActivity = (
     };
   });
 
-/** Excludes clones that are not promotable, because they run on all nodes and never fail over. */
+/**
+ * Returns false for a clone that is not promotable, because such a clone runs on all nodes and
+ * never fails over.
+ */
 const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.promotable;
 
 /**

@@ -29,8 +29,8 @@ export interface DescribedEvent extends RecordedEvent {
 export interface Outage {
   readonly length: Millis;
   /**
-   * The event that began the outage. The field `after` holds a phrase for this event, such as `the
-   * last heartbeat from n1`.
+   * The event that began the outage. The next field, `after`, describes this event in words, such
+   * as `the last heartbeat from n1`.
    */
   readonly began: Event;
   readonly after: string;

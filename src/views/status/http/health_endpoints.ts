@@ -113,7 +113,10 @@ export function checkNodeStandby(document: StatusDocument, unit: UnitView | null
   ];
 }
 
-/** Returns the reason why this node would not take over the unit even after a failure, or null. */
+/**
+ * Returns the reason why this node would not take over the resource, group or clone if its active
+ * node failed. Returns null if there is no such reason.
+ */
 function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | null {
   if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
   if (localNodeOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";

@@ -50,7 +50,7 @@ Deno.test("one fence device does not prove that a node is off if its fencing lev
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });
 
-Deno.test("for a fence device with verify, only the status call proves that the target is off", () => {
+Deno.test("with verify = true, only a fence device's status call proves that the target is off", () => {
   assertEquals(proves([device("power", { verify: true })]), false);
   assertEquals(proves([device("power", { verify: true })], { action: "status" }), true);
 });

@@ -30,8 +30,8 @@ Deno.test("if a group member fails to stop at shutdown, it and the members befor
     assert(shutDown(rig, n1) < 1000);
     assertMatch(logOf(rig, n1), /failed stop: app may still be running.*keep running.*: vip\b/);
     assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [1]);
-    // After its restart, n2 no longer has n1's final report. It must still not start a second
-    // instance.
+    // Restart n2, so that it forgets which resources n1 left running. Even then, n2 must not start
+    // a second copy of them.
     rig.run(2000);
     rig.kill(n2);
     rig.start(n2);

@@ -16,8 +16,8 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
 });
 
 /**
- * Sends `giveFile`, which validates the new cluster.toml, and then `applyFile`. Returns the reply
- * to `applyFile`.
+ * Asks a node to have the new cluster.toml validated (request `giveFile`), and then applied
+ * (request `applyFile`). Returns the reply to the last request.
  */
 function apply(
   { rig }: ReconfigurationRig,

@@ -104,7 +104,7 @@ Deno.test("a move succeeds immediately after the cause of a failed readiness che
   assertEquals([command(rig, MOVE), rig.runsOn(n2)], ["accepted", ALL]);
 });
 
-Deno.test("a pending or unsupported readiness check causes no warning and does not refuse a standby command", () => {
+Deno.test("a readiness check that is pending or unsupported causes no warning and does not block hb standby", () => {
   for (const verifying of [[n1], [n1, n2]]) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     rig.readiness.duration = 60_000;
@@ -114,7 +114,7 @@ Deno.test("a pending or unsupported readiness check causes no warning and does n
   }
 });
 
-Deno.test("a fence-peer handler's ban is accepted even if the other node is not ready", () => {
+Deno.test("a ban from DRBD's fence-peer handler is accepted even if the other node failed its readiness check", () => {
   assertEquals(command(cluster({}, n2), { ...BAN, id: "drbd-fence" }), "accepted");
 });
 

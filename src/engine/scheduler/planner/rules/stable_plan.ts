@@ -86,7 +86,10 @@ export function* findStartsUndoneByLaterPlans(
   }));
 }
 
-/** Whether executing successive plans completely leads to an idle plan within `MAX_PLANS`. */
+/**
+ * Simulates executing one plan after another. Returns true if a plan with nothing to do is reached
+ * within `MAX_PLANS` plans.
+ */
 function* converges(first: ScheduleInput, planOf: PlanInStages): Generator<void, boolean> {
   let state = first;
   for (let round = 0; round < MAX_PLANS; round += 1) {
@@ -103,7 +106,10 @@ function servicesIn({ config, nodes }: ScheduleInput): number {
   return nodes.reduce((sum, node) => sum + runningResourceCountOn(node, instances), 0);
 }
 
-/** Only clones, colocations and shared capacity can make units move each other forever. */
+/**
+ * Returns true if the placement of one resource can affect that of another, through clones,
+ * colocations or shared node capacity. Only then can resources keep moving each other forever.
+ */
 const hasInterdependentUnits = ({ config }: ScheduleInput): boolean =>
   config.clones.length + config.colocations.length + config.colocationSets.length > 0 ||
   config.options.placementStrategy !== "default";
