@@ -1,6 +1,7 @@
 /**
- * A violated invariant in hb itself. Only the main loop catches it: the daemon logs it and exits,
- * and the other nodes take over after deadtime. External input must never cause one.
+ * The error for a violated invariant in hb itself. Invalid external input must never cause it. Only
+ * the daemon's main loop catches it, logs it and exits. The other nodes then take over after
+ * `deadtime`.
  */
 export class Bug extends Error {
   override name = "Bug";

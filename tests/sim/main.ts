@@ -30,8 +30,8 @@ import { generateRun } from "./generate/by_load.ts";
 import { listFaults, type RunSpec } from "./generate/run_spec.ts";
 
 /**
- * The workloads that successive seeds cycle through. Those that can find the most bugs appear
- * twice.
+ * The simulator workloads, which are assigned to successive seeds in rotation. The workloads that
+ * can find the most bugs are listed twice.
  */
 const LOADS: readonly SimulatorLoad[] = [
   "world",

@@ -61,9 +61,9 @@ export async function awaitNodesJoined(
 }
 
 /**
- * Waits until the resources run and the service responds on the virtual IP. It connects from a node
- * that does not run the service, because the administrator's workstation may have no route to that
- * address.
+ * Waits until the resources run and the service responds on the virtual IP. The test connection is
+ * made from a node that does not run the service. The administrator's workstation is not used,
+ * because it may have no route to the virtual IP.
  */
 export async function awaitServiceResponding(
   vip: string,

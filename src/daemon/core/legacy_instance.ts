@@ -62,8 +62,8 @@ export async function withLegacyDirectories(
 }
 
 /**
- * Returns the other configuration files that the old state directory may belong to: that of
- * hb.service, and those of hb@NAME instances whose own state directory is unused.
+ * Returns the other configuration files that might own the legacy state directory. These are the
+ * file of hb.service, and the file of each hb@NAME instance that has no state in its own directory.
  */
 function otherConfigs(config: string, state: string): readonly string[] {
   const instances = [...Deno.readDirSync(state.replace(/hb$/, ""))]

@@ -41,8 +41,8 @@ export const INTERFACE_NOT_READY_TEXTS: Readonly<Record<InterfaceNotReadyReason,
 };
 
 /**
- * How long to wait for a host address after the carrier returns, if the interface is not known to
- * have one.
+ * How long to wait after an interface regains its carrier, so that it can get the host's own IP
+ * address first. This applies only if the interface is not known to have such an address.
  */
 const SETTLING_TIME: Millis = 2000;
 
@@ -164,8 +164,8 @@ export class HostAddressTracker {
   }
 
   #expectedOn(name: string): readonly HostAddress[] {
-    // Ignore link-local addresses of cluster links, because they never count as the host's own
-    // addresses.
+    // Exclude link-local addresses of heartbeat links. They never count as the host's own
+    // addresses, so the interface is not expected to have them.
     const links = this.#links.filter((link) => link.interface === name && !isLinkLocal(link));
     return [...this.#seen.get(name) ?? [], ...links];
   }

@@ -74,8 +74,8 @@ interface Tracked {
 
 interface Repair {
   /**
-   * Resolves when the current attempt to restore the address ends: to the reason if the interface
-   * is not ready, or else to null.
+   * Resolves when the current attempt to restore the address ends. If the interface is not ready,
+   * the value says why. In all other cases it is null.
    */
   attempt: PromiseWithResolvers<InterfaceNotReadyReason | null>;
   conflictCheck: "due" | "running" | "passed";
@@ -87,8 +87,8 @@ const MAX_REPAIRS = 10;
 const WINDOW: Millis = 60_000;
 
 /**
- * Addresses are restored for this long at a time, followed by an equally long pause in which the
- * engine can run.
+ * The time slice for restoring virtual IPs. Each slice is followed by an equally long pause, so
+ * that the cluster engine can run.
  */
 const SLICE: Millis = 10;
 

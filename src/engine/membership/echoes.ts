@@ -40,9 +40,9 @@ export function isDirectlyReachable(
 }
 
 /**
- * Returns the acknowledgements for this node's heartbeat, which name the last message received from
- * each peer. Unreachable peers are included, so that a host that was rolled back to a snapshot can
- * detect the rollback.
+ * Returns the acknowledgements to send in this node's heartbeat. Each identifies the last message
+ * received from one peer. Unreachable peers are acknowledged too, so that a peer that was restored
+ * from a VM snapshot can notice that it has lost state.
  */
 export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
@@ -60,8 +60,8 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
   });
 
 /**
- * A summary of each peer's generation and reachability. This node sends a heartbeat immediately if
- * the summary changes.
+ * Returns a value that changes whenever a peer's generation or reachability changes. Such a change
+ * makes this node send a heartbeat immediately.
  */
 export const peerReachabilitySummary = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>

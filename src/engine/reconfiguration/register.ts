@@ -1,7 +1,7 @@
 /**
- * A JSON value that is stored in the replicated runtime settings. The write with the highest stamp
- * (logical timestamp) wins. The caller supplies the stamp, so Paxos decides the order of writes,
- * not the clock. A long value is split into several settings.
+ * Stores one JSON value in the replicated runtime settings, split over several settings if it is
+ * long. The write with the highest logical timestamp (`stamp`) wins. The caller supplies that
+ * timestamp, so that Paxos orders the writes instead of the wall clock.
  */
 import * as v from "valibot";
 import {

@@ -1,7 +1,7 @@
 /**
- * Stores administrators' fence requests and fence confirmations in the runtime settings. A request
- * or confirmation expires when the daemon process that accepted it exits, because it may be
- * outdated by then.
+ * Stores two kinds of administrator input in the runtime settings: requests to fence a node, and
+ * confirmations that a node is off. Each expires when the daemon that accepted it exits, because it
+ * may be outdated by then.
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";

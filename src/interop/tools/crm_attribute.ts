@@ -103,9 +103,10 @@ function promotionOf(options: Options, instance: string | undefined): string | n
 }
 
 /**
- * Returns the CIB section that --lifetime or --type selects, or null for an unknown value. Source:
- * crm_attribute(8).
- * @param node true if the default is a node attribute rather than a cluster property.
+ * Returns the CIB section that `--lifetime` or `--type` selects, or null if the option's value is
+ * unknown. Source: crm_attribute(8).
+ * @param node decides the section if neither option is given: true for node attributes, false for
+ * cluster properties.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
   const lifetime = optionValue(options, "lifetime") ?? optionValue(options, "type");
@@ -142,8 +143,9 @@ async function write(target: Target, value: string | null, call: ToolCall): Prom
 }
 
 /**
- * Sets or deletes a cluster property. Pacemaker's built-in options are written to cluster.toml,
- * except maintenance-mode. That and the properties in which agents store data are runtime settings.
+ * Sets or deletes a cluster property. Pacemaker's built-in options are stored in cluster.toml.
+ * `maintenance-mode` is an exception and becomes a runtime setting. So do the custom properties in
+ * which agents store data.
  */
 async function writeProperty(
   name: string,
@@ -242,8 +244,8 @@ function valuesOf(
 const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resource resource-id" };
 
 /**
- * crm_master: reads or writes a promotion score. Unlike with `crm_attribute --promotion`, the score
- * survives a reboot by default.
+ * Implements crm_master, which reads or writes a promotion score. By default the score survives a
+ * reboot, whereas one set with `crm_attribute --promotion` does not.
  */
 export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
   const read = parseToolOptions(call.args, RESOURCE_SPELLINGS);

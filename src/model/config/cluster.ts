@@ -124,7 +124,10 @@ export interface SupervisedProgramConfig {
 /** The treatment of resources in a partition without quorum (Pacemaker: no-quorum-policy). */
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
 
-/** True if a node without quorum must stop its resources and may give no orders. */
+/**
+ * True if the no-quorum policy is `stop`, `demote` or `fence`. A node without quorum must then stop
+ * its resources, and may not dispatch actions.
+ */
 export const mustStopWithoutQuorum = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
   noQuorum === "stop" || noQuorum === "demote" || noQuorum === "fence";
 

@@ -74,7 +74,8 @@ export interface NodePreference {
  */
 export function preferencesOf(config: ClusterConfig): readonly NodePreference[] {
   const units = unitsOf(config);
-  // The order of the constraints is visible in the CIB: groups, clones, then lone resources.
+  // Sort groups first, then clones, then standalone resources. The order matters because the
+  // generated location constraints appear in the CIB in this order.
   const position = ({ clone, isGroup }: Unit): number => clone !== null ? 1 : isGroup ? 0 : 2;
   return units.toSorted((one, other) => position(one) - position(other)).flatMap((unit) => {
     const cloned = unit.clone === null || unit.isGroup || isUniqueClone(unit) ? [] : unit.members;

@@ -85,8 +85,8 @@ export const historyEntrySchema = ({ sentence, number, duration, addedLater }: F
      */
     notExecuted: v.optional(v.boolean()),
     /**
-     * The interval of the health check that failed. Absent for other entries. A failed health check
-     * is recorded as a monitor failure, so the `interval` field holds that monitor's interval.
+     * The health check's interval, present only if this entry records a failed health check. Such a
+     * failure counts as a monitor failure, so the entry's `interval` is that of the monitor.
      */
     checkInterval: v.optional(duration),
   });
@@ -152,11 +152,14 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   remark: v.nullable(BOUNDED_TEXT_SCHEMA),
   /** The status of the resource's health check. Absent unless one is active. */
   check: v.optional(CHECK_STATUS_SCHEMA),
-  /** The back-off before hb retries the failed resource. Absent if there is no such failure. */
+  /**
+   * The state of the back-off before hb retries the failed resource. Absent if the resource has no
+   * failure to retry.
+   */
   retry: v.optional(RETRY_STATUS_SCHEMA),
   /**
-   * Present if an administrator may have started or stopped the resource manually without hb
-   * noticing. `engine/node/resources/manual_control.ts` explains the value.
+   * Present if hb's view of the resource may be outdated, because an administrator may have started
+   * or stopped it by hand. The value is explained in `engine/node/resources/manual_control.ts`.
    */
   manualControl: v.optional(NAME_SCHEMA),
 });
@@ -237,8 +240,8 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   delays: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
   /**
-   * Acknowledges the attribute updates from each peer: the peer's generation, and the serial number
-   * of its last update that was applied.
+   * For each peer, the last of its attribute updates that this node has applied. This serves as the
+   * acknowledgement. An update is identified by the peer's generation and a serial number.
    */
   written: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),
@@ -246,8 +249,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   ),
   fencing: FENCING_REPORT_SCHEMA,
   /**
-   * Maps each node that was fenced or confirmed off to the last of its generations that is thereby
-   * known to have ended.
+   * The nodes that were fenced, or that an administrator confirmed to be off. Each maps to its
+   * latest generation that is known to have ended in this way.
    */
   fenced: recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>()),
   /**

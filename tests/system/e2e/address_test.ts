@@ -23,32 +23,36 @@ const has = async (node: LabNode, address: string): Promise<boolean> =>
   (await node.shell(`ip -o addr show to ${address}`)) !== "";
 
 for (const address of [SERVICE_ADDRESS, IPV6]) {
-  scenario(`${address} is refused while another host has it, and starts once it is free`, {
-    nodes: 3,
-    cluster: { nodes: ["n1", "n2"], groups: [{ name: GROUP_NAME, address, conflict: "refuse" }] },
-  }, async (lab) => {
-    const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
-    const nodad = address === IPV6 ? "nodad" : "";
-    await stranger.shell(`ip addr add ${address}/24 dev eth0 ${nodad}`);
-    const shown = await stranger.shell("ip -o link show eth0");
-    const mac = /ether (\S+)/.exec(shown)?.[1] ?? "none";
-    n1.start();
-    n2.start();
-    await until("both have refused it", EVENTUAL_TIMEOUT_MS, async () => {
-      const { output } = await n1.hb("status", "-1");
-      return output.split(`the address is in use by ${mac}`).length > 2;
-    }, () => n1.diagnostics());
-    assertEquals([await has(n1, address), await has(n2, address)], [false, false]);
+  scenario(
+    `with conflict = "refuse", the virtual IP ${address} does not start until another host has released it`,
+    {
+      nodes: 3,
+      cluster: { nodes: ["n1", "n2"], groups: [{ name: GROUP_NAME, address, conflict: "refuse" }] },
+    },
+    async (lab) => {
+      const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
+      const nodad = address === IPV6 ? "nodad" : "";
+      await stranger.shell(`ip addr add ${address}/24 dev eth0 ${nodad}`);
+      const shown = await stranger.shell("ip -o link show eth0");
+      const mac = /ether (\S+)/.exec(shown)?.[1] ?? "none";
+      n1.start();
+      n2.start();
+      await until("both have refused it", EVENTUAL_TIMEOUT_MS, async () => {
+        const { output } = await n1.hb("status", "-1");
+        return output.split(`the address is in use by ${mac}`).length > 2;
+      }, () => n1.diagnostics());
+      assertEquals([await has(n1, address), await has(n2, address)], [false, false]);
 
-    await stranger.shell(`ip addr del ${address}/24 dev eth0`);
-    assertEquals((await n1.hb("cleanup")).code, 0);
-    await until(
-      "one of them has it",
-      EVENTUAL_TIMEOUT_MS,
-      async () => await has(n1, address) !== await has(n2, address),
-      () => n1.diagnostics(),
-    );
-  });
+      await stranger.shell(`ip addr del ${address}/24 dev eth0`);
+      assertEquals((await n1.hb("cleanup")).code, 0);
+      await until(
+        "one of them has it",
+        EVENTUAL_TIMEOUT_MS,
+        async () => await has(n1, address) !== await has(n2, address),
+        () => n1.diagnostics(),
+      );
+    },
+  );
 }
 
 scenario(

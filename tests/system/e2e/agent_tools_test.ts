@@ -46,7 +46,7 @@ const prints = (node: LabNode, script: string, text: string): Promise<unknown> =
   );
 
 scenario(
-  "agents can promote, dampen attributes and ban on a noexec /run, and refused calls are logged",
+  "with /run mounted noexec, agents can still use Pacemaker's tools to promote, dampen attributes and ban, and refused calls are logged",
   {
     needs: {
       "/usr/lib/ocf/resource.d/pacemaker/ping": "pacemaker-resource-agents",

@@ -172,7 +172,7 @@ scenario(
   },
 );
 
-scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, async (lab) => {
+scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTED, async (lab) => {
   const service = await Service.up(lab);
   const [leader, other] = await coordinatorFirst(service);
 

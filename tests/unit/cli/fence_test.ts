@@ -34,7 +34,7 @@ function fencing(changes: Partial<FencingView>, age = 0): StatusDocument {
 
 const before = fencing({});
 
-Deno.test("hb fence succeeds once the last attempt has succeeded and no request is pending", async () => {
+Deno.test("hb fence waits through failed attempts, and succeeds when the node is fenced and the request is no longer pending", async () => {
   const { code, said, requests } = await type("fence n2 --action off", {
     documents: [
       before,

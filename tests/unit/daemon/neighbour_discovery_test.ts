@@ -42,7 +42,7 @@ Deno.test("an unsolicited neighbor advertisement goes to all nodes with the over
   assertEquals(checked(frame!), 0);
 });
 
-Deno.test("only a complete advertisement for the same address identifies its owner", () => {
+Deno.test("a MAC address is read only from a complete neighbor advertisement for the requested IPv6 address", () => {
   const [frame] = buildNeighbourAdvertisement(ADDRESS, MAC, false);
   assertEquals(macFromNeighbourAdvertisement(frame!, ADDRESS), "02:fc:00:00:00:01");
   assertEquals(macFromNeighbourAdvertisement(frame!, parseIpv6("fd00::1")!), null);

@@ -35,7 +35,7 @@ Deno.test("an agent's tool call that is refused repeatedly is logged once, with 
   ]);
 });
 
-Deno.test("neither an agent's query of an unset attribute nor an administrator's invalid tool call is logged as refused", async () => {
+Deno.test("no refusal is logged if an agent queries an unset attribute, or if an administrator calls a tool incorrectly", async () => {
   assertEquals(await warningsOf("pg", "attrd_updater -Q -n unset", "crm_node -n"), []);
   assertEquals(await warningsOf("", "crm_node --bogus"), []);
 });

@@ -1,6 +1,6 @@
 /**
- * A set of network, mount and UTS namespaces, kept alive by one idle shell process (the holder).
- * Root creates the namespaces directly, and other users create them inside a user namespace.
+ * A set of Linux network, mount and UTS namespaces. An idle shell process runs in them to keep them
+ * alive. Root creates them directly; an unprivileged user creates them inside a user namespace.
  */
 import { LabProblem, runLabCommand } from "./command.ts";
 

@@ -53,8 +53,8 @@ export class FailoverTracker {
   }
 
   /**
-   * Performs at most one stage of the failover assessment. Returns true if another stage is ready
-   * to run.
+   * Runs at most one step of the incremental computation that predicts whether resources could fail
+   * over. Returns true if the next step can run immediately.
    */
   advance(input: FailoverPredictionInput, now: Instant): boolean {
     if (input.cluster.coordinator === null) {

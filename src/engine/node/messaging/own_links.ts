@@ -18,8 +18,8 @@ interface OwnLink {
 export class LocalLinkStates {
   readonly #links = new Map<LinkName, OwnLink>();
   /**
-   * The last time at which all links were down or this node had no quorum lease. Null if that has
-   * never happened.
+   * The last time at which this node was isolated, meaning that all its links were down or it had
+   * no lease. Null if it has never been isolated.
    */
   #cutOffAt: Instant | null = null;
 

@@ -48,10 +48,11 @@ export class OperationConverter {
   ) {}
 
   /**
-   * Writes the operations of a resource. Returns true if it has a recurring monitor of depth 0 for
-   * a role other than Promoted or Stopped.
+   * Writes a resource's operations to its TOML table.
    *
    * @param sets the `operations` elements that apply to the resource.
+   * @returns true if the resource has an ordinary monitor: recurring, with depth 0, and not for the
+   * Promoted or Stopped role.
    */
   convert(sets: readonly Element[]): boolean {
     const { configuration } = this;

@@ -64,8 +64,8 @@ export interface HeartbeatMemberInit {
   readonly heartbeatGeneration: number;
   readonly authkeys: AuthKeys;
   /**
-   * The signing keys of hb's native protocol, used to detect that the peer has already switched to
-   * that protocol.
+   * The signing keys of hb's own protocol. They let this node recognize that the peer has already
+   * switched from Heartbeat 3 to that protocol.
    */
   readonly keys: ClusterKeys;
   readonly release: Release;
@@ -74,8 +74,10 @@ export interface HeartbeatMemberInit {
 }
 
 /**
- * The retry interval of the node list request (`reqnodes`). The daemon also waits this long before
- * it exits, so that it can retransmit its shutdown message (`shutdone`) if the peer missed it.
+ * The time to allow for a lost message, in two cases:
+ * - A request for the node list (`reqnodes`) is repeated after this time.
+ * - The daemon waits this long before it exits, in case it must resend its shutdown message
+ *   (`shutdone`).
  */
 const RETRANSMISSION_WAIT: Millis = 1000;
 

@@ -18,8 +18,8 @@ const NOW = later(EARLY_HEARTBEAT_AT, 120);
 const GENERATION = 8;
 
 /**
- * Starts n1 after an early heartbeat, and delivers a heartbeat in which n2 echoes n1's datagram
- * `seq`.
+ * Starts n1's engine as if its daemon had already sent one heartbeat at startup. Then delivers a
+ * heartbeat from n2 that acknowledges n1's datagram number `seq`.
  */
 function afterEchoOf(seq: number) {
   const node = new Node({

@@ -73,8 +73,8 @@ function after(
 const sizeOf = (record: object): number => Object.keys(record).length;
 
 /**
- * Returns the first actions of one valid execution order of the plan. Each number in `picks`
- * selects the next action among those that are ready.
+ * Simulates a partial execution of the plan, and returns the executed actions in order. Each number
+ * in `picks` chooses one of the actions whose predecessors have run.
  */
 function prefix({ actions }: Transition, picks: readonly number[]): readonly PlannedAction[] {
   const begun: PlannedAction[] = [];
