@@ -140,7 +140,10 @@ function orderLines(problem: string | null, notStopped: readonly NodeName[]): re
   ];
 }
 
-/** The node shut down cleanly, or a fence device or an administrator confirmed that it is off. */
+/**
+ * Returns true if the node shut down cleanly, or if a fence device or an administrator confirmed
+ * that it is off.
+ */
 export const isNodeKnownStopped = ({ because, state, stopEvidence }: NodeView): boolean =>
   because === "left" || (because !== "heard" && state === "offline" && stopEvidence === "fenced");
 
@@ -181,8 +184,8 @@ function resourceLines(
 }
 
 /**
- * Decides whether a changed resource definition needs a reload or a restart, without the agent's
- * metadata.
+ * Decides whether a resource must be reloaded or restarted after its definition changed. The
+ * decision does not use the agent's meta-data.
  */
 function changeOf(
   resource: string,

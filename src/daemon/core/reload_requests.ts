@@ -25,8 +25,9 @@ export class ReloadRequests {
   }
 
   /**
-   * Reports success to every waiting `systemctl reload` by removing the request directories. Call
-   * it before an exec, because an older hb would never respond.
+   * Removes all request directories, which tells every waiting `systemctl reload` that it
+   * succeeded. Call this before executing another hb binary, because an older version would leave
+   * the requests unanswered.
    */
   close(): void {
     this.#attempt(() => Deno.removeSync(this.#root, { recursive: true }));

@@ -108,7 +108,10 @@ export class PeerLinks {
     return earliest(...moments);
   }
 
-  /** Excludes a pause of this process from the link timeouts. */
+  /**
+   * Extends the link timeouts by the time for which this process was paused, so that the pause does
+   * not make a link appear down.
+   */
   discountPause(length: Millis, now: Instant): void {
     for (const links of this.#links.values()) {
       for (const record of links.values()) {

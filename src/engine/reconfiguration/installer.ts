@@ -83,8 +83,8 @@ export class RevisionInstaller {
   }
 
   /**
-   * Whether a committed revision is obsolete, because nodes have since reloaded other files and no
-   * reachable peer still uses it.
+   * Returns true if this committed version of cluster.toml is obsolete. That is so if a node has
+   * since reloaded a different file, and no reachable peer still uses this version.
    */
   #isSuperseded({ id }: RevisionEntry): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;

@@ -26,7 +26,11 @@ interface Login {
   readonly close: () => Promise<void>;
 }
 
-/** Separates a script's input from the sudo password, and its output from that of login scripts. */
+/**
+ * A line that marks where a script begins. On standard input, it separates the sudo password from
+ * the script's input. On standard output, it separates the output of login scripts from the
+ * script's output.
+ */
 const MARKER = "hb-script-begins";
 
 const PREAMBLE = `while read -r line && [ "$line" != ${MARKER} ]; do :; done; echo ${MARKER}; ` +

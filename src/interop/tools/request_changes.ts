@@ -45,9 +45,9 @@ export const requestCibChanges = (
   });
 
 /**
- * Returns the hb commands that bring the runtime settings in line with a configuration change.
- * Settings such as `hb stop` override the file, so they would mask a new maintenance-mode,
- * target-role or is-managed.
+ * Returns the hb commands that update the runtime settings to match a configuration change. Runtime
+ * settings, such as those of `hb stop`, take precedence over cluster.toml. Without these commands,
+ * a new maintenance-mode, target-role or is-managed value would have no effect.
  * @param remaining the resources that still exist after the change.
  */
 export function commandsToSyncRuntimeSettings(
@@ -82,8 +82,8 @@ export function commandsToSyncRuntimeSettings(
 }
 
 /**
- * Converts a change that adds or replaces a resource into the change of meta attributes that it
- * implies. Other changes are returned as they are.
+ * If the CIB change adds or replaces a resource, returns a change that sets only that resource's
+ * meta attributes. Returns any other change unmodified.
  */
 function withImpliedMeta(change: CibChange): CibChange {
   if (change.kind !== "add") return change;

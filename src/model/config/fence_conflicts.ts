@@ -50,7 +50,10 @@ export const fenceConflicts = (fencing: FencingConfig): readonly FenceConflict[]
     );
   });
 
-/** The reason why the device must not be called for the target, or null. */
+/**
+ * Returns an error message if fencing `target` with this device could power off a different node.
+ * Returns null if the device is safe to use.
+ */
 export function reasonToRefuseFencing(
   fencing: FencingConfig,
   device: FenceDeviceName,
@@ -154,7 +157,7 @@ const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip
 const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
 
 /**
- * Matches the fence agent parameters that do not identify a device, and often differ between two
- * [[fence]] tables for the same device.
+ * Matches the fence agent parameters that are ignored when deciding whether two [[fence]] tables
+ * describe the same device. These parameters often differ for one device.
  */
 const NO_ADDRESS = /^(delay|verbose.*|retry_on|.*_(timeout|wait)|hostlist)$/;

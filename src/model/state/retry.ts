@@ -20,7 +20,10 @@ export const RETRY_STATUS_SCHEMA = v.object({
    * - `overdue`: hb may also move running services for that attempt.
    */
   stage: v.picklist(["waiting", "due", "overdue"]),
-  /** When the `due` and `overdue` stages begin, for display. Null if `retry_failed` is off. */
+  /**
+   * The times at which the retry becomes due and overdue. They are used only for display, and are
+   * null if the `retry_failed` option is off.
+   */
   dueAt: v.nullable(WALL_TIME_SCHEMA),
   overdueAt: v.nullable(WALL_TIME_SCHEMA),
 });

@@ -35,20 +35,20 @@ export class ConfigAdmin {
    */
   #mayConflict = false;
   /**
-   * True if a daemon restarted between installing a cluster.toml and recording the installation in
-   * its saved state. The restarted daemon then treats the file as manually edited.
+   * True if a daemon restarted after it wrote a new cluster.toml, but before it saved that fact.
+   * The restarted daemon then mistakes the file for a manual edit.
    */
   #hasUnsavedInstall = false;
   /** The text of the last cluster.toml that hb installed on each host. */
   readonly #installed = new Map<NodeName, string>();
   /**
-   * For each `hb apply --force`, the earlier changes that its file includes. Changes are identified
-   * by the node attribute (marker) that they add.
+   * For each `hb apply --force`, the earlier configuration changes that the applied file contains.
+   * Each change is identified by the unique node attribute that it added.
    */
   readonly #forced = new Map<string, readonly string[]>();
   /**
-   * The nodes whose cluster.toml was replaced by a conflicting file from the peer, and that have
-   * not logged a warning about it yet. Each maps to the suffix of its backup file.
+   * The nodes that have yet to warn that their cluster.toml was replaced by the peer's conflicting
+   * file. The value is the file name suffix of the node's backup.
    */
   readonly #unreportedForks = new Map<NodeName, string>();
 

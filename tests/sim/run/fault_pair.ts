@@ -23,8 +23,8 @@ const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
 /**
- * How long the simulation runs after the injected event, in deadtimes. The resource must then be
- * running within `BOUND` deadtimes, and stay so for `STEADY` deadtimes.
+ * `SETTLE_TIME` is how long the simulation runs after the injected event. The resource must then
+ * start within `BOUND`, and keep running for `STEADY`. All three are multiples of deadtime.
  */
 const SETTLE_TIME = 5;
 const BOUND = 40;
@@ -80,7 +80,10 @@ class FaultPairRun {
     this.cluster.logging = logging;
   }
 
-  /** Runs the case. Returns false if its initial state could not be set up. */
+  /**
+   * Runs the test case: injects the fault and then the event, and checks the recovery. Returns
+   * false if the initial state could not be set up.
+   */
   play(): boolean {
     if (!this.#setUp()) return false;
     const { fault: { ways, what }, moment } = this.one;

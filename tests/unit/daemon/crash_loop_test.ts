@@ -4,8 +4,8 @@ import { instant } from "../../../src/model/mod.ts";
 import { daemonStartDelayAfter, type LastDaemonRun } from "../../../src/daemon/state/crash_loop.ts";
 
 /**
- * Returns the delay in seconds before each of `runCount` runs, which all last `duration` ms and end
- * with the reason `why`.
+ * Simulates `runCount` daemon runs, and returns the start delay of each in seconds. Every run lasts
+ * `duration` ms and ends with the reason `why`.
  */
 function waits(runCount: number, duration: number, why: string | null): readonly number[] {
   const waited: number[] = [];

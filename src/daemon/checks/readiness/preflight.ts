@@ -9,7 +9,10 @@ import { isPrivateRunDirSetupFailure, type PrivateRunDirectory } from "./private
 
 const TIMEOUT: Millis = 20_000;
 
-/** @param lateAddresses the virtual IPs that are assigned before the resource starts. */
+/**
+ * Runs a resource's preflight command. Returns the problem that it found, or null.
+ * @param lateAddresses the virtual IPs that are assigned before the resource starts.
+ */
 export async function runPreflight(
   command: readonly string[],
   lateAddresses: ReadonlySet<string>,

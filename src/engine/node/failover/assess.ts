@@ -160,7 +160,10 @@ function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
   return isVerified ? "ready" : "unverified";
 }
 
-/** Explains what would prevent each unit from failing over after the loss of one node. */
+/**
+ * The simulated loss of one node. It explains what would prevent each resource, group or clone from
+ * failing over.
+ */
 class Loss {
   readonly #placements: ReadonlyMap<UnitName, Placement>;
   readonly #excluded = new Map<NodeName, ReadonlySet<ResourceId>>();
@@ -224,8 +227,8 @@ class Loss {
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
-    // Report a node that has only timed out as unreachable. The planner treats it as offline, but
-    // it may still be running behind a network partition.
+    // If the node has only stopped sending heartbeats, describe it as unreachable instead of
+    // offline. It may still be running behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
       return { kind: "standing", node: name, standing: "silent" };
     }
@@ -233,7 +236,10 @@ class Loss {
       null;
   }
 
-  /** Returns the nodes, except the lost node, on which the configuration allows the unit to run. */
+  /**
+   * Returns the nodes on which the configuration allows the resource, group or clone to run. The
+   * node whose failure is simulated is excluded.
+   */
   #standbys({ members }: Unit): readonly ClusterNodeState[] {
     const { lost, input } = this;
     const { config, nodes, now } = input.cluster;

@@ -76,9 +76,9 @@ export class ActionDispatch {
   }
 
   /**
-   * Updates from which DC, and from which sequence number on, this node accepts orders. Orders that
-   * were sent before a gap in this node's lease are rejected, because the DC may have given them to
-   * another node since.
+   * Updates which DC this node accepts action requests from, and the lowest sequence number that it
+   * accepts. Requests that were sent before this node last lost its lease are rejected. The DC may
+   * since have assigned those actions to another node.
    */
   settle(config: ClusterConfig, now: Instant): void {
     const { leadership: { coordinator }, membership, lifecycle } = this.parts;
@@ -118,9 +118,9 @@ export class ActionDispatch {
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
-      // Do not stop or demote a resource that this node's shutdown must leave running. The DC may
-      // still order the stop: like Pacemaker, it stops a resource even if an unmanaged resource is
-      // ordered after it.
+      // Ignore a stop or demote of a resource that must keep running through this node's shutdown.
+      // The DC can request such a stop because, like Pacemaker, it stops a resource even if an
+      // unmanaged resource depends on it through an order constraint.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
       // An action that needs storage must wait until this node is unfenced. While unfencing is
       // pending, the order is not acknowledged, so the DC sends it again.

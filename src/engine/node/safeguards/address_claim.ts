@@ -4,8 +4,9 @@ import type { NodeParts } from "../node_parts.ts";
 import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
 
 /**
- * True if this node may restore the virtual IP or send gratuitous ARP for it. It changes no state,
- * so it is safe between calls of `Node.step`. `expected` is the engine's deadline.
+ * Returns true if this node may restore the virtual IP or send gratuitous ARP for it. The function
+ * changes no state, so it may be called outside `Node.step`. `expected` is the time at which the
+ * engine was due to run next; it is used to detect a pause.
  */
 export function mayClaimAddress(
   parts: NodeParts,

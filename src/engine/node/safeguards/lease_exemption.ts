@@ -89,8 +89,8 @@ export class LeaseExemption {
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
-    // Include unmanaged resources even if they are stopped, because an administrator may start them
-    // manually.
+    // Even a stopped unmanaged resource may run without a lease, because an administrator may start
+    // it manually.
     const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
     this.#countAcknowledgements(config);
@@ -117,9 +117,9 @@ export class LeaseExemption {
   }
 
   /**
-   * Restores, at start-up, the set of resources that may run without a lease. A daemon that starts
-   * in maintenance mode has no lease yet, but must not stop the resources that it finds. After a
-   * crash, only the resources that peers had acknowledged are restored.
+   * At daemon startup, restores the set of resources that may run without a lease. This is needed
+   * in maintenance mode, where the new daemon has no lease yet but must not stop running resources.
+   * After a crash, the set includes only resources that the peers had acknowledged.
    */
   #restore({ unacknowledged, shutDownCleanly }: PreviousExemptionState): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;

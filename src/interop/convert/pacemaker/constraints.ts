@@ -174,7 +174,10 @@ const SET_ATTRIBUTES = ["sequential", "require-all", "role", "action", "ordering
 const isAlone = (sets: ResolvedResourceSets): boolean =>
   sets.flatMap(({ members }) => members).length < 2;
 
-/** Returns the role to write. Promoted and Unpromoted matter only for a promotable resource. */
+/**
+ * Returns the role for a constraint in cluster.toml, or null to omit it. Promoted and Unpromoted
+ * are omitted unless the resource is promotable.
+ */
 function roleOf(text: string | undefined, { promotable }: ConvertedObject): string | null {
   const role = readRoleFilter(text);
   return promotable || role === "stopped" ? role : null;
@@ -234,8 +237,8 @@ function setSets(
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),
     ...element.children.flatMap((reference) => configuration.of(reference)),
   ]);
-  // Cite only the first source attribute in the TOML comment, because a line for each set member
-  // would bury the other comments.
+  // Quote only the first source statement in the generated TOML comment. Quoting every member of
+  // the resource sets would make the other comments hard to find.
   configuration.setBy(table, "sets", value, said.slice(0, 1));
   for (const statement of said) configuration.task.account.carried(statement);
 }

@@ -137,9 +137,9 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
 }
 
 /**
- * Describes the downtime that ended when a unit became active again (a `serves` event). Returns
- * null unless the unit was started or promoted during the outage, because an overlapping move or a
- * split brain causes no downtime.
+ * Describes the downtime that ended when a resource, group or clone became active again. Returns
+ * null if it was neither started nor promoted during the outage. It was then already running, as in
+ * an overlapping move or a split brain, so there was no downtime.
  */
 function downtimeOf(
   { event: serves, wall, outage }: DescribedEvent,

@@ -84,7 +84,8 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
 class Power {
   readonly off = new Map<NodeName, Set<FenceDeviceName>>();
   /**
-   * The actions that a device performed and confirmed, with the target's generation at the time.
+   * The fence actions that the devices performed and confirmed. `life` is the generation of the
+   * target's daemon at that time.
    */
   readonly confirmed: {
     device: FenceDeviceName;
@@ -194,7 +195,7 @@ Deno.test("a node counts as fenced only after every device of one level has conf
   assert(proofs > 20, `${proofs} proofs`);
 });
 
-Deno.test("fence calls to one device never overlap, and never come from the target or an excluded node", () => {
+Deno.test("calls to one fence device never overlap, come only from allowed nodes, and never fence the caller", () => {
   fc.assert(fc.property(
     devices,
     behaviours,

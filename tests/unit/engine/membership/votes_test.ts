@@ -152,7 +152,7 @@ Deno.test("with wait_for_all, a node has no quorum until all nodes have been onl
   assertEquals(one.hasQuorum([N2], 4000), true);
 });
 
-Deno.test("with wait_for_all, one of two nodes gains no quorum alone after initdead", () => {
+Deno.test("with wait_for_all, a node that starts without its only peer has no quorum even after initdead", () => {
   const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
   one.membership.tick(instant(6000));
   assertEquals(one.membership.off(N2), true);

@@ -155,7 +155,7 @@ Deno.test("a failover chooses a node that failed its readiness check if the read
   assertEquals([rig.runsOn(n2), rig.runsOn(n3)], [["nginx"], ["job"]]);
 });
 
-Deno.test("readiness: a planned move without a target chooses the ready node", () => {
+Deno.test("a move without a target node chooses a node that passed its readiness check", () => {
   for (const request of [{ ...MOVE, to: null }, STANDBY]) {
     const rig = cluster({ nodes: 3, groups: ["web: vip nginx prefer n1 n2"] }, n2);
     assertEquals([command(rig, request), rig.runsOn(n3)], ["accepted", ALL]);

@@ -50,7 +50,7 @@ Deno.test("a scheduling cycle is detected even if a node's report is briefly mis
   assert(isPausedByCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
-Deno.test("returning to an earlier state after a lost node, a failure or an unplanned stop does not count as a scheduling cycle", () => {
+Deno.test("the planner does not pause if a state repeats because of a lost node, a failure or an unplanned stop", () => {
   const gone = stateOf("n1: vip", "n2 offline");
   const pending = stateOf("n1: vip", "n2 pending");
   const failed = stateOf("n1: vip nginx=failed 1", "n2:");

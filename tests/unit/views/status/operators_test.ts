@@ -76,7 +76,7 @@ Deno.test("for a clone, GET /active succeeds on each node that runs a complete i
   assertEquals(await probe(withClones, "/active/ips"), "200");
 });
 
-Deno.test("a clone on several nodes is a split brain only if too many instances are promoted", () => {
+Deno.test("a clone that runs on several nodes is reported as a split brain only if too many instances are promoted", () => {
   const several = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [CLONE_VIEWS[2]!] });
   assertNotMatch(nagiosResultOf(several).line, /same time/);
   const promoted = (node: typeof n1) => reportOnNode(node, "started", { promoted: true });

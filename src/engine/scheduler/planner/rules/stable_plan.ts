@@ -39,9 +39,9 @@ export function* targetsPinningUnstableMoves(
   const then = stateAfterActions(plan.actions, untargeted);
   if (yield* converges(then, planOf)) return [];
   yield;
-  // Allow the moves anyway if more resources run afterwards, and pinning the moved resources to
-  // their new nodes leaves nothing to do. The number of running resources is limited, so such moves
-  // cannot repeat forever.
+  // The plans do not settle. Allow the moves anyway if they let more resources run, and if pinning
+  // the moved resources to their new nodes ends all activity. Such moves cannot repeat forever,
+  // because the number of running resources cannot grow forever.
   const isMore = servicesIn(then) > servicesIn(now);
   if (
     isMore &&
