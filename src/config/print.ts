@@ -11,9 +11,8 @@ import { encodeConfigFile } from "./schema/cluster_schema.ts";
 import { formatTomlFile } from "./toml/toml_text.ts";
 
 /**
- * Returns TOML that `parseConfig` parses to the same configuration. The schema encodes each key;
- * this function only moves values that `ClusterConfig` stores in a different place than the file
- * does.
+ * Formats a configuration as TOML that `parseConfig` can read back unchanged. This function only
+ * rearranges the values into the tables of the file. The schema does the encoding.
  */
 export const printConfig = (config: ClusterConfig): string =>
   formatTomlFile(encodeConfigFile({
@@ -93,7 +92,7 @@ function resourceTable(resource: ResourceConfig) {
 }
 
 /**
- * Returns true for the monitor with depth 0 and no role, whose interval is printed as the
- * resource's `monitor` key.
+ * True for a resource's ordinary monitor, which has depth 0 and no role. Its interval is printed as
+ * the resource's `monitor` key.
  */
 const isPlain = ({ depth, role }: MonitorConfig): boolean => depth === 0 && role === null;

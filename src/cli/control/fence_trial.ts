@@ -55,8 +55,8 @@ export async function testFenceDevice(name: string, file: string, world: World):
 }
 
 /**
- * Queries the fence agent's metadata. Returns a table row only if the query fails, to show that hb
- * assumes the standard fence agent interface.
+ * Queries the fence agent's metadata. Returns no output rows on success. On failure, returns a row
+ * that gives the error and says that hb assumes the standard fence agent interface.
  */
 async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,

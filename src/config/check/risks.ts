@@ -75,9 +75,9 @@ const warnOfSingleLink: ConfigCheck = (checking) => {
 };
 
 /**
- * Measured message sizes on a serial line, in bytes. `SHORT` is the size of a short heartbeat in a
- * two-node cluster. `LONG` is the size of a full heartbeat plus one command from the DC that is
- * queued ahead of it.
+ * Message sizes in bytes, measured on a serial line:
+ * - `SHORT`: a short heartbeat in a two-node cluster.
+ * - `LONG`: a full heartbeat, plus one command from the DC that is sent before it.
  */
 const [SHORT, LONG] = [130, 370];
 
@@ -87,11 +87,11 @@ function warnOfSlowSerialLinks(
 ): void {
   for (const [index, link] of links.entries()) {
     if (link.kind !== "serial") continue;
-    // Compute the minimum keepalive so that heartbeats use at most half of the bandwidth. The rest
-    // is for reports and the DC's commands.
+    // Compute the minimum keepalive. Heartbeats may use at most half of the serial line's
+    // bandwidth, to leave room for node reports and the DC's commands.
     const beat = Math.max(keepalive, Math.ceil(serialTransmitTime(SHORT, link) * 2 / 100) * 100);
-    // Compute the minimum deadtime: a heartbeat must arrive, and the peer's next heartbeat must
-    // acknowledge it, within two thirds of deadtime.
+    // Compute the minimum deadtime. A round trip must fit into two thirds of it. The round trip
+    // lasts until a heartbeat has arrived and the peer's next heartbeat has acknowledged it.
     const least = Math.ceil((beat + serialTransmitTime(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(

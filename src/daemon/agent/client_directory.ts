@@ -4,7 +4,8 @@
  */
 
 /**
- * Holds the script behind `crm_attribute` and the agents' other commands if /run is mounted
- * `noexec`. It is not in /var, because hardened hosts mount /var `noexec` too.
+ * The directory for the script that gives resource agents commands such as `crm_attribute`. It is
+ * used only if /run is mounted `noexec`. /var would not work, because hardened hosts mount it
+ * `noexec` too.
  */
 export const AGENT_TOOLS_FALLBACK_DIRECTORY = "/usr/local/libexec/hb";

@@ -15,9 +15,9 @@ const OWNER = "instance";
 const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION_FILE}`) !== null;
 
 /**
- * Returns the options with /var/lib/hb and /run/hb if this hb@NAME instance used those directories
- * under an older release, or else unchanged.
- * @param paths the instance's regular directories.
+ * Switches the daemon's options to /var/lib/hb and /run/hb if this hb@NAME instance used those
+ * directories under an older release. In all other cases, returns the options unchanged.
+ * @param paths the directories that the instance would normally use.
  */
 export async function withLegacyDirectories(
   options: DaemonOptions,

@@ -47,8 +47,8 @@ export class ActivityLog {
   }
 
   /**
-   * Records which nodes are active now. It is async, so that an exception is logged as an unhandled
-   * rejection and does not crash the daemon.
+   * Records which nodes are active now. The method is async, so an exception becomes an unhandled
+   * rejection. The daemon logs those instead of crashing.
    */
   async #sample(snapshot: () => Snapshot): Promise<void> {
     const now = wallNow();

@@ -26,8 +26,8 @@ export function readGeneration(text: string): Result<number, string> {
 }
 
 /**
- * True if `generation` is the number that the previous daemon reserved
- * (`StateStore.reserveNextGeneration`).
+ * True if the generation file contains `generation`. The previous daemon writes that number to
+ * reserve it for its successor; see `StateStore.reserveNextGeneration`.
  */
 export function isReservedGeneration(directory: string, generation: number): boolean {
   const text = readTextSync(`${directory}/${GENERATION_FILE}`);

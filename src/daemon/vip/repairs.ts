@@ -64,10 +64,7 @@ interface Tracked {
    * kept because the subnet that selected them may disappear.
    */
   readonly vip: VipParams & { readonly interface: string };
-  /**
-   * Why the address would be missing from its interface. This reason is reported if it is found
-   * missing.
-   */
+  /** The cause to report if the address turns out to be missing from its interface. */
   absence: "removed" | "withdrawn" | "deferred";
   repairedAt: readonly Instant[];
 }
@@ -95,7 +92,8 @@ const SLICE: Millis = 10;
 export class VipRepairs {
   supervisor: VipRepairSupervisor | null = null;
   /**
-   * For each resource that has run in this process, how often one of its addresses was restored.
+   * How often each resource's virtual IPs have been restored. There is an entry for every resource
+   * that this daemon process has run.
    */
   readonly counts = new Map<ResourceId, number>();
   readonly #tracked = new Map<string, Tracked>();

@@ -70,7 +70,10 @@ export class OperationQueue {
     return [...free, ...begun];
   }
 
-  /** The time at which a queued operation may begin even if no running operation has finished. */
+  /**
+   * The time at which a running operation stops counting toward the concurrency limit, so that a
+   * queued one can begin.
+   */
   get deadline(): Instant {
     return this.#slotFreeAt;
   }

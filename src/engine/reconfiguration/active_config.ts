@@ -53,8 +53,8 @@ interface ActiveConfigInit {
   /** True if quorum requires a majority under both configurations (joint consensus). */
   readonly joint: boolean;
   /**
-   * True if other nodes have activated a newer quorum configuration. This node can then no longer
-   * gain quorum with its own configuration.
+   * True if this node's configuration is outdated: other nodes have activated a newer one with
+   * different quorum settings. This node cannot gain quorum with its old configuration.
    */
   readonly outdated: boolean;
   readonly self: NodeName;

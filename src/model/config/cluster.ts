@@ -66,8 +66,8 @@ export interface ClusterConfig {
   readonly orders: readonly OrderConstraint[];
   readonly orderSets: readonly OrderSetConstraint[];
   /**
-   * The meta attributes of [defaults], except migrationThreshold, failureTimeout and stickiness.
-   * The parser has already applied those to each resource.
+   * The default meta attributes from the [defaults] table. `migrationThreshold`, `failureTimeout`
+   * and `stickiness` are left out, because the parser has already copied them to each resource.
    */
   readonly defaults: ResourceMeta;
   readonly fencing: FencingConfig;
@@ -249,8 +249,8 @@ export interface ArbiterConfig {
   /** URLs such as `http://host:2379`. If one does not respond, the next is tried. */
   readonly endpoints: readonly string[];
   /**
-   * The etcd key that stores which node holds the arbiter's vote. A second key, with `/turn`
-   * appended, stores which node held it last.
+   * The etcd key that names the node that currently has the arbiter's vote. A second key,
+   * `KEY/turn`, names the node that had the vote most recently.
    */
   readonly key: string;
   /**

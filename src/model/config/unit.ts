@@ -53,8 +53,8 @@ export const isUniqueClone = ({ clone, members }: Unit): boolean =>
   members.every(({ agent }) => supportsUniqueClones(agent.class));
 
 /**
- * The score difference between consecutive nodes in a `prefer` list. It exceeds any likely total
- * stickiness, but is far below INFINITY.
+ * The score by which each node in a `prefer` list outranks the next one. It is large enough to
+ * outweigh any likely stickiness, but far below INFINITY.
  */
 const PREFER_STEP: Score = 1000;
 
@@ -117,8 +117,9 @@ export function overlapEnabledMembersOf(
 }
 
 /**
- * True if a unit, or one clone instance, is fully active on a node: every resource is started, is
- * promoted if the unit is promotable, and is not being stopped or demoted.
+ * True if a standalone resource, group or clone instance is fully active on a node. All its
+ * resources must be started, and none may be stopping. If it is promotable, all must also be
+ * promoted, with no demote in progress.
  *
  * @param reports the node's report for each resource, or undefined if it has reported none.
  */

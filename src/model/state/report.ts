@@ -166,8 +166,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
 export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
 
 /**
- * True if the resource runs or has run on the node. False if the only sign of activity is a failed
- * probe.
+ * True if there is evidence that the resource runs or has run on the node. A failed probe alone
+ * does not count as evidence.
  */
 export const isKnownToHaveRun = (
   { state, history }: Pick<ResourceReport, "state" | "history">,
@@ -261,8 +261,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>())),
   /**
-   * For each unreachable node, how its last generation ended (such as by shutdown or fencing)
-   * according to the sender's records. Absent if there are none.
+   * Why each unreachable node's daemon last stopped, as far as the reporting node knows: for
+   * example, shutdown or fencing. Absent if there are no entries.
    */
   endings: v.optional(recordByNameSchema(GENERATION_END_REASON_SCHEMA, nameSchema<NodeName>())),
   /**

@@ -188,8 +188,8 @@ function remediesForScore(
 }
 
 /**
- * Appends the difference between the total score and the sum of its named parts as one more part.
- * That difference comes from colocations and groups.
+ * Adds one entry to a score's breakdown, so that the entries sum to the total score. The added
+ * entry is the contribution of colocations and groups.
  */
 function withRemainder(
   parts: readonly ScorePart[],

@@ -48,8 +48,8 @@ export { CURRENT_RELEASE } from "./versions.ts";
 /** More events than this at a single instant indicate a livelock in the engine. */
 const MAX_EVENTS_PER_INSTANT = 2000;
 /**
- * The event rate that counts as a message storm, per second and per node pair or resource. It is
- * ten times the usual rate.
+ * The number of events per second that counts as a message storm, for each node pair or resource in
+ * the cluster. It is ten times the normal rate.
  */
 const STORM_RATE = 100;
 /**
@@ -106,8 +106,8 @@ export class SimulatedCluster {
     agentProfile: AgentProfile,
     private readonly hardware: HardwareProfile = IDEAL_HARDWARE,
     /**
-     * The versions of cluster.toml that hosts can have. All hosts start with the first, or with
-     * `config` if the list is empty.
+     * The versions of cluster.toml that the simulation can install on hosts. Every host starts with
+     * the first version. If the list is empty, hosts use the `config` argument.
      */
     readonly files: readonly ClusterConfig[] = [],
   ) {

@@ -1,9 +1,10 @@
 /**
- * Changes cluster.toml on one node after the other while the service runs. No change may move or
+ * Tests changing cluster.toml on one node at a time while the service runs. No change may move or
  * stop the service, so the client must see no downtime.
  *
- * The deadtime is 1 to 3 s. A change stays pending, without a timeout, until all nodes have loaded
- * it, so the tests wait only one second to confirm that it is still pending.
+ * The tests use a deadtime of 1 to 3 s. A change stays pending until all nodes have loaded it.
+ * There is no timeout to wait for, so the tests check after just one second that it is still
+ * pending.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {

@@ -1,10 +1,10 @@
 /**
- * The service must survive if the daemon is killed or paused, or if its interface, clock or disk
- * fails.
+ * Tests that the service survives a killed or paused daemon, and a failure of the node's interface,
+ * clock or disk.
  *
- * With deadtime 1 s, an immediate restart of the daemon causes no downtime. A daemon that was
- * paused for longer than deadtime stops its resources within 1 s plus slack after it resumes. The
- * other limits are those of the partition tests.
+ * The deadtime is 1 s. An immediate restart of the daemon must cause no downtime. After a pause
+ * longer than deadtime, the daemon must stop its resources within about 1 s of resuming. All other
+ * time limits are the same as in the partition tests.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
@@ -252,8 +252,8 @@ async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
 }
 
 /**
- * Fills the node's state disk. Until the filler file is removed, it also consumes any space that a
- * write frees.
+ * Fills the disk of the node's state directory with a filler file. A background loop keeps the disk
+ * full until that file is removed.
  */
 async function fill(node: LabNode): Promise<void> {
   const filler = `${node.directory}/state/filler`;

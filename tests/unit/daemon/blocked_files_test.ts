@@ -1,6 +1,6 @@
 /**
- * Tests periodic checks on a file system that hangs. They must share one pending file access,
- * because each blocked access occupies a thread.
+ * Tests periodic checks on a hung file system. Repeated checks must share one pending file access
+ * instead of starting new ones, because each blocked access occupies a thread.
  */
 import { assertEquals } from "@std/assert";
 import { checkTrackedFile } from "../../../src/daemon/checks/probe/tracked_file.ts";

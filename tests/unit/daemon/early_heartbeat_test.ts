@@ -31,9 +31,9 @@ interface Scene {
 }
 
 /**
- * Sets up the files that a killed daemon with the generation `WALL` leaves behind. They include its
- * restart hint, the file that lets the next daemon send a heartbeat before parsing the
- * configuration.
+ * Creates the files that a killed daemon leaves behind, and then runs `act`. One of them is the
+ * restart hint, which lets the next daemon send a heartbeat before it parses the configuration. The
+ * killed daemon's generation is the constant `WALL`.
  */
 async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();

@@ -60,9 +60,9 @@ export function scheduleMigration(
 }
 
 /**
- * Stops the resource on the source node of each dangling migration, which is a live migration that
- * reached its target but was never followed by a stop on the source
- * (pcmk__abort_dangling_migration).
+ * Schedules a stop on the source node of each dangling migration. A live migration is dangling if
+ * it reached its target, but the resource was never stopped on the source. Source:
+ * pcmk__abort_dangling_migration.
  */
 export function abortDanglingMigrations(working: WorkingSet, primitive: Primitive): void {
   for (const node of primitive.danglingMigrations) {

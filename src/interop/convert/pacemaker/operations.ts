@@ -178,8 +178,8 @@ export class OperationConverter {
   }
 
   /**
-   * Lengthens a monitor's interval by whole seconds until no other monitor of the resource has it.
-   * Pacemaker would run only one of two monitors with the same interval.
+   * Returns an interval that no other monitor of the resource uses, by adding whole seconds if
+   * necessary. If two monitors had the same interval, Pacemaker would run only one of them.
    */
   #freeInterval(interval: Millis): Millis {
     let free = interval;

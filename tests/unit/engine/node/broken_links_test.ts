@@ -60,7 +60,7 @@ for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
   });
 }
 
-Deno.test("a standby command takes effect on a node that has no direct link to the DC", () => {
+Deno.test("a node can be put in standby even if it has no direct link to the DC", () => {
   const rig = started(3);
   const coordinator = rig.leader;
   const activeNode = rig.names.find((name) => name !== coordinator)!;
@@ -84,7 +84,7 @@ Deno.test("if a node can send but not receive, its resource moves to another nod
   assertEquals([on.length, on.includes(activeNode)], [1, false]);
 });
 
-Deno.test("a failed resource is restarted for any combination of link failures on one of four nodes", () => {
+Deno.test("in a four-node cluster, a failed resource is restarted no matter which of its node's links are broken", () => {
   const ways = ["n1", "n3", "n4"].flatMap((other) => [["n2", other], [other, "n2"]] as const);
   for (let broken = 1; broken < 2 ** ways.length; broken += 1) {
     const cut = ways.filter((_, index) => (broken >> index) % 2 === 1);

@@ -94,13 +94,13 @@ Deno.test("after the heartbeat sent at startup, the engine keeps the same genera
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));
 });
 
-Deno.test("a peer that acknowledges the daemon's early startup heartbeat is accepted as alive", () => {
+Deno.test("a peer counts as alive if it acknowledges the heartbeat that the daemon sent at startup", () => {
   const { node, events } = afterEchoOf(1);
   assert(events.includes("peerAlive"), events.join());
   assert(!events.includes("putBack"));
   assertEquals(node.snapshot(later(NOW, 5)).generation, GENERATION);
 });
 
-Deno.test("a peer that acknowledges a datagram that was never sent is not accepted as alive", () => {
+Deno.test("a peer does not count as alive if it acknowledges a datagram that this node never sent", () => {
   assert(!afterEchoOf(100).events.includes("peerAlive"));
 });

@@ -54,7 +54,7 @@ function restart(rig: Rig, name: NodeName) {
 }
 
 for (const [name, constraints] of Object.entries(CONSTRAINTS)) {
-  Deno.test(`after a daemon restart, a resource's slow probe restarts no resource that depends on it through ${name}`, () => {
+  Deno.test(`a slow probe after a daemon restart does not restart dependent resources (dependency: ${name})`, () => {
     const rig = cluster(constraints);
     assertEquals(rig.names.filter((node) => rig.runsOn(node).includes("vip")).length, 1);
     for (const node of rig.names) assertEquals(restart(rig, node), [], node);

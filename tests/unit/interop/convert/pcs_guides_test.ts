@@ -64,7 +64,7 @@ Deno.test("pcs constraint colocation add accepts a role given both before the re
   );
 });
 
-Deno.test("stonith-timeout applies to fence devices that are created later and have no timeout of their own", () => {
+Deno.test("stonith-timeout also applies to fence devices created afterwards, unless they set their own timeout", () => {
   const { config, text } = run(
     "property set stonith-timeout=900",
     "stonith create a fence_x pcmk_host_list=n1",
