@@ -58,8 +58,9 @@ export function breakingSchemaChanges(
 }
 
 /**
- * True if older data may lack the field on this line of a golden file. That is so if the field, or
- * an object that contains it, has a default and is new since the schema `before`.
+ * Returns true if data from an older hb may omit the field that this golden-file line describes.
+ * The field, or an object that contains it, must have a default and be absent from the old schema
+ * `before`.
  */
 function isOptional(line: string, before: readonly string[]): boolean {
   const path = line.split(": ")[0] ?? "";

@@ -100,8 +100,8 @@ export function clusterStateFromStatus(
 }
 
 /**
- * Returns the node's state. The status of an older hb has no `state` field, so the state is then
- * derived from its `standing` field.
+ * Returns the node's state from its status entry. An older hb does not report the `state` field, so
+ * its `standing` field is used instead.
  */
 function stateOf(view: NodeView | undefined): NodeState {
   if (view === undefined) return "offline";

@@ -150,12 +150,13 @@ async function planAddition(
 }
 
 /**
- * True if hb must start on the new node before the configuration that adds the node is committed.
- * Otherwise the commit comes first, so that a failed commit leaves no daemon running.
+ * Returns true if hb must start on the new node before the node is added to the cluster's
+ * configuration. By default the node is added first, so that a failed configuration change leaves
+ * no daemon running.
  */
 function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
-  // In a two-node cluster, commit first. If the new node started first and the commit failed, it
-  // would gain quorum alone and could fence the other node.
+  // In a two-node cluster, commit the configuration before starting the new node. If the commit
+  // failed after the start, the new node would gain quorum alone and could fence the existing node.
   if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);

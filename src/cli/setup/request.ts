@@ -14,8 +14,9 @@ export interface SetupRequest {
 }
 
 /**
- * The error for a --service that also needs --port. It is not a plain message because `hb setup`
- * first checks that the systemd unit exists, and reports a missing unit instead.
+ * The error for a `--service` option that requires `--port` but has none. It has its own type so
+ * that `hb setup` can first check that the systemd unit exists. A missing unit is reported instead
+ * of this error.
  */
 export interface MissingPortError {
   readonly service: string;

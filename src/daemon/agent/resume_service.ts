@@ -5,9 +5,11 @@ import { RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
 /**
- * Sends SIGCONT to a service's processes that a signal has suspended. For a service outside
- * systemd, it considers the processes in the PID files, the processes whose environment contains
- * `mark`, and their descendants. `mark` identifies the operation that started the service.
+ * Sends SIGCONT to the suspended processes of a service. If systemd does not run the service, its
+ * processes are:
+ * - those in its PID files;
+ * - those whose environment contains `mark`, the ID of the operation that started the service;
+ * - the descendants of both.
  */
 export async function resumeService(
   { resource: { agent }, pidFiles = [] }: Operation,

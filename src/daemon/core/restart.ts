@@ -57,9 +57,9 @@ const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
 
 /**
- * Checks whether resources can keep running through a systemd restart of this daemon. Returns null
- * if no such restart is in progress. Otherwise the result's `why` is null if they can keep running,
- * or the reason why they cannot.
+ * Checks whether resources can keep running while systemd restarts this daemon. Returns null if
+ * systemd is not restarting it. In the result, `why` is the reason why they cannot keep running, or
+ * null if they can.
  */
 export async function checkSystemdRestart(
   options: DaemonOptions,

@@ -27,9 +27,9 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
     : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
 
 /**
- * If a repeated gratuitous ARP is overdue by more than this, the sender first checks that this node
- * may still announce the address. This process may have stalled, and another node may have the
- * address by now.
+ * The maximum lateness of a repeated gratuitous ARP that is still sent without a check. A later one
+ * suggests that this process stalled, and another node may have the address by now. The sender then
+ * first checks that this node may still announce the address.
  */
 const MAX_REPEAT_LATENESS: Millis = 250;
 

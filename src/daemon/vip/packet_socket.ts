@@ -126,7 +126,10 @@ class Receiver {
     return ok(receiver);
   }
 
-  /** Returns the function that ends the subscription. */
+  /**
+   * Registers a listener for the frames that concern this IP address. Returns a function that
+   * removes the listener.
+   */
   subscribe(address: Bytes, listener: Listener): () => void {
     clearTimeout(this.#closing);
     // Empty the socket's queue before listening, because an old frame may come from a host that no

@@ -26,11 +26,12 @@ export interface MessageAge {
 }
 
 /**
- * Returns the message's age and the updated offset between the sender's clock and this node's.
- * @param before the previous offset, or null for the first message of the sender's generation.
+ * Returns the message's age, and a new estimate of the offset between the sender's clock and the
+ * local clock.
+ * @param before the previous estimate, or null for the first message of the sender's generation.
  * @param at the sender's timestamp in the message.
- * @param echoedSentAt when this node sent the message that this one acknowledges, or null if it
- * acknowledges none.
+ * @param echoedSentAt the local time at which this node sent the message that is being
+ * acknowledged. Null if the received message acknowledges nothing.
  */
 export function estimateMessageAge(
   before: ClockOffset | null,

@@ -39,7 +39,7 @@ const MAX_OVERTAKEN_BYTES = 2000;
 
 export class PeerLinks {
   readonly #links = new Map<NodeName, Map<LinkName, LinkRecord>>();
-  /** For each link, how long a report may lag behind the heartbeat that announces its version. */
+  /** For each link, how much later a report may arrive than the heartbeat that announced it. */
   #delays: ReadonlyMap<LinkName, Millis> = new Map();
 
   /** Applies a new configuration. Peers and links that remain in it keep their state. */

@@ -1,6 +1,6 @@
 /**
- * Installs the committed revision on this node. It overwrites only a file that is a known
- * predecessor of that revision.
+ * Installs on this node the version of cluster.toml that the cluster has committed (a revision).
+ * The local file is overwritten only if it is a known earlier version.
  */
 import { hashOfText } from "../../config/mod.ts";
 import { type Instant, later, MAX_REASON_LENGTH, type Millis, truncate } from "../../model/mod.ts";

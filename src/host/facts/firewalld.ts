@@ -60,8 +60,9 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
 /**
- * Parses one zone of `firewall-cmd --list-all-zones`. A port that a rich rule accepts counts as
- * open even if the rule restricts the source, so that hb never widens a deliberate restriction.
+ * Parses one zone from the output of `firewall-cmd --list-all-zones`. A port counts as open if a
+ * rich rule accepts it, even from only some sources. This keeps hb from opening a port that was
+ * restricted on purpose.
  */
 async function readZone(
   text: string,

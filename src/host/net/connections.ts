@@ -71,8 +71,9 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
 }
 
 /**
- * Resets these sockets, and returns the problem or null. Only the first request's result is
- * checked; ENOENT means that its connection has just ended.
+ * Resets the connections of these sockets. Returns an error message, or null on success. Only the
+ * result for the first socket is checked. ENOENT is not an error: it means that the connection has
+ * already ended.
  */
 function destroy(family: number, sockets: readonly NetlinkMessage[]): string | null {
   const [first, ...others] = sockets.map(({ body }) =>

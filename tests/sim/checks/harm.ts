@@ -48,7 +48,7 @@ export class HarmChecker {
   readonly #missed = new Set<NodeName>();
   /** Nodes that were told to shut down, and have not returned. */
   readonly #leaving = new Set<NodeName>();
-  /** When the last quick restart of each node's daemon ends. */
+  /** For each node, the time at which its daemon is back from its most recent quick restart. */
   readonly #restartEnds = new Map<NodeName, number>();
   /**
    * The resources that have failed so far. A later `hb cleanup` or retry may start their recovery,

@@ -24,7 +24,8 @@ export class ConfigAdmin {
   /** The text of the cluster.toml that each host's daemon loaded last. */
   readonly #loaded = new Map<NodeName, string>();
   /**
-   * The node attribute (marker) that each manual edit adds to cluster.toml, by the edit's number.
+   * Maps the number of each manual edit of cluster.toml to the unique node attribute that the edit
+   * adds.
    */
   readonly #edits = new Map<number, string>();
   /** The text of each host's cluster.toml after its last manual edit. */

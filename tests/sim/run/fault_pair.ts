@@ -32,7 +32,7 @@ const STEADY = 3;
 /** Events that must not interrupt the resource, such as a quick restart of a daemon. */
 const HARMLESS_EVENTS: readonly PairEvent[] = ["nothing", "holder's hb killed", "lead's hb killed"];
 
-/** A host or daemon returns after this many deadtimes. */
+/** How long a stopped host or daemon stays down, in multiples of deadtime. */
 const DOWNTIME = 3;
 
 /** The maximum number of elections that are forced to make the intended node the DC. */

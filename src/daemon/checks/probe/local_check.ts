@@ -63,8 +63,8 @@ function isLocal(address: Bytes): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = netlinkQuery(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
-  // If the route query fails for lack of file descriptors, treat the address as local. The
-  // connection attempt then reports the shortage.
+  // If the route query fails because file descriptors ran out, treat the address as local. The
+  // health check's connection then fails for the same reason and reports it.
   if (!route.ok) return isResourceExhaustion(route.problem.name);
   return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
 }

@@ -181,8 +181,8 @@ class Loss {
   }
 
   /**
-   * Returns the reasons why each unit in `stranded` cannot fail over. If only constraints prevent a
-   * unit's failover, it inherits the reasons of another stranded unit that it is colocated with.
+   * Returns the reasons why each resource, group or clone in `stranded` cannot fail over. One that
+   * is blocked only by constraints gets the reasons of a colocated entry of `stranded`.
    */
   explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverBlocker[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));

@@ -107,7 +107,7 @@ export class ActionDispatch {
       case "instruct":
         if (lifecycle.mayRun(config, now)) this.#execute(order.orders, order);
         return;
-      // A node that may not run resources can still fence another node.
+      // Fencing requests are executed even while this node is not allowed to run resources.
       case "fence":
         return safeguards.executeFenceOrders(order.orders, order.epoch, wall.at(now), now);
     }
@@ -122,8 +122,8 @@ export class ActionDispatch {
       // The DC can request such a stop because, like Pacemaker, it stops a resource even if an
       // unmanaged resource depends on it through an order constraint.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
-      // An action that needs storage must wait until this node is unfenced. While unfencing is
-      // pending, the order is not acknowledged, so the DC sends it again.
+      // An action that needs storage must wait until this node is unfenced. Until then, this node
+      // does not acknowledge the action, so the DC keeps resending it.
       const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
       if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
       if (unfencing === "blocked") executor.decline(resource, { epoch, serial });

@@ -48,8 +48,8 @@ export interface PreviousExemptionState {
 
 export class LeaseExemption {
   /**
-   * The resources that this node has asked to keep running without a lease, and for which the
-   * peers' acknowledgement is still missing. The array is replaced only if its content changes.
+   * The resources that this node wants to run without a lease, but that its peers have not yet
+   * acknowledged. The array keeps its identity until its content changes.
    */
   unacknowledged: readonly ResourceId[] = [];
   #published: readonly ResourceId[] = [];

@@ -16,9 +16,9 @@ import {
 const BOTH = ACTION_FLAG_BITS.optional | ACTION_FLAG_BITS.runnable;
 
 /**
- * Applies an edge's `ORDERING_FLAGS` flags to its two actions, and returns `CHANGED_ACTION_BITS`
- * bits for those that changed. `firstFlags` and `thenFlags` are the actions' flags, including the
- * effect of group members and clone instances.
+ * Updates the two actions of an ordering edge according to the edge's flags. Returns a bit mask
+ * (`CHANGED_ACTION_BITS`) of the actions that changed. `firstFlags` and `thenFlags` are the flags
+ * of the earlier and the later action, including the effect of group members and clone instances.
  */
 export function applyEdgeFlagsToActions(
   s: FlagPropagation,
@@ -111,8 +111,8 @@ function countRunnable(then: GraphAction): number {
 }
 
 /**
- * Whether an optional ordering must be passed on to the instances of the clone that `then` belongs
- * to. This is the case for interleaved clones and cloned groups.
+ * Returns true if an optional ordering must also be applied to individual clone instances. This is
+ * so if the later action (`then`) belongs to an interleaved clone or a cloned group.
  */
 function tiesInstances(first: GraphAction, then: GraphAction): boolean {
   if (then.resource?.kind !== "clone") return false;
@@ -120,8 +120,8 @@ function tiesInstances(first: GraphAction, then: GraphAction): boolean {
 }
 
 /**
- * Marks an optional pseudo action as `shown` if the edge links it to a required action, so that it
- * still enters the plan.
+ * Sets the `shown` flag of an optional pseudo action that this ordering connects to a required
+ * action. The flag includes the pseudo action in the plan although it is optional.
  */
 function showPoints(
   edge: IncomingEdge,

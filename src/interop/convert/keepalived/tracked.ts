@@ -24,7 +24,10 @@ export interface VrrpCheckWeight {
    * instance into the FAULT state, so that the host gives up its virtual IPs.
    */
   readonly value: number;
-  /** True for `reverse`: a successful check counts against the host. */
+  /**
+   * True if the weight has keepalived's `reverse` keyword, which makes a successful check count
+   * against the host.
+   */
   readonly isReversed: boolean;
 }
 

@@ -8,7 +8,10 @@ export interface IncidentSummary {
   /** The cause of the incident, or null if no available event shows it. */
   readonly cause: string | null;
   readonly actions: readonly string[];
-  /** One sentence for each unit that recovered. Empty if no downtime was measured. */
+  /**
+   * One sentence about the downtime of each resource, group or clone that recovered. Empty if no
+   * downtime was measured.
+   */
   readonly downtime: readonly string[];
 }
 

@@ -46,7 +46,10 @@ class Voter {
     return hasQuorum(this.membership.votes(members, instant(at)));
   }
 
-  /** The last millisecond up to `until` at which n1 has a quorum lease, or null. */
+  /**
+   * Returns the last millisecond, up to `until`, at which n1 holds a lease from a majority. Returns
+   * null if it never does.
+   */
   leaseEnd(until: number): number | null {
     let last: number | null = null;
     for (let at = 0; at <= until; at += 1) {
@@ -71,7 +74,7 @@ Deno.test("a node without a vote has a lease while peers with a majority of the 
   assertEquals(one.leaseEnd(5000), 1000 + LEASE, "n2 alone has one of three votes");
 });
 
-Deno.test("the quorum lease ends when the remaining leases no longer form a majority", () => {
+Deno.test("a node's lease ends when the peers with unexpired acknowledgements no longer give it a majority", () => {
   const one = new Voter(configWithVotes([1, 1, 1, 2]));
   one.echoFrom(N2, 1000);
   one.echoFrom(nodeName("n4"), 1200);
@@ -181,7 +184,7 @@ Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is 
   assertEquals(new Voter(config, left(-1)).membership.waitsFor, [N2]);
 });
 
-Deno.test("a daemon saves no lease for its next process while wait_for_all is still waiting", () => {
+Deno.test("while wait_for_all is waiting for a node, the daemon saves no lease for its successor after a restart", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.inheritableLease, {

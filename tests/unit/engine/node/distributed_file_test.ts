@@ -61,7 +61,7 @@ Deno.test("no node applies a file that one node rejects, and the error names tha
   assertEquals(nodesUsing(cluster, file), []);
 });
 
-Deno.test("an offline node installs the file when it returns, but not again after a manual revert", () => {
+Deno.test("a node that was offline installs the distributed cluster.toml once, and does not undo a later manual revert", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   const [away, here] = cluster.others;
   cluster.rig.kill(away!);

@@ -36,7 +36,7 @@ Deno.test("rotating keys node by node restarts no resource and reports no config
   assertEquals(rig.runsOn(rig.names[0]!), ["vip", "nginx"]);
 });
 
-Deno.test("a node whose file has only the new key signs with the old one until all nodes have the new key", () => {
+Deno.test("after its keys file is replaced, a node signs with the old key until all nodes have the new key", () => {
   const rig = Rig.settled(SHAPE);
   const [first, ...others] = rig.names as [NodeName, ...NodeName[]];
   const keyEvents = (name: NodeName) =>

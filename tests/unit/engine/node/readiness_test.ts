@@ -84,7 +84,7 @@ Deno.test("a readiness check with an unchanged result sends no report", () => {
 
 for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   for (const node of [n1, n2]) {
-    Deno.test(`${node} refuses ${JSON.stringify(request)} unless forced if the target node is not ready`, () => {
+    Deno.test(`if the target node is not ready, ${node} accepts ${JSON.stringify(request)} only with force`, () => {
       const rig = cluster({});
       rig.readiness.breakOn(n2, "nginx");
       assertMatch(command(rig, request, node), REFUSAL);
@@ -162,7 +162,7 @@ Deno.test("a move without a target node chooses a node that passed its readiness
   }
 });
 
-Deno.test("readiness: a resource stays on its node when that becomes unready", () => {
+Deno.test("a running resource does not move when its node fails a readiness check", () => {
   const rig = cluster(FAILBACK, n1);
   assertEquals([rig.runsOn(n1), stops(rig, n1)], [ALL, 0]);
 });

@@ -1,7 +1,7 @@
 /**
- * Detects plans that later plans would undo. Scores that depend on the placement of other resources
- * can make each of two nodes look better than the other in turn. A healthy resource would then move
- * forever, so it is pinned to its node instead.
+ * Detects plans that later plans would undo. A resource's node scores can depend on where other
+ * resources run, so the best node can change after every move. To keep a healthy resource from
+ * moving forever, the planner pins it to its current node.
  */
 import type { BlockedTask } from "../../input.ts";
 import type { PlannedAction, Transition } from "../../transition_plan.ts";
@@ -21,8 +21,9 @@ const MAX_PLANS = 6;
 type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
 
 /**
- * Checks whether this plan's moves would lead to endless further moves. If so, returns targets that
- * pin the moving units to their current nodes. Returns an empty list if the plan may proceed.
+ * Checks whether the plan's moves would cause further moves forever. If so, returns placements that
+ * keep the affected resources on their current nodes. Returns an empty list if the plan may
+ * proceed.
  */
 export function* targetsPinningUnstableMoves(
   plan: Transition,
