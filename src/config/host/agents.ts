@@ -207,8 +207,8 @@ const minRecommended = (
 };
 
 /**
- * Returns true if the interval is within 10% of the default, because `buildMonitors` slightly
- * offsets the monitors that it adds.
+ * Returns true if the interval is within 10% of the default monitor interval. The tolerance is
+ * needed because hb varies the interval slightly for the monitors that it adds itself.
  */
 const isDefaultInterval = (interval: Millis): boolean =>
   Math.abs(interval - DEFAULT_MONITOR_INTERVAL) <= DEFAULT_MONITOR_INTERVAL / 10;

@@ -48,8 +48,8 @@ export class SystemdDropIns {
   }
 
   /**
-   * Removes all drop-ins at shutdown. No daemon-reload is needed, because systemd reads a unit when
-   * an administrator starts it.
+   * Removes all of hb's systemd drop-ins when the daemon shuts down. `systemctl daemon-reload` is
+   * not needed, because systemd reads a unit's files when an administrator starts that unit.
    */
   close(): void {
     this.#units.forEach(removeOverride);

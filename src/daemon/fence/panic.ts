@@ -56,8 +56,8 @@ const METHODS = {
 const TRIGGER = "/proc/sysrq-trigger";
 
 /**
- * The timeout of the self-fencing command. A longer one would not help the nodes that wait for this
- * host to go down.
+ * The timeout of the self-fencing command. The other nodes are waiting for this host to go down, so
+ * a longer timeout would not help them.
  */
 const COMMAND_WITHIN: Millis = 300_000;
 

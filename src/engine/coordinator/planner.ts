@@ -57,8 +57,9 @@ const planCost = (size: number): Millis =>
 const bucketCapacity = (size: number): Millis => Math.max(400, 3 * planCost(size));
 
 /**
- * A large plan is computed in stages, and may be outdated when it is finished. After this many such
- * attempts it is computed without interruption, even if that delays a heartbeat.
+ * How many times the DC tries to compute a large plan in stages. The cluster state may change
+ * between stages, which makes the plan outdated. After this many attempts, the DC computes the plan
+ * in one go, even if that delays a heartbeat.
  */
 const MAX_STAGED_ATTEMPTS = 5;
 
@@ -93,8 +94,9 @@ export class Planner {
   }
 
   /**
-   * Computes the next stage of a large plan. Returns true if that plan is still unfinished, or if
-   * the rate limit delays the next plan. The DC then need not rebuild the cluster state yet.
+   * Computes the next stage of a large plan. Returns true if the DC must keep waiting, because that
+   * plan is unfinished or planning is rate-limited. While it waits, the DC need not rebuild the
+   * cluster state.
    */
   continuePlanning(now: Instant): boolean {
     if (this.#planning === null) return this.#mustWait(now);

@@ -58,8 +58,8 @@ export interface ResourceRecord {
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
-   * True if another node has recovered from the same health check failure without a restart. This
-   * node's failure is then cleared when its back-off ends.
+   * True if the same health check also failed on another node, and recovered there without a
+   * restart. In that case, the failure on this node is cleared when its retry delay ends.
    */
   isCauseGone: boolean;
   /** The duration of the last start that led to a passing check, on any node; null if unknown. */
@@ -165,8 +165,9 @@ export function newResourceRecord(
 }
 
 /**
- * Returns the resource definition to pass to the agent. For a running resource, this is the
- * definition with which it was started, unless the action applies the currently configured one.
+ * Returns the resource configuration to pass to the agent. `start`, `migrate_from` and `reload` use
+ * the current configuration. Other actions use the configuration with which the resource was
+ * started. If the preferred one is missing, the other is used.
  */
 export function definitionForAction(record: ResourceRecord, action: AgentAction): ResourceConfig {
   const definition = appliesNewDefinition(action)

@@ -37,7 +37,10 @@ export type Effect =
    * `virtualIpAnswered` input may follow.
    */
   | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }
-  /** Verifies that this host could start the resources; `readinessVerified` follows. */
+  /**
+   * Verifies that this host could start the resources. The engine later receives the result as a
+   * `readinessVerified` input.
+   */
   | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
@@ -47,7 +50,7 @@ export type Effect =
    */
   | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
   | ConfigEffect
-  /** Writes the state to the disk; `persisted` follows. */
+  /** Writes the node's saved state to the disk. The engine later receives a `persisted` input. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**
    * Writes the lease to /run, where it survives a daemon restart but not a reboot. The next daemon

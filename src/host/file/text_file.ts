@@ -81,7 +81,8 @@ const kindOf = ({ isFifo, isSocket }: Deno.FileInfo): string =>
 const tooLarge = (maxMib: number): string => `it is larger than ${maxMib} MiB`;
 
 /**
- * Enforces the limit while reading, because a file may grow and standard input has no known size.
+ * Reads the whole file, and fails once more than `maxMib` MiB have been read. A size check in
+ * advance is not enough: a file may grow, and standard input has no known size.
  */
 async function readWhole(file: Source, maxMib: number): Promise<Result<Bytes, string>> {
   const chunks: Bytes[] = [];

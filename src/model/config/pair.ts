@@ -21,8 +21,8 @@ export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
 
 /**
- * Formats the warning that a takeover is held back because a virtual IP still answers pings. The
- * status and the log share it.
+ * Formats the warning that this node does not take over because a virtual IP still answers pings.
+ * Both `hb status` and the log use this text.
  */
 export const formatHeldTakeoverWarning = (
   { node, address }: { node: NodeName; address: string },

@@ -16,9 +16,10 @@ export type StopEvidence =
   /** The node is a witness, or was added and has never joined. */
   | "neverEligible"
   /**
-   * The node is only assumed to have stopped its resources, after a timeout. This applies to
-   * two-node clusters without a third vote or fencing, to `no_quorum = "ignore"` or `"freeze"`, and
-   * to a node that `hb simulate` takes offline.
+   * The node is only assumed to have stopped its resources, after a timeout. This applies to:
+   * - two-node clusters that have neither a third vote nor fencing;
+   * - clusters with `no_quorum = "ignore"` or `"freeze"`;
+   * - a node that `hb simulate` takes offline.
    */
   | "assumed";
 

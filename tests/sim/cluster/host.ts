@@ -35,8 +35,8 @@ export interface SimulatedDisk {
 
 export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
   if (disk.writeError === null) [disk.before, disk.saved] = [disk.saved, state];
-  // Even on a full disk, the daemon can invalidate what it has saved about the other nodes, because
-  // deleting a marker file needs no free space.
+  // The write has failed, but the daemon can still invalidate its saved data about the other nodes.
+  // A real daemon does that by deleting a file, which works even on a full disk.
   else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 
@@ -61,8 +61,8 @@ export interface AgentProfile {
   /** The probability that a killed agent has already performed its operation. */
   readonly halfDone?: number;
   /**
-   * For each resource, the dependent resources that make its stop or demotion fail while they run
-   * on the same host.
+   * Maps a resource to the resources that depend on it. Stopping or demoting the resource fails
+   * while one of those still runs on the same host.
    */
   readonly dependents?: Readonly<Record<string, readonly string[]>>;
 }

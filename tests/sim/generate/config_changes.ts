@@ -129,8 +129,8 @@ class Rollout {
       if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + pace / 2, pace));
       const read = Math.max(at, ...scheduled.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
-        // Inject half of the faults at the riskiest time: after all nodes have read the new
-        // cluster.toml, but before all have entered joint consensus.
+        // Inject half of the faults at the riskiest time. All nodes have then read the new
+        // cluster.toml, but some have not yet entered joint consensus (as in Raft).
         const when = random.chance(0.5)
           ? read + 300 * random.next()
           : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);

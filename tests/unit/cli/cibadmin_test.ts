@@ -17,8 +17,8 @@ const change = (operation: string, xml: string): string =>
   `<change operation="${operation}" path="/cib/configuration/constraints">${xml}</change>`;
 
 /**
- * Replaces the spaces in the XML by tabs, because the `hb` helper splits its command line at
- * spaces.
+ * Runs `cibadmin` with the XML. Spaces in the XML become tabs, because the test function `hb`
+ * splits its command line at spaces.
  */
 const cibadmin = (rig: Rig, node: NodeName, options: string, xml: string): Promise<string> =>
   hb(rig, node, `tool cibadmin ${options} -X ${xml.replaceAll(" ", "\t")}`);

@@ -94,12 +94,15 @@ for (const mode of ["handover", "local"]) {
   const cleanUp = (room: DaemonSandbox) =>
     waitForDaemonExit(room.start(room.socket, `--cleanup=${mode}`));
 
-  daemonTest(`--cleanup ${mode} stops the resources of a killed daemon, once`, async (room) => {
-    await startAndKill(room);
-    const { code, said } = await cleanUp(room);
-    assertEquals([code, running(room)], [0, []], said);
-    assertEquals(await cleanUp(room), { code: 0, said: "" });
-  });
+  daemonTest(
+    `--cleanup ${mode} stops the resources of a killed daemon, and does nothing when it is run again`,
+    async (room) => {
+      await startAndKill(room);
+      const { code, said } = await cleanUp(room);
+      assertEquals([code, running(room)], [0, []], said);
+      assertEquals(await cleanUp(room), { code: 0, said: "" });
+    },
+  );
 
   daemonTest(`--cleanup ${mode} respects maintenance mode`, async (room) => {
     await startAndKill(room, ["maintenance", { on: true }]);

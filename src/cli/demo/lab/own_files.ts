@@ -13,10 +13,11 @@ mkdir -m 1777 /run/lock /run/resource-agents
 `;
 
 /**
- * Runs as root in a new node's namespaces, with the node's directory in $1. It gives the node a
- * private /etc/init.d; if the host has none, /etc becomes a directory of symlinks to the host's
- * entries, plus init.d. It also makes nginx's directories writable, and covers /proc/sysrq-trigger
- * with a regular file.
+ * A shell script that runs as root in a new node's namespaces. $1 is the node's directory.
+ * - It gives the node a private /etc/init.d. If the host has no such directory, it first replaces
+ *   /etc with a directory of symlinks to the host's entries.
+ * - It makes nginx's directories writable.
+ * - It mounts a regular file over /proc/sysrq-trigger.
  */
 export const PRIVATE_MOUNTS_SCRIPT = `
 mkdir $1/init.d $1/state

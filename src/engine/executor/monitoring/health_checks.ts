@@ -66,13 +66,13 @@ interface Watch {
   reported: string;
 }
 
-/** The grace period in which a starting service may fail its check. */
+/** The grace period after a service starts, during which its health check is allowed to fail. */
 interface Startup {
   readonly from: Instant;
   readonly until: Instant;
   /**
-   * The start, migration or promotion that waits for the check to pass, with its agent's result.
-   * Null if none waits.
+   * The start, migration or promotion that cannot finish until the health check passes. `end` is
+   * the result from its agent. Null if no operation is waiting.
    */
   readonly waiting: { readonly action: CheckedAction; readonly end: FinishedOperation } | null;
   monitorDueAt: Instant;

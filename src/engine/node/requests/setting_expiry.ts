@@ -34,8 +34,8 @@ import type { RuntimeSettings } from "./runtime_settings.ts";
 interface Expiry extends TimeLimitedSetting {
   readonly end: Instant;
   /**
-   * The time at which this node has known the setting for its whole duration. The setting has
-   * certainly expired by then, even if the nodes' wall clocks differ.
+   * The latest possible expiry time: when this node first saw the setting, plus the setting's
+   * duration. This bound holds even if the nodes' wall clocks differ.
    */
   readonly latest: Instant;
 }
@@ -52,8 +52,8 @@ export class RuntimeSettingExpirer {
   ) {}
 
   /**
-   * Returns the runtime settings after undoing those whose time limit has passed. Each setting is
-   * undone by only one node.
+   * Undoes the runtime settings whose time limit has passed, and returns the resulting settings. It
+   * skips a setting if another node is responsible for undoing it.
    */
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)

@@ -65,8 +65,8 @@ export class ManualChangeDetector {
   ) {}
 
   /**
-   * Marks this node's resources that an administrator may start manually, and probes those whose
-   * state may have changed unnoticed.
+   * Updates which local resources an administrator may start manually. Probes each resource that
+   * may have been started or stopped without hb noticing.
    */
   update(config: ClusterConfig, now: Instant): void {
     this.#hasRival = (node, id) =>
@@ -79,8 +79,8 @@ export class ManualChangeDetector {
   }
 
   /**
-   * Returns the resources whose state in a peer's report is outdated, because an administrator may
-   * have started or stopped them manually.
+   * Returns the resources for which a peer's report can no longer be trusted. An administrator may
+   * have started or stopped these resources manually.
    */
   outdatedIn(report: NodeReport): readonly ResourceId[] {
     const unmonitored = getOrInsertComputed(

@@ -24,8 +24,8 @@ interface MergeOptions {
    */
   readonly factor: number;
   /**
-   * If true, each colocation is followed to its primary resource. If false, it is followed to its
-   * dependent resource.
+   * The direction in which a chain of colocations is traversed. True means from dependent resource
+   * to primary resource, and false means the reverse.
    */
   readonly onward: boolean;
   /** If true, merging must not turn a non-negative score into a negative one. */

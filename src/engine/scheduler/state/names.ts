@@ -22,7 +22,7 @@ export class ResourceHistoryNames {
     for (const child of childrenOf(resource)) this.#note(child);
   }
 
-  /** The name under which a new history of the resource is recorded. */
+  /** Returns the resource name to use when a new operation history is created for this resource. */
   newName(resource: Primitive): string {
     if (resource.unique) return resource.id;
     return (resource.orphan ? nameInOperationHistory(resource) : null) ?? resource.baseId;

@@ -220,8 +220,8 @@ function fail(state: HistoryReplayState, entry: LrmOperation, { exit }: Operatio
 }
 
 /**
- * Sets the role after a failed demote. Unless `on-fail` is `block`, the resource no longer counts
- * as promoted, because otherwise every plan would repeat the demote.
+ * Sets the resource's role after a failed demote. With `on-fail=block`, the resource stays
+ * promoted. In all other cases it loses that role, so that later plans do not repeat the demote.
  */
 function failDemotion(state: HistoryReplayState, exit: number, reaction: FailureReaction): void {
   if (reaction === "block") {

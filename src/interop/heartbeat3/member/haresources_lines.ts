@@ -14,7 +14,10 @@ import { FOREIGN_GROUPS, type GroupOwnership, LOCAL_GROUPS } from "./group_owner
 /** One line of haresources, such as `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
 export interface HaresourcesLine {
   readonly unit: Unit;
-  /** `LOCAL_GROUPS` if the group prefers this node, otherwise `FOREIGN_GROUPS`. */
+  /**
+   * Whether the group is local or foreign, in Heartbeat's terms. It is local if this node is its
+   * preferred node.
+   */
   readonly side: GroupOwnership;
   /** The first resource of the line, which identifies the group in Heartbeat's requests. */
   readonly key: string;

@@ -132,7 +132,7 @@ Deno.test("calls to one fence device run in sequence, and calls to different dev
   assertEquals(harness.calls.at(-1), "ipmi off n3");
 });
 
-Deno.test("a status call succeeds only if the target is off, and other calls if the agent succeeds", () => {
+Deno.test("a fence device's status action succeeds only if the node is off, while off and reboot succeed if the agent does", () => {
   const judged = (action: FenceOrder["action"], outcome: FenceOutcome): string => {
     const harness = new ExecutorHarness([ipmi]);
     harness.order(1, { action });
@@ -187,7 +187,7 @@ Deno.test("a fence order from a new DC drops the queued calls that the previous 
   assertEquals(harness.states, ["1 done", "1 underWay"]);
 });
 
-Deno.test("the fencing history keeps 24 attempts, and a resent fence order is not executed again even after its entry was dropped", () => {
+Deno.test("the fencing history keeps only 24 attempts, yet a repeated older fence request is not executed again", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
     harness.order(serial);

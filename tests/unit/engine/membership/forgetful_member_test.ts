@@ -13,8 +13,8 @@ import { SkewedCluster } from "./skewed_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
 /**
- * Returns the unsafe takeovers if n1 is the DC, n2 runs resources and n3 is suspended. Deadtime is
- * 2 s and a lease 1.5 s.
+ * Simulates a cluster in which n1 is the DC, n2 runs resources and n3 is suspended. Returns the
+ * takeovers that could cause a split brain. Deadtime is 2 s, and a lease lasts 1.5 s.
  */
 function play(rate: number, sleeps: number, cutBefore: number, offset: number): readonly string[] {
   const rates = [rate, 0.95, 1.05];

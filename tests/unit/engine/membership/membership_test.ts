@@ -128,7 +128,7 @@ Deno.test("a peer counts as connected in both directions only if it acknowledges
   assertEquals(node.membership.isMutual(N2), false, "that was too long ago");
 });
 
-Deno.test("with three nodes, a lease from one peer suffices, and it runs from when the acknowledged message was sent", () => {
+Deno.test("in a three-node cluster, one peer's acknowledgement grants a lease that starts when the acknowledged message was sent", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(2000, 1, echo(10));
@@ -136,7 +136,7 @@ Deno.test("with three nodes, a lease from one peer suffices, and it runs from wh
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
-Deno.test("a lease survives the peer's restart, but ends if the restarted peer listens for one lease duration without acknowledging this node", () => {
+Deno.test("a node keeps its lease when a peer restarts, but loses it if that peer then sends no acknowledgement for a whole lease", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, echo(10));
@@ -164,7 +164,7 @@ Deno.test("a heartbeat that arrives after a newer one is ignored", () => {
   assertEquals(node.membership.isMutual(N2), true);
 });
 
-Deno.test("a late duplicate datagram on another link shows that the link works, not that the peer is alive", () => {
+Deno.test("a late duplicate datagram on another link marks that link as up, but does not keep the peer alive", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   const fields = { from: N2, generation: 1, seq: 1, message: null };
@@ -290,8 +290,8 @@ Deno.test("a restarted daemon inherits the previous process's lease, capped at o
     [instant(300), 300],
     [instant(1500), 1500],
     [null, 0],
-    // The next two expiry times are far in the future. They come from a damaged lease file, or from
-    // a daemon that needed no peer for quorum.
+    // The next two expiry times are far in the future. Such values occur if the lease file is
+    // damaged, or if the previous daemon had quorum on its own.
     [instant(1e15), 1500],
     [NEVER, 1500],
   ] as const;

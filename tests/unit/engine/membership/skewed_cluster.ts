@@ -45,8 +45,8 @@ interface SimulatedNode {
   /** The latest generation received from each peer. */
   readonly lives: Map<NodeName, number>;
   /**
-   * The leases that the next daemon process will inherit when the node's downtime ends. Null while
-   * the daemon runs.
+   * The lease that a stopped daemon has left for the daemon that replaces it. Null while the node's
+   * daemon is running.
    */
   nextLife: { readonly left: InheritedLease } | null;
   absences: AbsentNodeTracker;
@@ -133,8 +133,8 @@ export class SkewedCluster {
   }
 
   /**
-   * Kills the node's daemon and restarts it after `downFor`. The resources keep running if it
-   * restarts before the lease expires.
+   * Kills the node's daemon and restarts it after `downFor` ms. The resources keep running if the
+   * daemon is back before the node's lease expires.
    */
   kill(name: NodeName, downFor: number): void {
     const one = this.#of(name);

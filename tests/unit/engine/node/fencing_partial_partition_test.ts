@@ -93,7 +93,7 @@ Deno.test("hb fence confirm causes no split brain if the DC learns only later th
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("watchdog fencing waits long enough even if killing a hung daemon makes the kernel feed the watchdog once more", () => {
+Deno.test("watchdog fencing causes no split brain if the hung node's watchdog is fed once more just before it expires", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,

@@ -156,8 +156,8 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
     assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
-    // If n1 is the DC, its report of the move already shows the first stop as pending. Discard the
-    // messages so far, so that this report is not counted.
+    // If n1 is the DC, it has already sent a report that shows the first stop as pending. Clear the
+    // recorded messages, so that the count below excludes that report.
     if (dc === N1) rig.steps.length = 0;
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);

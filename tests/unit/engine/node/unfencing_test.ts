@@ -193,7 +193,7 @@ Deno.test("adding a storage fence device restarts the resources once, after unfe
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("resources that a storage-fenced node kept running in maintenance mode start elsewhere only after hb fence confirm", () => {
+Deno.test("if a node is cut off from storage during maintenance mode, its resources start elsewhere only after hb fence confirm", () => {
   const rig = settled(3);
   assertEquals(rig.sendRequest(N1, { kind: "maintenance", node: null, on: true }), null);
   rig.run(1000);

@@ -107,8 +107,8 @@ function node(
 }
 
 /**
- * Sometimes puts the node into a pending state, in which it accepts no actions. The node is then
- * either joining, or unresponsive and without a report.
+ * Generates variants of a node's state: unchanged, joining, or unresponsive and without a report. A
+ * joining or unresponsive node accepts no actions.
  */
 const perhapsPending = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   known.standing === "offline" ? fc.constant(known) : fc.constantFrom<ClusterNodeState>(
@@ -136,8 +136,8 @@ const withArbitraryPingReach = (known: ClusterNodeState): fc.Arbitrary<ClusterNo
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
 /**
- * Generates a planner input with a random cluster state. With `calm`, no resource has a pending
- * operation, a failed stop or an unknown state, and no node is pending.
+ * Generates a scheduler input with a random cluster state. If `calm` is true, no node is joining or
+ * unresponsive. No resource then has a pending operation, a failed stop or an unknown state.
  */
 export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
   fc.integer({ min: 1, max: 4 }).map(nodes).chain((names) =>
