@@ -42,7 +42,7 @@ const OWN_SEED =
   /\bconfigureGlobal\(|\bnumRuns\b[^{}]*\bseed\b|\bseed\b[^{}]*\bnumRuns\b|\{ seed: \d+ \}/;
 const MAY_BE_UNSEEDED: readonly string[] = [
   "tests/support/seed.ts",
-  // These tasks explore new seeds, and print them.
+  // These programs choose new random seeds on purpose, and print the seeds that they use.
   "tests/sim/main.ts",
   "tests/system/blackbox/main.ts",
   // Parallel tests need different ports.

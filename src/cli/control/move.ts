@@ -77,8 +77,8 @@ function judgeMove(
   const asked = before.snapshot.units.find((one) => one.name === name);
   const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
   /**
-   * The nodes on which the unit was active before the move. If it is still active on one of them,
-   * that is no sign that the move has begun: it may still be stopping there, or the node's report
+   * The nodes on which the resource was active before the move. Activity on these nodes does not
+   * show that the move has begun. The resource may still be stopping there, or the node's report
    * may be late.
    */
   let leftOvers = asked === undefined ? [] : nodesRunning(asked, before);
@@ -120,7 +120,8 @@ function judgeMove(
 }
 
 /**
- * Returns the time of the unit's last failure on any node except `from`, or 0 if there was none.
+ * Returns the time of the last failure of any of these resources, ignoring failures on the node
+ * `from`. Returns 0 if there was none.
  */
 const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): number =>
   Math.max(

@@ -57,8 +57,8 @@ export const startCommand: Command = {
       target !== null && !hasTargetRoleStopped(target) &&
       nodesRunningTarget(target, before).length > 0
     ) {
-      // The resource is already running. Send the start request anyway, to override any earlier `hb
-      // stop` that an unreachable node may have stored.
+      // The resource is already running, but send the start request anyway. An unreachable node may
+      // have stored an earlier `hb stop`, which this request overrides.
       const failing = describeHealthCheck("failing", [name], before);
       const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`

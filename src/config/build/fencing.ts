@@ -147,8 +147,8 @@ export const defaultWaitForAll = (fencing: FencingConfig, voters: Voters): boole
 /** Two nodes detect the same link failure at most this many keepalive intervals apart. */
 const MAX_DETECTION_SKEW_KEEPALIVES = 2;
 /**
- * The default of `priority_delay` as a fraction of deadtime. A longer delay would noticeably slow
- * every failover.
+ * The default fencing delay (`priority_delay`) is at least this fraction of deadtime. A larger
+ * fraction would noticeably slow every failover.
  */
 const DELAY_FRACTION_OF_DEADTIME = 0.2;
 

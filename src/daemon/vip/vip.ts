@@ -151,8 +151,8 @@ export async function runVipAction(
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
-  // Run each address after the first as a separate task in the work queue. Each task then sees the
-  // interface changes that were made for the previous addresses.
+  // Handle the first address immediately, and queue a separate task for each further address. Each
+  // task then sees the interface changes that were made for the previous addresses.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
@@ -371,8 +371,8 @@ function deferStart(
 }
 
 /**
- * Announces the address, and probes for a duplicate in the background. A conflict does not affect
- * the start; the next monitor reports it.
+ * Announces the address, and checks in the background whether another host also has it. Such a
+ * conflict does not fail the start; the next monitor reports it.
  */
 function announceAndProbe(context: ActionContext): Exited {
   const announced = announceHeld(context);

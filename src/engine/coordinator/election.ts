@@ -133,7 +133,8 @@ function electWithoutClaims(view: ElectionInput): ElectionResult {
   if (phase === "releasing") {
     return { kind: "apart", because: { kind: "releasing" } };
   }
-  // A node that is still being added has no vote, and waits for another node's claim.
+  // A node that is still being added to the cluster has no vote, so it is not a candidate. It waits
+  // for another node to become DC.
   const candidates = peers
     .filter(({ name, keepalive }) => keepalive.phase === "ready" && order.includes(name))
     .map(({ name, keepalive: { lent, hears, lacksRevision = false } }) => ({

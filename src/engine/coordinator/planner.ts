@@ -143,16 +143,16 @@ export class Planner {
   }
 
   /**
-   * Makes the next plan retry the actions that were paused because of a cycle, without waiting for
-   * the retry delay.
+   * Cancels the retry delay of actions that were paused because they kept leading back to an
+   * earlier state. The next plan tries them again.
    */
   retryNow(now: Instant): void {
     if (this.#retryAt !== NEVER) this.#retryAt = now;
   }
 
   /**
-   * Keeps the cached plan valid after its actions were dispatched. Dispatching changes the cache
-   * key, but needs no new plan.
+   * Updates the cache key after the cached plan's actions were sent to the nodes. Sending them
+   * changes the key, but must not trigger a new plan.
    */
   noteDispatched(before: PlanCacheKey, now: PlanCacheKey): void {
     if (isSame(before, this.#cacheKey)) this.#cacheKey = now;

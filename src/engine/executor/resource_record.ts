@@ -62,7 +62,10 @@ export interface ResourceRecord {
    * restart. In that case, the failure on this node is cleared when its retry delay ends.
    */
   isCauseGone: boolean;
-  /** The duration of the last start that led to a passing check, on any node; null if unknown. */
+  /**
+   * How long the resource last took to start and pass its health check, on any node. Null if
+   * unknown.
+   */
   usualStartTime: Millis | null;
   /**
    * When and why hb retries the failed resource, or null if it does not. Recomputed at each tick
@@ -70,8 +73,9 @@ export interface ResourceRecord {
    */
   retry: RetryStatus | null;
   /**
-   * A string that is present while an administrator may start the resource manually, outside hb.
-   * While the resource is stopped, the node includes this string in its report to the DC.
+   * Set while an administrator may start the resource manually, outside hb. The value summarizes
+   * the conditions that allow this, such as which nodes are in maintenance. The node sends it to
+   * the DC while the resource is stopped.
    */
   manualControl: string | undefined;
   /**
@@ -213,7 +217,8 @@ export const hasFinishedStopping = (record: ResourceRecord): boolean =>
 /** Whether the resource is running, may be running, or is being started or stopped. */
 export function mayBeActive(record: ResourceRecord): boolean {
   const busy = pendingActionOf(record);
-  // After a daemon restart, the saved definition shows that the resource was running.
+  // The state is unknown after a daemon restart. If `runningAs` is set, the resource was running
+  // before that restart.
   if (record.state === "unknown" && record.runningAs !== null) return true;
   return record.state === "started" || record.state === "failed" ||
     record.state === "stopFailed" || (busy !== null && busy !== "probe");
@@ -230,8 +235,8 @@ export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
   record.state === "stopFailed" && pendingActionOf(record) === null;
 
 /**
- * Whether an action that the DC has dispatched (`order`) is a duplicate or outdated. It is if the
- * same order or a later one has already been accepted for the resource.
+ * Returns true if an action from the DC (`order`) is a duplicate or outdated. That is the case if
+ * this node has already accepted the same or a later action for the resource.
  */
 export function isStaleOrder(record: ResourceRecord, order: OrderId): boolean {
   if (record.instruction === null) return false;

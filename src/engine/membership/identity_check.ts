@@ -26,7 +26,8 @@ import { UnverifiedGenerations } from "./unverified_generations.ts";
  */
 export interface IdentityCheckResult {
   /**
-   * Whether the sender's generation is now proved to be running, so that its messages are trusted.
+   * True if the sender has proved that its messages are current and not replayed. This node then
+   * trusts them.
    */
   readonly accepted: boolean;
   readonly events: readonly Event[];
@@ -110,8 +111,8 @@ export class IdentityCheck {
   }
 
   /**
-   * When this node sent the message that the peer's heartbeat acknowledges. Null if it acknowledges
-   * no message of this node's current generation.
+   * Finds which of this node's messages the peer's heartbeat acknowledges, and returns its send
+   * time. Returns null if the heartbeat acknowledges no message from this run of the daemon.
    */
   echoedSentAtOf({ hears }: Heartbeat): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
@@ -123,10 +124,10 @@ export class IdentityCheck {
   }
 
   /**
-   * Returns a `sameName` event if two hosts use the node's name: a second generation is alive
-   * beside the accepted one.
-   * @param echoedSentAt when this node sent the message that the accepted generation has just
-   * acknowledged.
+   * Returns a `sameName` event if two hosts use the name `node`. That is the case if two
+   * generations of that node's daemon are alive at once.
+   * @param echoedSentAt the send time of this node's message that the peer's trusted generation has
+   * just acknowledged.
    */
   reportDuplicate(node: NodeName, echoedSentAt: Instant): readonly Event[] {
     const generation = this.#unverified.duplicateOf(node, echoedSentAt);
@@ -167,8 +168,9 @@ export class IdentityCheck {
   }
 
   /**
-   * Returns each peer's latest generation whose messages could still be replays. Whenever this
-   * result changes, this node sends a heartbeat immediately.
+   * Returns each peer's latest unverified generation. A generation is unverified until it proves
+   * that its messages are not replayed. Whenever the result changes, this node sends a heartbeat
+   * immediately.
    */
   latest(): ReturnType<UnverifiedGenerations["latest"]> {
     return this.#unverified.latest();

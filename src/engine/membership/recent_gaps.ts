@@ -6,9 +6,9 @@ const MINUTE: Millis = 60_000;
 const MINUTES_KEPT = 60;
 
 /**
- * The longest heartbeat gap in each of the last 60 minutes. A gap counts in every minute that it
- * spans, with the length that it had reached by then. Recording allocates nothing, because every
- * heartbeat does it.
+ * Records the longest gap between heartbeats for each of the last 60 minutes. A gap that spans
+ * several minutes is recorded in each, with its length up to the end of that minute. Recording runs
+ * on every heartbeat, so it allocates no memory.
  */
 export class RecentHeartbeatGaps {
   /**

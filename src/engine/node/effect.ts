@@ -8,7 +8,9 @@ import type { EventTransfer, WireMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
 export type Effect =
-  /** Sends a datagram over every link, to all peers if `to` is null. */
+  /**
+   * Sends a datagram over every link. The recipient is the node `to`, or all peers if `to` is null.
+   */
   | {
     readonly kind: "send";
     readonly datagram: Uint8Array;
@@ -22,9 +24,14 @@ export type Effect =
   | { readonly kind: "runAgent"; readonly operation: Operation }
   /** Kills an operation's process group. An `agentFinished` input still follows. */
   | { readonly kind: "cancelAgent"; readonly operation: number }
-  /** Calls a fence device's agent; `fenceFinished` follows. */
+  /**
+   * Calls a fence device's agent. The engine later receives the result as a `fenceFinished` input.
+   */
   | { readonly kind: "runFence"; readonly operation: FenceOperation }
-  /** Sends a request to the arbiter's store; `arbiterAnswered` follows. */
+  /**
+   * Sends a request to the arbiter (etcd). The engine later receives the result as an
+   * `arbiterAnswered` input.
+   */
   | { readonly kind: "askArbiter"; readonly request: ArbiterRequest }
   /** Feeds the watchdog device, which restarts its timeout. */
   | { readonly kind: "feedWatchdog" }
@@ -61,7 +68,8 @@ export type Effect =
   /** Publishes an event to the log, the status and notifications. */
   | { readonly kind: "report"; readonly event: Event }
   /**
-   * Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`.
+   * Answers a request. If the request is refused, `problem` gives the reason. If it is accepted,
+   * the reply may include a `warning`.
    */
   | {
     readonly kind: "reply";

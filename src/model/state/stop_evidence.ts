@@ -11,7 +11,7 @@ export type StopEvidence =
   | "reported"
   /** A fence device or an operator confirmed that the node is off. */
   | "fenced"
-  /** The node's lease expired, and that obliged the node to stop the resource. */
+  /** The node's lease has expired, so the node was required to stop the resource. */
   | "leaseExpired"
   /** The node is a witness, or was added and has never joined. */
   | "neverEligible"

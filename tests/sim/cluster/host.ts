@@ -138,8 +138,8 @@ export class SimulatedHost {
   /** If true, agent faults and random start failures are disabled. */
   reliable = false;
   /**
-   * The seed for the exit statuses of failing agents. It is derived from the agents' durations, so
-   * that picking a status does not consume the host's random stream.
+   * The seed from which a failing agent's exit status is chosen. It is derived from the agents'
+   * durations, so choosing a status does not advance the host's random number generator.
    */
   #statusSeed = 0;
 

@@ -1,6 +1,6 @@
 /**
- * Generates and runs sequences of faults and commands: all sequences up to a length, or a seeded
- * random sample.
+ * Generates and runs test sequences that consist of faults and commands. It runs either all
+ * sequences up to a given length, or a seeded random sample.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { runSequence, type SequenceResult } from "./play.ts";

@@ -134,7 +134,7 @@ score = "-INFINITY"
 );
 
 scenario(
-  "a cloned group that depends on an interleaved clone starts and stops with that clone's instance on the same node only",
+  "with interleaved clones, each instance of a cloned group depends only on the other clone's instance on the same node",
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, CLONES));

@@ -78,7 +78,7 @@ class Listener {
   }
 }
 
-Deno.test("the status stream sends each change once, and only `alive` events in between", () =>
+Deno.test("the status stream sends each status change once, and only keep-alive events while nothing changes", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("alive") >= 2, "signs of life");

@@ -104,7 +104,7 @@ for (const mode of ["handover", "local"]) {
     },
   );
 
-  daemonTest(`--cleanup ${mode} respects maintenance mode`, async (room) => {
+  daemonTest(`--cleanup ${mode} leaves resources running in maintenance mode`, async (room) => {
     await startAndKill(room, ["maintenance", { on: true }]);
     const { code, said } = await cleanUp(room);
     assertEquals([code, running(room)], [0, ["dummy"]], said);

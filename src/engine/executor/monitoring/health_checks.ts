@@ -204,8 +204,8 @@ export class HealthChecks {
   }
 
   /**
-   * Creates, updates or removes a resource's health check state (`Watch`) after a change of the
-   * resource's state, role or configuration.
+   * Creates, updates or removes the state of a resource's health check. Call it after the
+   * resource's state, role or configuration has changed.
    */
   #update(record: ResourceRecord, now: Instant): Watch | null {
     const check = applicableCheck(record);

@@ -141,9 +141,9 @@ export class ManualChangeDetector {
   }
 
   /**
-   * Returns a string that summarizes the conditions under which an administrator may start the
-   * resource on the node. Returns undefined if only hb may start it there. A stopped resource is
-   * probed again when this string changes.
+   * Returns a summary of the conditions, such as maintenance, that let an administrator start the
+   * resource manually on the node. When the summary changes, a stopped resource is probed again.
+   * Returns undefined if only hb may start the resource there.
    */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
     if (this.runtimeSettings.unmanaged.onAllNodes(id)) return UNMANAGED;
@@ -156,8 +156,9 @@ export class ManualChangeDetector {
 }
 
 /**
- * True if the resource is running, or was running before a probe that is still pending. If a
- * pending probe changed the result, two nodes would make each other probe again forever.
+ * True if the resource is running, or was running before a probe that is still pending. Starting a
+ * probe must not change this function's result, or two nodes would trigger each other's probes
+ * forever.
  */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&

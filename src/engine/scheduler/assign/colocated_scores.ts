@@ -16,7 +16,10 @@ import {
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 interface MergeOptions {
-  /** The node attribute of the colocation being followed. */
+  /**
+   * The `node-attribute` of the current colocation constraint. Nodes with the same value of this
+   * attribute count as the same location.
+   */
   readonly attribute: string;
   /**
    * The factor by which the other resource's scores are multiplied before they are added. It is
@@ -188,9 +191,9 @@ function scaledScore(score: number, factor: number): number {
 }
 
 /**
- * Returns `scores` plus the node scores of the colocation's dependent or primary, as `side`
- * selects. The scores of the resources colocated with that resource are added too. By default, a
- * dependent's scores cannot turn a non-negative score negative.
+ * Returns `scores` plus the node scores of one resource in a colocation. `side` selects that
+ * resource: the dependent or the primary. The scores of the resources colocated with it are added
+ * too. By default, adding a dependent's scores never makes a non-negative score negative.
  */
 export const mergeColocationScores = (
   a: AssignmentState,
@@ -211,8 +214,8 @@ export const mergeColocationScores = (
   });
 
 /**
- * Adds the node scores of the colocation's dependent to those of `resource`, its primary, so that
- * the primary prefers nodes that suit the dependent.
+ * Adds the node scores of a colocation's dependent resource to those of its primary, `resource`.
+ * The primary then prefers nodes that also suit the dependent.
  */
 export function addColocationDependentScores(
   a: AssignmentState,

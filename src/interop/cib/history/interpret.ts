@@ -105,8 +105,8 @@ function timeoutOf(
 }
 
 /**
- * Handles a history entry that is older than `failure-timeout`. Returns true if the caller must
- * skip the entry. Only failures are skipped.
+ * Handles an operation history entry that is older than `failure-timeout`. Returns true if the
+ * caller must ignore the entry, which happens only for failed operations.
  */
 function dropExpired(
   state: HistoryReplayState,

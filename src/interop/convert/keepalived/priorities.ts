@@ -14,8 +14,8 @@ export interface CheckPlacementEffect {
   readonly check: string;
   readonly rule: string;
   /**
-   * The location rule that matches exactly when `rule` does not. Present only if `score` is a
-   * number.
+   * The negation of the location rule in `rule`. It is present only if the check adds a fixed
+   * numeric score.
    */
   readonly otherwise?: string;
   /**

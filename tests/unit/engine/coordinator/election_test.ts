@@ -155,7 +155,7 @@ Deno.test("a node that is still being added is not a candidate, however many pee
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 
-Deno.test("a DC claims no higher epoch if it learns of a newer DC from a peer before that DC's own announcement arrives", () => {
+Deno.test("a DC does not try to be re-elected if a peer already follows a newer DC whose own announcement has not arrived yet", () => {
   const follower = peer(N3, { epoch: epoch(4), coordinator: N2, highest: 4 });
   const view = {
     leading: true,
@@ -179,7 +179,7 @@ Deno.test("a node claims no epoch while it is starting or stopping all its resou
   assertEquals(decided({ phase: "releasing" }), "apart: this node must stop its resources first");
 });
 
-Deno.test("a node that cannot reach its peer's DC does not claim an epoch", () => {
+Deno.test("a node does not try to become DC while its peer follows a DC that the node cannot reach", () => {
   assertEquals(
     decided({ peers: [peer(N2, { coordinator: N3, epoch: epoch(3, N3) })] }),
     "apart: n2 uses n3 as its DC, which this node cannot reach",

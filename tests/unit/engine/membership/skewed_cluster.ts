@@ -51,8 +51,8 @@ interface SimulatedNode {
   nextLife: { readonly left: InheritedLease } | null;
   absences: AbsentNodeTracker;
   /**
-   * The local time until which the node has the arbiter's vote and lets its peers count that vote
-   * too.
+   * Until this time on its own clock, the node holds the arbiter's vote. Its peers may count that
+   * vote too.
    */
   lendsUntil: Instant;
   readonly rate: number;
@@ -163,7 +163,8 @@ export class SkewedCluster {
   }
 
   /**
-   * The unsafe takeovers that are possible now, such as `n1 from n2` while n2 still runs resources.
+   * Lists the takeovers that would cause a split brain now. The entry `n1 from n2` means that n1
+   * may take over although n2 still runs resources.
    */
   takeovers(
     judge: (one: AbsentNodeTracker, name: NodeName, of: Membership) => boolean,

@@ -1,6 +1,6 @@
 /**
- * A DC that cannot reach a node accepts no evidence that it is down while other members still
- * receive its heartbeats.
+ * Tests fencing when the DC cannot reach a node but other members can. The DC must not treat that
+ * node as down while any member receives its heartbeats.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";

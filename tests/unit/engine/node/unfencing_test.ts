@@ -220,7 +220,7 @@ Deno.test("an administrator can unfence a node whose peer has shut down", () => 
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("if unfencing fails on the node where the DC has ordered a start, the resource starts on another node", () => {
+Deno.test("a resource starts on another node if the node chosen for it cannot be unfenced", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const member = dc === N1 ? N2 : N1;

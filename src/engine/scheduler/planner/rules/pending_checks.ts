@@ -27,8 +27,8 @@ interface PendingCheck {
   readonly check: ResourceConfig;
   readonly node: NodeName;
   /**
-   * The planned action that starts the check resource. Absent if it is already being probed or
-   * started.
+   * The planned action that starts the health check resource. Absent if a probe or a start of that
+   * resource is already in progress.
    */
   readonly start?: ActionId;
 }
@@ -81,8 +81,8 @@ export function actionsAwaitingHealthChecks(
 }
 
 /**
- * Returns the input as if all health checks that have no result yet had passed, for use in
- * forecasts. Returns null if there are no such checks.
+ * Returns a copy of the scheduler input in which every health check without a result has passed. hb
+ * uses it to predict later plans. Returns null if all checks already have a result.
  */
 export function withPendingChecksPassed(
   plan: readonly PlannedAction[],
