@@ -1,6 +1,7 @@
 /**
- * `deno task bench baseline EXECUTABLE [ROUNDS]`: the client's downtime with the README's two-node
- * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
+ * `deno task bench baseline EXECUTABLE [ROUNDS]` compares a client's downtime between two builds of
+ * hb. It uses the README's two-node nginx cluster on booted hosts. The builds take turns, so that
+ * the machine's load affects both equally.
  */
 import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";

@@ -45,7 +45,7 @@ const MAY_BE_UNSEEDED: readonly string[] = [
   // These programs choose new random seeds on purpose, and print the seeds that they use.
   "tests/sim/main.ts",
   "tests/system/blackbox/main.ts",
-  // Parallel tests need different ports.
+  // This file picks ports without the shared seed, because parallel tests need different ports.
   "tests/unit/daemon/free_port.ts",
 ];
 

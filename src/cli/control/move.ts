@@ -63,8 +63,9 @@ const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly No
   unit.clone?.promotable ? promotedNodesOf(unit, snapshot) : partlyActiveNodesOf(unit, snapshot);
 
 /**
- * Returns a function that tracks the move. It remembers whether the move has begun, to distinguish
- * a failed move from a pending one.
+ * Returns a function that derives the progress of a resource move from the cluster status. That
+ * function remembers whether the move has begun, so that it can tell a failed move from a pending
+ * one.
  */
 function judgeMove(
   before: StatusDocument,

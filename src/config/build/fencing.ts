@@ -137,9 +137,10 @@ const isFenceRacePossible = ({ nodes, hasArbiter }: Voters): boolean =>
   !hasArbiter && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /**
- * Returns the default of `wait_for_all`: true for two nodes with fencing, as with corosync's
- * two_node. Otherwise the loser of a fence race could reboot, receive no heartbeats, and fence the
- * winner. With an arbiter or more nodes, an isolated node has no quorum.
+ * Returns the default of `wait_for_all`. It is true for two nodes with fencing, as with corosync's
+ * two_node. Without this setting, the loser of a fence race could reboot, receive no heartbeats,
+ * and fence the winner. Clusters with an arbiter or more nodes do not need it, because an isolated
+ * node has no quorum there.
  */
 export const defaultWaitForAll = (fencing: FencingConfig, voters: Voters): boolean =>
   isFencingEnabled(fencing) && isFenceRacePossible(voters);
@@ -153,9 +154,9 @@ const MAX_DETECTION_SKEW_KEEPALIVES = 2;
 const DELAY_FRACTION_OF_DEADTIME = 0.2;
 
 /**
- * Returns the default of `priority_delay`. If a fence race is possible, the node with the lower
- * priority waits long enough to lose it. Pacemaker's default of 0 lets the nodes power each other
- * off.
+ * Returns the default of `priority_delay`. If two nodes could fence each other at once, the one
+ * with the lower priority waits, so that it is fenced first. With Pacemaker's default of 0, both
+ * nodes could be powered off.
  */
 export const defaultPriorityDelay = (
   voters: Voters,

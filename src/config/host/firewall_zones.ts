@@ -86,8 +86,9 @@ export function heartbeatFirewallPorts(
 
 /**
  * Returns the firewalld zone that receives a link's traffic. firewalld selects a zone by source
- * address, then by interface. If it is uncertain whether a zone's source matches the sender (an
- * ipset, or part of a broadcast subnet), that zone is chosen only if it accepts the link's port.
+ * address, then by interface. A zone's source may match the sender only possibly, for example if it
+ * is an ipset or part of a broadcast subnet. Such a zone is chosen only if it accepts the link's
+ * port.
  */
 function zoneOf(
   firewall: FirewalldRules,

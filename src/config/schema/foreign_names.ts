@@ -142,7 +142,10 @@ const VALUES: Readonly<Record<string, string>> = {
   suicide: "fence",
 };
 
-/** Returns hb's equivalent of another program's value if it is among `words`, otherwise null. */
+/**
+ * Translates a Pacemaker value to hb's, such as `master` to `promoted`. Returns null if there is no
+ * translation, or if the translation is not one of the allowed values in `words`.
+ */
 export function equivalentValueOf(value: string, words: readonly string[]): string | null {
   const key = value.toLowerCase().replaceAll("-", "_");
   const here = Object.hasOwn(VALUES, key) ? VALUES[key] : undefined;
@@ -162,8 +165,8 @@ export function foreignKeyHint(word: string): string | null {
 }
 
 /**
- * Returns hb's key for another program's key. Null if the name is the same, or if no single key
- * corresponds to it.
+ * Translates a Heartbeat, Pacemaker or keepalived key to the matching key of cluster.toml. Returns
+ * null if hb uses the same name, or has no single matching key.
  */
 export function equivalentKeyOf(
   word: string,

@@ -37,8 +37,8 @@ export function selfFenceHost(
 ): void {
   const report = (problem: string | null) => problem === null || logError(problem);
   if (action !== "reboot" && action !== "off") return void power.command(action).then(report);
-  // Try SysRq, then reboot(2). If the second call is reached, the host is still running, whatever
-  // the first one returned.
+  // Try SysRq first, and then reboot(2). Always make the second call: if this code is still
+  // running, SysRq has not worked, even if it reported success.
   const { key, how } = METHODS[action];
   report(power.sysrq(key));
   report(power.reboot(how));

@@ -10,7 +10,10 @@ export interface ElectionInput {
   readonly self: NodeName;
   readonly generation: number;
   readonly phase: SenderLifecyclePhase;
-  /** The latest epoch that this generation has accepted. */
+  /**
+   * The latest DC epoch that this node has accepted since its daemon started. Null if there is
+   * none.
+   */
   readonly accepted: Epoch | null;
   /** The highest epoch counter that this node has ever seen. */
   readonly highest: number;

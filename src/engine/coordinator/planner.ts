@@ -45,8 +45,9 @@ const MIN_PLAN_INTERVAL: Millis = 5;
 const MIN_RATE_LIMITED_SIZE = 100;
 
 /**
- * The cost of a plan in the leaky bucket that rate-limits planning: a few times the plan's
- * computing time. When 200 resources start, rate limiting cuts the DC's busy time from 14 s to 4 s.
+ * Planning is rate-limited with a leaky bucket. This is the amount that one plan adds to the
+ * bucket: a few times its computing time. When 200 resources start, rate limiting cuts the DC's
+ * busy time from 14 s to 4 s.
  */
 const planCost = (size: number): Millis =>
   size < MIN_RATE_LIMITED_SIZE ? 0 : Math.min(1000, size / 4);

@@ -45,7 +45,10 @@ export interface ResourceRecord {
    * instance number.
    */
   meta: Readonly<Record<string, string>>;
-  /** The operation in progress. A resource has at most one, and `next` waits for it. */
+  /**
+   * The agent operation that is running now. A resource runs at most one at a time, so the queued
+   * action in `next` waits until it ends.
+   */
   running: RunningOperation | null;
   next: RequestedAction | null;
   instruction: (OrderId & { readonly finished: boolean }) | null;
@@ -68,8 +71,8 @@ export interface ResourceRecord {
    */
   usualStartTime: Millis | null;
   /**
-   * When and why hb retries the failed resource, or null if it does not. Recomputed at each tick
-   * from the failures and the back-off.
+   * When and why hb will retry the failed resource. Null if no retry is planned. The executor
+   * recomputes it on every tick, from the resource's failures and its retry delay.
    */
   retry: RetryStatus | null;
   /**
@@ -93,8 +96,8 @@ export interface ResourceRecord {
   monitorProblem: string | null;
   check: CheckStatus | null;
   /**
-   * True if the failing health check has put the resource into the state "failed". A successful
-   * monitor does not end such a failure.
+   * True if the resource is in the state "failed" because its health check failed. A successful
+   * monitor operation does not clear this kind of failure.
    */
   failedByCheck: boolean;
   /** The time of each monitor's next run, keyed by `monitorKeyOf`. */
@@ -102,8 +105,8 @@ export interface ResourceRecord {
   /** The last result of each monitor, keyed by `monitorKeyOf`. */
   readonly lastMonitorResults: Map<string, string>;
   /**
-   * The value of the change counter (`LocalResourceChangeTracker.version`) when this resource last
-   * changed.
+   * The value that the executor's change counter had when this resource last changed. That counter
+   * is `LocalResourceChangeTracker.version`.
    */
   changedIn: number;
 }
@@ -117,8 +120,8 @@ interface RunningOperation {
    */
   needsRecheck: boolean;
   /**
-   * True if the operation retries a failed probe. The other nodes do not see it as a pending
-   * action.
+   * True if this operation repeats a probe that has failed. Such a retry is not reported to the
+   * other nodes as a pending action.
    */
   readonly isRetry: boolean;
 }

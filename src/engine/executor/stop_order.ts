@@ -58,7 +58,10 @@ export function localStopOrder(config: Configured): readonly StopStep[] {
   return sorted([...named.values()].flatMap(({ stop }) => stop));
 }
 
-/** The steps that demote and then stop these resources, starting with the last resource. */
+/**
+ * Returns steps that first demote all these resources and then stop them all. Both phases go
+ * through the list in reverse order.
+ */
 export function reverseOrderStopSteps(resources: readonly ResourceId[]): readonly Step[] {
   const steps: Step[] = [];
   for (const action of ["demote", "stop"] as const) {

@@ -39,8 +39,9 @@ export class IdentityCheck {
   readonly #sent = new SentDatagramLog();
   readonly #unverified = new UnverifiedGenerations();
   /**
-   * When each peer's current generation was accepted. To rule out a replay, the peer's next
-   * generation must acknowledge a message that this node sent after that time.
+   * The time at which this node began to trust each peer's current daemon. After the peer restarts,
+   * it must acknowledge a message that this node sent after that time. This proves that the peer's
+   * messages are not replayed.
    */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;

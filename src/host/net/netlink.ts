@@ -95,7 +95,10 @@ export function netlinkDump(
   }
 }
 
-/** Like `netlinkDump`, but stops after the datagram that brings the count to `limit`. */
+/**
+ * Requests all objects of a kind, but stops reading once at least `limit` messages have arrived.
+ * The last datagram is read completely, so the result may be longer.
+ */
 export function netlinkDumpFirst(
   limit: number,
   type: number,

@@ -26,7 +26,9 @@ export type StopEvidence =
 /** The evidence that a node which no longer sends reports has stopped its resources. */
 export interface AbsentNodeEvidence {
   readonly evidence: StopEvidence;
-  /** The resources and clone instances that the evidence does not cover. */
+  /**
+   * The resources and clone instances that may still be running on the node, despite the evidence.
+   */
   readonly except: readonly ResourceId[];
 }
 

@@ -21,7 +21,7 @@ import { ServiceFaults } from "../faults/service_faults.ts";
 export interface SimulatedDisk {
   generation: number;
   saved: SavedState | null;
-  /** The last saved active configuration. */
+  /** The active cluster configuration, as the daemon last saved it to this disk. */
   config: SavedConfigState | null;
   /** The previous saved state, which a fault can restore. */
   before: SavedState | null;
@@ -54,8 +54,8 @@ export interface AgentProfile {
   readonly slowestStop: number;
   readonly startFails: number;
   /**
-   * The promotion scores from which agents of promotable clones pick after a start. If absent, they
-   * set none.
+   * The possible promotion scores. After a start, the agent of a promotable clone sets one of them.
+   * If this list is absent, agents set no score.
    */
   readonly scores?: readonly number[];
   /** The probability that a killed agent has already performed its operation. */
@@ -129,8 +129,8 @@ export class SimulatedHost {
   isLost = false;
   frozen: HostFreeze | null = null;
   /**
-   * The boot ID that the host has from a snapshot rollback or from being cloned. Null after a
-   * normal boot.
+   * Overrides the host's boot ID after a simulated snapshot rollback or cloning of its virtual
+   * machine. Null after a normal boot.
    */
   imposedBootId: string | null = null;
   /** When the watchdog will reset the host unless it is fed. Null if the watchdog is not armed. */

@@ -72,8 +72,9 @@ export class ChangeLedger {
   }
 
   /**
-   * Returns an error message unless all nodes have the same cluster.toml, have loaded it, and it
-   * has every acknowledged change and no refused one. Otherwise returns null.
+   * Checks that all nodes have the same cluster.toml and have loaded it. The file must contain
+   * every acknowledged change and no refused change. Returns an error message, or null if all
+   * checks pass.
    */
   async divergence<Host extends ClusterNode>(
     hosts: readonly Host[],

@@ -104,7 +104,7 @@ Deno.test("if only elapsed times change, the status stream delays the update unt
     listener.close();
   }));
 
-Deno.test("all clients of the status stream share one rendering, and nothing is rendered without clients", () =>
+Deno.test("the status is rendered once for all clients of the status stream, and not at all if there are no clients", () =>
   withFeed(async (fixture) => {
     const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(fixture.port)));
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");

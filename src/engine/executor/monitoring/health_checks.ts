@@ -60,8 +60,8 @@ interface Watch {
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
   /**
-   * Identifies the last reported check result by its state and cause, so that a failing command
-   * with varying output is reported only once.
+   * The state and cause of the last health check result that was reported. The command's output is
+   * left out, so a repeated failure is reported only once even if its output varies.
    */
   reported: string;
 }

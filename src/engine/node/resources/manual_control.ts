@@ -36,8 +36,9 @@ import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts"
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /**
- * The value of the `manualControl` field in an unmanaged resource's report. It is constant, so it
- * causes no new probe. None is needed, because hb does not start an unmanaged resource.
+ * The value that a node reports in the `manualControl` field of an unmanaged resource. A change of
+ * that field triggers a probe, but this value is constant. No probe is needed, because hb never
+ * starts an unmanaged resource.
  */
 const UNMANAGED = "*";
 
@@ -45,7 +46,7 @@ type Resources = NodeReport["resources"];
 
 export class ManualChangeDetector {
   #inputs: readonly unknown[] = [];
-  /** The nodes in maintenance, with their resources. */
+  /** Maps each node in maintenance mode to the reported state of its resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
   /**
    * Caches of hashes and of outdated resource states, cleared when the configuration, the settings
@@ -170,9 +171,9 @@ const limitsIn = (config: ClusterConfig) =>
 const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
 
 /**
- * Returns a predicate for the resources that a node may run without a lease. It serves to identify
- * the unmanaged resources of a node that runs hb 0.2.0, whose reports lack the `manualControl`
- * field.
+ * Returns a predicate that tests whether the node may run a resource without a lease. This
+ * identifies the unmanaged resources on a node with hb 0.2.0. The reports of that version lack the
+ * `manualControl` field, which normally identifies them.
  */
 function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
   const exemption = currentLeaseExemptionOf(settings, report);

@@ -33,7 +33,10 @@ interface MergeOptions {
   readonly onward: boolean;
   /** If true, merging must not turn a non-negative score into a negative one. */
   readonly positive: boolean;
-  /** If true, the merge of scores is undone if it would leave no eligible node. */
+  /**
+   * If true, the original node scores are kept whenever the merged scores would leave no node that
+   * can run the resource.
+   */
   readonly revertible: boolean;
 }
 

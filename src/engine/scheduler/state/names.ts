@@ -29,8 +29,8 @@ export class ResourceHistoryNames {
   }
 
   /**
-   * Returns the resource's name for display. An anonymous clone instance is shown with its number
-   * (`rsc:0`) until an operation history records the name without a number.
+   * Returns the resource's name for display. An anonymous clone instance is shown with its number,
+   * as in `rsc:0`. The number is dropped once an operation history records the name without it.
    */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);

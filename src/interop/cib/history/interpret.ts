@@ -120,8 +120,9 @@ function dropExpired(
   if (outcome.exit === entry.expected) return false;
   if (entry.interval === 0) return true;
   if (!state.node.online || state.node.unclean !== null) return false;
-  // Reschedule the monitor. A recurring monitor reports only changes of its result, so it would not
-  // report the expired failure again even if the resource is still failing.
+  // Restart the recurring monitor, because it reports a result only when that result changes.
+  // Without a restart, a resource that is still failing would go unnoticed once its failure has
+  // expired.
   state.stale.push(entry);
   return true;
 }

@@ -25,8 +25,9 @@ const CHECKER_ONLY =
   /^(lvs_(?!sync_daemon)|checker_|nftables_ipvs|smtp_alert_checker$|no_checker_emails$|rs_init_notifies$)/;
 
 /**
- * The `global_defs` settings that both the LVS health checker and VRRP use. They are copied to the
- * checker's file, but must still be converted or reported for VRRP.
+ * Matches the `global_defs` settings that both keepalived's LVS health checker and VRRP use. The
+ * converter copies them to the checker's configuration file. For VRRP, it must still convert them
+ * or report them to the user.
  */
 const SHARED =
   /^(notification_email|smtp_(?!alert_vrrp)|(router_id|script_user|enable_script_security|umask)$)/;

@@ -56,7 +56,8 @@ function keyOf(first: ResourceConfig | undefined): string {
 }
 
 /**
- * Finds the group whose first resource is `key` or has the same IP address. Null if none matches.
+ * Finds the group whose first resource matches `key`, either exactly or by IP address. Returns null
+ * if no group matches.
  */
 export function findGroupByFirstResource(
   lines: readonly HaresourcesLine[],

@@ -39,8 +39,8 @@ export interface Timeline {
 export interface TimelineSource {
   readonly node: NodeName;
   /**
-   * The time from which the timeline has all of this node's events. -Infinity if it has the node's
-   * whole history.
+   * The timeline contains all of the node's events from this time onward. -Infinity if it contains
+   * the node's whole history.
    */
   readonly completeSince: WallTime;
   readonly clockOffset: Millis;

@@ -177,7 +177,7 @@ Deno.test("a fence call times out without a result, and a late result is ignored
   assertEquals(harness.states, ["1 failed: timed out", "2 underWay"]);
 });
 
-Deno.test("a fence order from a new DC drops the queued calls that the previous DC ordered", () => {
+Deno.test("a fence request from a new DC cancels the previous DC's queued fence requests", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.order(2, { target: n3 });
@@ -212,7 +212,7 @@ Deno.test("identical fencing failures share one history entry, so that other ent
   assertEquals(harness.calls.length, 2000);
 });
 
-Deno.test("a new DC can reuse the serial numbers of fence orders, and orders from the previous DC are then ignored", () => {
+Deno.test("a new DC's fence requests run even if they reuse old serial numbers, and the previous DC's requests are then ignored", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 1100; serial += 1) {
     harness.order(serial);

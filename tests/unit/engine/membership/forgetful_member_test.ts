@@ -2,9 +2,12 @@
  * Tests that the DC does not take over too early if a member has forgotten the leases that it
  * granted.
  *
- * The member is suspended for a whole lease on its fast clock, so it discards its state. The DC's
- * clock shows too short a gap to notice that. The active node's slow clock keeps the member's last
- * lease valid for longer than the suspend. All clocks are within 5%.
+ * The scenario has three nodes, whose clock rates are all within 5% of real time:
+ * - The member has a fast clock. By that clock it is suspended for a whole lease, so it discards
+ *   its state.
+ * - The DC measures a shorter suspend, so it does not notice that the member has lost its state.
+ * - The active node has a slow clock. Its last lease from the member therefore outlasts the
+ *   suspend.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

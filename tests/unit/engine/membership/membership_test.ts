@@ -82,7 +82,7 @@ Deno.test("a late peer recovers at its next heartbeat, and the gap is recorded",
   assertEquals(node.membership.longestGap(N2, instant(1700)), 1600);
 });
 
-Deno.test("a heartbeat gap is recorded if the peer stalled, but not after a network partition", () => {
+Deno.test("a gap between heartbeats is recorded if the peer paused sending, but not if the network lost them", () => {
   const worstOf = (seq: number) => {
     const node = new MembershipHarness();
     node.receive(0, 1);
@@ -102,7 +102,7 @@ Deno.test("a peer that was never seen is declared dead only after initdead", () 
   assertEquals(node.membership.off(N2), true);
 });
 
-Deno.test("a peer is offline immediately after its final heartbeat, until a new generation appears", () => {
+Deno.test("a peer that announces its shutdown is offline immediately, and stays offline until its daemon restarts", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   assertEquals(node.receive(100, 2, keepalive([], "left")), ["peerLeft n2"]);
@@ -150,8 +150,9 @@ Deno.test("a node keeps its lease when a peer restarts, but loses it if that pee
   receiveFromSuccessor(1, 10, 1300);
   assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
-  // Simulate that this host and its clock were paused. By the local clock the lease is still valid,
-  // but the restarted peer has already listened for one lease duration.
+  // Simulate a pause of this host, during which its clock also stopped. By that clock the lease is
+  // still valid. However, the restarted peer has by now waited a whole lease without acknowledging
+  // this node.
   receiveFromSuccessor(2, LEASE, 1400);
   assertEquals(node.membership.hasQuorumLease(instant(1400)), false);
 });
@@ -191,7 +192,7 @@ Deno.test("a pause of this node does not count towards its peers' timeouts", () 
   );
 });
 
-Deno.test("excluding a pause of this node from its peers' timeouts does not extend its own lease", () => {
+Deno.test("a node's lease still expires while the node is paused, although the pause does not count against its peers", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(0));
   node.receive(1, 1, echo(10));

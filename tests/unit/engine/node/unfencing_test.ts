@@ -103,7 +103,7 @@ Deno.test("a storage-fenced node that reboots during the partition starts resour
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("a storage-fenced node that rejoins with running resources stops them, and the other node keeps its own", () => {
+Deno.test("a node that was cut off from storage stops its resources when it rejoins, and the node that took over keeps running them", () => {
   const rig = settled(2, [`${DISK}\ndelay = { n2 = "60s" }`], ["auto_failback = false"]);
   isolate(rig, N1);
   rig.run(6000);

@@ -72,8 +72,8 @@ const report: fc.Arbitrary<ResourceReport> = fc.record({
 }));
 
 /**
- * A report that sometimes blocks planning, with a pending operation, a failed stop or an unknown
- * state.
+ * Generates a resource report that sometimes contains a pending operation, a failed stop or an
+ * unknown state. Each of these can block planning.
  */
 const obstructed: fc.Arbitrary<ResourceReport> = fc.oneof(
   { weight: 12, arbitrary: report },

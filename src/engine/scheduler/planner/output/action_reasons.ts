@@ -96,8 +96,8 @@ export class ActionReasons {
   }
 
   /**
-   * Returns a reason if the resource has failed on the node, is stopped there, or has a changed
-   * definition. Otherwise null.
+   * Returns why the resource needs a restart on the node: it has failed, it is not running, or its
+   * configuration has changed. Returns null if none of these applies.
    */
   #faultOf(id: string, name: NodeName): ActionReason | null {
     const node = this.input.nodes.find((one) => one.name === name);

@@ -58,8 +58,8 @@ export function actionsAwaitingHealthChecks(
     const used = pending.filter((one) => usesCheck(unit, one));
     const targets = new Set(actions.filter(isActivation).map(({ node }) => node));
     const isSingle = unit.clone === null;
-    // If the plan has no start for the unit, treat every node as a possible target. The plan omits
-    // the start while the target node is still probing the resource.
+    // If the plan does not start the resource anywhere, assume that it may start on any node. The
+    // start is missing from the plan while the chosen node is still probing the resource.
     const mayBeTarget = (node: NodeName): boolean => targets.size === 0 || targets.has(node);
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
