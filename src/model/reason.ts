@@ -57,9 +57,12 @@ interface WaitingReasons {
     /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
-  /** The action is withheld, because the next plan would undo it. */
+  /**
+   * The start or promotion is left out of the plan, because the next plan would stop or demote the
+   * resource again.
+   */
   undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
-  /** The resource runs on a node to which the DC cannot dispatch actions. */
+  /** The resource runs on a node that cannot receive actions from the DC. */
   outOfReach: { resource: string; node: string };
   /** The resource has failed, and `on_fail` is "block". */
   leftFailed: { resource: ResourceId; node: NodeName };
@@ -103,12 +106,9 @@ interface ExclusionReasons {
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
-    /**
-     * The resource's last operation and its result, or null if unknown. The next field, `said`, is
-     * the exit reason that the agent gave.
-     */
+    /** The resource's last operation and its result, or null if they are unknown. */
     last: { readonly action: string; readonly meaning: string } | null;
-    said: string;
+    /** The exit reason that the agent gave. */ said: string;
   };
   /** The named constraint bans the resource from the node. */
   constraint: { resource: ResourceId; node: NodeName; name: string };
@@ -154,7 +154,7 @@ interface NoDcReasons {
   starting: null;
   releasing: null;
   standingDown: null;
-  /** Another host has the name of this node. */
+  /** Another host uses the same node name as this node. */
   twin: null;
   /** The node claims an epoch that has been superseded. */
   oldClaim: { node: NodeName };

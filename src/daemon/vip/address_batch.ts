@@ -63,8 +63,8 @@ export class AddressBatch {
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
     const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
-    // An address without a prefix length may inherit it from an earlier address of its resource, so
-    // such addresses cannot be added in a batch.
+    // An address without a prefix length may take the prefix length of an earlier address of the
+    // same resource. The addresses must then be added in order, so they cannot join the batch.
     const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
     if (needsProbe || needsOrder) return;
     this.#beforeAdding = null;

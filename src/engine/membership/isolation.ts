@@ -52,8 +52,8 @@ const PING_INTERVAL_FRACTION = 0.05;
  */
 const ISOLATED_FRACTION = 0.6;
 /**
- * The minimum number of unanswered pings, so that a stalled daemon that sent none does not consider
- * itself isolated.
+ * The number of pings that must go unanswered before a node considers itself isolated. Without this
+ * minimum, a stalled daemon could conclude that it is isolated without having sent any ping.
  */
 const MIN_PINGS = 3;
 

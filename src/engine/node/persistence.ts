@@ -91,8 +91,8 @@ export class Persistence {
   unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedStateReport | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
-    // Report a write error only if the failed write had the current settings. If the settings have
-    // changed since, their own write may still succeed.
+    // Report a write error only if that write tried to save the current settings. Newer settings
+    // get a write of their own, which may still succeed.
     const problem = written?.settings === settings ? written.problem : null;
     const of = [settings, saved, returns.join(), problem];
     if (this.#unsaved?.of.every((part, index) => part === of[index])) return this.#unsaved.value;
@@ -107,8 +107,8 @@ export class Persistence {
   }
 
   /**
-   * Returns the effect that saves the lease for the next daemon process, if the lease now expires
-   * earlier than the saved one, or at least one `keepalive` later.
+   * Returns the effect that saves the lease, so that a restarted daemon can inherit it. The write
+   * is skipped if the lease was only extended by less than one `keepalive` interval.
    */
   saveLease(left: InheritedLease | null, keepalive: Millis): readonly Effect[] {
     const before = this.#lease;

@@ -7,7 +7,7 @@ import type { Heartbeat, Message, ShortHeartbeat } from "./message.ts";
 
 /** A heartbeat that was sent in full, to which short heartbeats can refer. */
 export interface FullHeartbeat {
-  /** The sequence number of its first datagram. */
+  /** The sequence number of the first datagram that carried the full heartbeat. */
   readonly seq: number;
   /** The sender's timestamp. */
   readonly at: Millis;

@@ -35,9 +35,9 @@ export interface ClusterState {
   /** For each unit that is active on several nodes (split brain), the node that keeps it. */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
-   * For each resource, the node on which it was last active in this DC's epoch. No other node can
-   * have started the resource since then. So another node whose state is unknown does not block the
-   * resource.
+   * The node on which each resource was last active since this DC was elected. No other node can
+   * have started the resource since then. The DC therefore need not wait for other nodes whose
+   * state is unknown before it starts the resource.
    */
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
   /** The units whose active node must send gratuitous ARP once their split brain is resolved. */

@@ -20,7 +20,7 @@ const EXTERNAL_FAILURE = v.object({
 export interface ExternalCheckFailure extends Infer<typeof EXTERNAL_FAILURE> {}
 
 /**
- * A service whose health check passes on its active node, but fails from the standby node `from`.
+ * A service that a standby node cannot reach, although its health check passes on the active node.
  */
 const UNREACHABLE_SERVICE = v.object({
   resource: nameSchema<ResourceId>(),

@@ -36,8 +36,8 @@ function exclusionOf({ nodes, fencing }: ClusterShape, round: NemesisRound): Mut
 }
 
 /**
- * True if the README's guarantees allow a split brain in a two-node cluster during these faults:
- * the nodes have no working link, or they start without contact.
+ * True if these faults may cause a split brain in a two-node cluster, according to the README. That
+ * is the case if the nodes have no working link, or if they start without contact.
  */
 function pairCannotDecide(round: NemesisRound): boolean {
   const faults = round.filter(isFault);

@@ -28,7 +28,7 @@ Deno.test("a database without fencing gets a slow stop warning, and the partitio
   assertMatch(condition, /stops orders within 5s/);
 });
 
-Deno.test("with fencing, a database gets no slow stop warning and adds no precondition to the partition guarantee", () => {
+Deno.test("with fencing, a database that stops slowly causes no warning, and the guarantee for network partitions does not depend on it", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"), FENCING);
   assertEquals([warnings, condition.includes("orders")], [[], false]);
 });

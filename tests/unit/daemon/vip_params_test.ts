@@ -46,7 +46,7 @@ Deno.test("a virtual IP uses the interface with the most specific matching subne
   assertEquals(findVipInterface(vip("172.16.0.1", "eth1"), interfaces)?.name, "eth1");
 });
 
-Deno.test("a virtual IP is found on its interface even if the host's own address is gone", () => {
+Deno.test("a virtual IP's interface is found even if the virtual IP is the only address left on it", () => {
   assertEquals(findVipInterface(vip("10.1.2.99"), host(["eth1", "10.1.2.99/24"]))?.name, "eth1");
 });
 

@@ -144,10 +144,11 @@ export class Inbox {
   }
 
   /**
-   * Whether this node should relay a datagram from the node `from` to the node `to`. The candidates
-   * are the nodes with a direct path from the sender and to the recipient, and the first of them in
-   * configuration order relay. If there is no candidate, every node forwards the datagrams that
-   * reached it through another relay.
+   * Whether this node should relay a datagram from the node `from` to the node `to`.
+   *
+   * A node is a candidate if it receives directly from the sender and can send directly to the
+   * recipient. The first `RELAYS` candidates in configuration order relay the datagram. If there is
+   * no candidate, every node that got the datagram from another relay forwards it.
    */
   #isRelay(
     from: NodeName,

@@ -71,7 +71,10 @@ export class Safeguards {
   readonly #watchdog: WatchdogFeeder;
   readonly #arbiterNeed: ArbiterVotePolicy;
   #arbiter: ArbiterLease | null = null;
-  /** This node's fence attempts that `#recordOwnFencings` has already processed. */
+  /**
+   * The attempts of this node to fence other nodes, as they were when their results were last
+   * recorded.
+   */
   #seen: readonly FenceAttempt[];
   #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
@@ -186,8 +189,8 @@ export class Safeguards {
   }
 
   /**
-   * Processes the timeouts of fence agents, ping nodes and the arbiter. Must run before any
-   * decision that depends on them.
+   * Processes the timeouts of fence agents, ping nodes and the arbiter. Call it before any decision
+   * that uses their results.
    */
   tick(now: Instant): void {
     this.#fenceExecutor.tick(now);
@@ -214,8 +217,9 @@ export class Safeguards {
   }
 
   /**
-   * Updates the fencing records, ping scores, arbiter and watchdog. Must run after the DC election,
-   * because the arbiter and the watchdog depend on quorum and on the DC.
+   * Updates the records of fenced nodes, the ping scores, the request for the arbiter's vote, and
+   * the watchdog. Call it after the DC election, because the arbiter and the watchdog depend on
+   * quorum and on the DC.
    */
   settle({ config, leaves, overdue, runs }: SafeguardsContext, now: Instant): void {
     const { leadership } = this.parts;

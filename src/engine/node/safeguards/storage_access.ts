@@ -1,9 +1,9 @@
 /**
  * Detects that this node was fenced from shared storage, and decides when it may unfence itself.
  *
- * A node survives storage fencing. It stops its resources and continues as a new generation, so a
- * fencing confirmation stays true for the generation that it names. See docs/internals/safety.md,
- * "Unfencing".
+ * Storage fencing leaves the node running. The node stops its resources and takes a new generation
+ * number. A fencing confirmation names the old generation, so it remains true after the node
+ * rejoins. See docs/internals/safety.md, "Unfencing".
  */
 import type { UnfencingObstacle } from "../../fencing/mod.ts";
 import { isTwoNodeCluster } from "../../membership/mod.ts";
@@ -42,8 +42,8 @@ export class StorageFencingTracker {
   }
 
   /**
-   * Returns the reason why this node may not unfence itself yet. Null if it may, or does not need
-   * to.
+   * Returns why this node may not restore its access to shared storage (unfence itself) yet.
+   * Returns null if unfencing is allowed or unnecessary.
    */
   obstacle(config: ClusterConfig, now: Instant): UnfencingObstacle | null {
     const { self, executor, leadership, lifecycle, membership, safeguards } = this.parts;

@@ -49,8 +49,8 @@ interface Plan extends Transition {
 /** Runs all stages of planning, including cycle detection and the final check. */
 export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
-  // An empty plan means that the units have reached the target nodes that earlier plans chose. Plan
-  // again without those targets, in case better nodes exist now.
+  // The plan is empty, so the moves that earlier plans began are complete. Forget their
+  // destinations and plan again, because better nodes may exist now.
   if (input.targets.length > 0 && isIdlePlan(plan)) {
     return yield* computeCheckedPlan({ ...input, targets: [] });
   }
@@ -59,7 +59,7 @@ export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan>
   return { ...withholdUnsafeActions(finished, schedulerInput, input), schedulerInput };
 }
 
-/** A plan without the actions that later plans would undo. */
+/** Computes a plan, and leaves out the actions that later plans would undo. */
 function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const first = yield* planInStages(input);
   const staying = yield* targetsPinningUnstableMoves(first, input, planInStages);
@@ -183,8 +183,8 @@ function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   return {
     ...plan,
     actions: plan.actions.filter(({ kind, after }) => kind === "announce" && after.length === 0),
-    // Each unit keeps only its first reason for being blocked, so list the scheduling cycle first.
-    // The plan's own reasons assume that its actions run, but the plan is paused.
+    // List the reason "planning is paused by a loop" first, because only the first reason of each
+    // blocked unit is kept. The other reasons may mislead: they assume that the plan's actions run.
     blocked: onePerUnit([...staying, ...plan.blocked.map(asPermanentBlock)]),
   };
 }

@@ -106,8 +106,8 @@ function rowsAnywhere(
 }
 
 /**
- * A node's report is usable if it is up, or if it shut down cleanly and reported what it left
- * running.
+ * Whether the status may rely on the node's last report. The node must be up, or must have shut
+ * down cleanly and reported what it left running.
  */
 const hasUsableReport = (node: NodeView): boolean => isNodeUp(node) || node.because === "left";
 
@@ -134,8 +134,8 @@ export function unknownStateText(
 }
 
 /**
- * Whether the node's state of this resource is settled: the node has reported it, is not up, or has
- * a different cluster.toml and so may not know the resource at all.
+ * True if the status need not wait for this node to report the resource's state. Either the node
+ * has reported it, or the node is not up, or its cluster.toml differs and may lack the resource.
  */
 const hasReported = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
   !isNodeUp(node) || node.sameConfig === false ||

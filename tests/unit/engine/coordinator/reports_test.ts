@@ -113,7 +113,7 @@ Deno.test("a stored report counts as current only if it has the requested genera
   assertEquals(reports.current(N1, 1, 5), null);
 });
 
-Deno.test("the stored report converges after lost and reordered deltas, given a full report on request", () => {
+Deno.test("after incremental reports are lost or reordered, one full report brings the stored report up to date", () => {
   const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.nat({ max: 3 }));
   const travels = fc.array(fc.record({ lost: fc.boolean(), delay: fc.nat({ max: 3 }) }));
   fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {

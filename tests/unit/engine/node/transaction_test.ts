@@ -44,7 +44,7 @@ Deno.test("a refused change is discarded, and an offline node later gets the com
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("a manual edit of one node's cluster.toml, reloaded or not, blocks a configuration change unless it is forced", () => {
+Deno.test("a manual edit of one node's cluster.toml blocks unforced configuration changes, both before and after a reload", () => {
   const cluster = new TransactionRig();
   cluster.rig.host(n3).file = cluster.file(7);
   assertEquals(cluster.change(n1, 1), "refused");
@@ -60,7 +60,7 @@ Deno.test("a manual edit of one node's cluster.toml, reloaded or not, blocks a c
   assertEquals(install?.backup, ".before-3");
 });
 
-Deno.test("a returning node keeps a manually edited cluster.toml, and installs the committed one once the edit is undone", () => {
+Deno.test("a node that rejoins keeps its manually edited cluster.toml, and installs the cluster's version once the edit is undone", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   cluster.change(n1, 1);
@@ -85,7 +85,7 @@ Deno.test("a reinstalled node gets the committed cluster.toml, unless all nodes 
   assertEquals([cluster.change(n3, 2), cluster.numbers], ["committed", [4, 4, 4]]);
 });
 
-Deno.test("the next DC commits a configuration revision that a quorum accepted before the proposer was isolated", () => {
+Deno.test("if a majority accepts a configuration change and its proposer is then cut off, the next DC commits the change", () => {
   const cluster = new TransactionRig();
   cluster.isolateOnAccept(n1);
   cluster.submit(n1, 1);

@@ -64,8 +64,8 @@ export interface NodeStateFingerprint
  */
 export interface PlanHistory {
   /**
-   * The cluster states since the last external change, oldest first and ending with the current
-   * one.
+   * Fingerprints of the resource states since the last change that hb did not cause itself. The
+   * oldest comes first, and the current state comes last.
    */
   readonly states: readonly ResourceStateFingerprint[];
   /** The last reported state of each node. */

@@ -191,16 +191,19 @@ export const resourceIdInReports = (resource: Primitive): ResourceId =>
 /** Collects the real operations that precede an action, searching through pseudo actions. */
 class PrerequisiteCollector {
   readonly ids = new Set<ActionId>();
-  /** True if a running operation must end first. */
+  /** True if the action must wait for an operation that is already running. */
   waits = false;
   /** A node that must be fenced first, or null. */
   fenced: NodeName | null = null;
   /**
-   * Failed, blocked resources that keep a group or clone from stopping. The action whose
-   * prerequisites are being collected must wait for that stop.
+   * The failed, blocked resources that keep this action from running. The action waits for their
+   * group or clone to stop, and they prevent that stop.
    */
   readonly unstoppable: Primitive[] = [];
-  /** The visited actions, and whether each was reached through edges in the plan. */
+  /**
+   * The actions that the search has visited. The value is true if the path to the action used only
+   * orderings that are part of the plan.
+   */
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
@@ -209,8 +212,8 @@ class PrerequisiteCollector {
   ) {}
 
   /**
-   * Collects prerequisites by walking backwards from `action`. Once the walk has crossed an edge
-   * that is not in the plan, it looks only for operations that are still running.
+   * Collects the prerequisites of `action` by following its orderings backwards. Beyond an ordering
+   * that is not part of the plan, only operations that are already running count as prerequisites.
    */
   collect(action: GraphAction, isPlanned = true): void {
     for (const { action: first, type, state } of action.before) {

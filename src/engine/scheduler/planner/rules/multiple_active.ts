@@ -64,8 +64,8 @@ export const asStoppedReport = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
- * Whether hb must stop the unit on this node because another node keeps it after a split brain.
- * False if `multiple_active` is configured, because the scheduler then applies that policy.
+ * Whether this node runs a surplus copy of the unit after a split brain, which hb must stop. Always
+ * false if `multiple_active` is configured, because the scheduler then applies that policy instead.
  */
 function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];

@@ -87,8 +87,9 @@ function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: Schedul
 }
 
 /**
- * Returns the node that is treated as the unit's active node if only members with `overlap = true`
- * are running. It prefers the unit's target node, then its last active node.
+ * Chooses the main node of a group whose only running members have `overlap = true`. Among the
+ * nodes that run those members, it prefers the destination of the current move, then the last
+ * active node.
  */
 function primaryNodeOf(
   unit: Unit,

@@ -104,9 +104,9 @@ function isDown(
 }
 
 /**
- * Whether retrying the failed resource on `target` could force a running colocated resource to move
- * there from another node. A colocated virtual IP is ignored, because it is useless without its
- * service, unless `target` has reported that it could not start the failed resource.
+ * Whether retrying the failed resource on `target` could pull a running, colocated resource away
+ * from another node. A virtual IP normally does not count, because it is useless without its
+ * service. It does count if `target` has reported that the failed resource would not start there.
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
