@@ -102,7 +102,7 @@ interface ExclusionReasons {
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
-  /** A hard failure, which another start cannot fix. */
+  /** The resource had a hard error on the node, so starting it there again would not help. */
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
@@ -156,10 +156,10 @@ interface NoDcReasons {
   standingDown: null;
   /** Another host uses the same node name as this node. */
   twin: null;
-  /** The node claims an epoch that has been superseded. */
+  /** The node claims to be the DC, but a newer epoch has replaced the epoch of its claim. */
   oldClaim: { node: NodeName };
   awaitsClaim: { node: NodeName };
-  /** A peer follows a DC that this node cannot reach. */
+  /** A peer recognizes a node as the DC, but this node cannot reach that DC. */
   stranger: { follower: NodeName; coordinator: NodeName };
   apart: { because: NoDcReason };
 }

@@ -57,7 +57,10 @@ export const setValueFromInput =
 const isOperation = (path: TomlPath): boolean =>
   path.at(-2) === "operation" && typeof path.at(-1) === "number";
 
-/** Removes an operation that has only its name left, because such an operation is invalid. */
+/**
+ * Removes a resource's `operation` table if `name` is its only remaining key, because such a table
+ * is invalid.
+ */
 const removeEmptyOperation = (path: TomlPath): ConfigEdit => (text) => {
   if (!isOperation(path) || Object.keys(readTomlValue(text, path) ?? {}).join() !== "name") {
     return ok(text);

@@ -11,8 +11,8 @@ export interface TomlDefinition {
   readonly path: TomlPath;
   readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
   /**
-   * The number of leading elements of `path` that belong to the enclosing section, inline table or
-   * array.
+   * The length of the path of the enclosing section, inline table or array. That path is a prefix
+   * of `path`.
    */
   readonly depth: number;
 }

@@ -147,9 +147,9 @@ const addable = (
     : [];
 
 /**
- * Returns the address entries that a batch may remove: those without secondary addresses. The
- * kernel may remove secondaries with their primary, and only the regular stop operation restores
- * them.
+ * Returns the kernel's entries for the virtual IP that are safe to remove in a batch: those without
+ * secondary addresses. Removing a primary address may also remove its secondary addresses, and only
+ * the regular stop operation restores them.
  */
 const removable = (
   vip: VipParams,

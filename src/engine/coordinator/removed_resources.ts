@@ -74,9 +74,9 @@ export class RemovedResourceTracker {
   }
 
   /**
-   * Clears the runtime settings of removed resources. Nothing is cleared unless all members have
-   * the same configuration, because another node may have a newer file. While a node is offline,
-   * only the resources whose removal this DC has seen are cleared.
+   * Clears the runtime settings of resources that were removed from cluster.toml. It does nothing
+   * unless all members have the same configuration, because another node may have a newer file.
+   * While a node is offline, a resource counts as removed only if this DC saw its removal.
    */
   clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
     const agrees = (node: ClusterNodeState): boolean =>

@@ -167,8 +167,9 @@ export class IsolationDetector {
   }
 
   /**
-   * Ends the period after an isolation in which this node cannot have quorum alone. It ends early
-   * once the peer acknowledges a newer message, because ordinary leases then apply again.
+   * Ends the waiting period that follows isolation, during which this node needs its peer for
+   * quorum. The period ends at its deadline, or earlier if the peer acknowledges a message that was
+   * sent during it. Ordinary leases then apply again.
    */
   #endWait(now: Instant): void {
     if (this.#wait === null) return;

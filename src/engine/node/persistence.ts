@@ -131,8 +131,8 @@ export class Persistence {
 }
 
 /**
- * True if the saved lease needs no rewrite: it expires no later than the current one, and less than
- * a `keepalive` earlier.
+ * True if the saved lease is close enough to the current lease that it need not be written again.
+ * The saved lease may expire earlier by less than one `keepalive` interval, but never later.
  */
 function isSavedLeaseCurrent(
   before: InheritedLease | null,

@@ -38,8 +38,8 @@ export const SAVED_STATE_SCHEMA = v.object({
   epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
   settings: recordByNameSchema(settingSchema(v.string(), v.string(), stamp)),
   /**
-   * For each runtime setting that triggers a single action, such as a cleanup, the logical
-   * timestamp of the last request that this node has executed.
+   * Tracks requests that must run only once, such as a cleanup. It maps the runtime setting of each
+   * request to the logical timestamp of the last one that this node executed.
    */
   cleaned: recordByNameSchema(stamp),
   resources: SAVED_RESOURCES_SCHEMA,

@@ -59,8 +59,8 @@ export class ReloadedConfigCommitter {
 
   settle(now: Instant): void {
     const { replica, loaded } = this;
-    // Announce this node's loaded revision to its peers only after some node has loaded a changed
-    // cluster.toml from disk.
+    // There is nothing to tell the peers until some node has loaded a changed cluster.toml from
+    // disk.
     if (!loaded.isUncommitted && replica.loadedRecords.length === 0) return;
     const { self } = replica.parts;
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
@@ -112,8 +112,8 @@ export class ReloadedConfigCommitter {
 
   #propose(now: Instant): void {
     const { replica, loaded, loaded: { text, saved } } = this;
-    // Use the highest revision number that any online node gave this file, so that no node's number
-    // decreases.
+    // Each node numbered the reloaded file on its own. Use the highest number among the online
+    // nodes, so that the commit lowers no node's revision number.
     const latest = this.#online.flatMap((node) => this.#recordOf(node)?.revision ?? [])
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);

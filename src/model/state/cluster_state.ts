@@ -76,7 +76,10 @@ export interface ClusterNodeState {
   readonly unclean: UncleanReason | null;
   /** Why fencing the node has failed so far, or null if it has not. */
   readonly fenceProblem: string | null;
-  /** The node is reachable but not unfenced, so it must not start resources. */
+  /**
+   * Set if the node is reachable, but has not been granted access to shared storage (unfenced) yet.
+   * The node must not start resources until then.
+   */
   readonly unfencing?: "pending" | "blocked";
   /** Whether the node could start each resource. Absent if that is unknown. */
   readonly readiness?: ReadinessReport;

@@ -24,7 +24,10 @@ export const READINESS_REPORT_SCHEMA = v.object({
    * that is not mounted here.
    */
   inconclusive: REASONS,
-  /** The node increments this number to ask all nodes to verify their readiness again. */
+  /**
+   * A counter that this node increments to make all nodes check again whether they could start the
+   * resources.
+   */
   request: WHOLE_NUMBER_SCHEMA,
   /**
    * The requests for a new readiness verification that this result answers. For each node, it has

@@ -56,8 +56,8 @@ export type Fault =
   /** The daemon is stopped with SIGSTOP. */
   | { readonly kind: "stop"; readonly node: NodeName; readonly for: Millis }
   /**
-   * The host is overloaded, and its agents are slower. The daemon alternates between stalling, for
-   * `stall` plus another `stall` per running agent, and running for `stall`.
+   * The host is overloaded, so its agents are slower. The daemon alternately runs and hangs. It
+   * runs for `stall` milliseconds, and hangs for `stall` × (1 + the number of running agents).
    */
   | { readonly kind: "busy"; readonly node: NodeName; readonly stall: Millis; readonly for: Millis }
   /** The whole host is paused or suspended. */
@@ -278,8 +278,8 @@ export function guaranteeRowsOf(
 }
 
 /**
- * The largest multiple of `stall` for which a busy daemon stalls: one for itself and one for each
- * of four agents.
+ * On an overloaded host, the daemon hangs for at most this multiple of the fault's `stall` time. It
+ * counts once for the daemon, and once for each of four running agents.
  */
 const MAX_STALL_FACTOR = 5;
 

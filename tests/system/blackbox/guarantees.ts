@@ -44,7 +44,8 @@ function pairCannotDecide(round: NemesisRound): boolean {
   const isSplit = faults.some((step) =>
     step.kind === "partition" && (step.drops === "all" || faults.length > 1)
   );
-  // A node that was down when maintenance began may start while its peer's daemon is down.
+  // A node that was down when maintenance mode began does not know of that mode. It may then start
+  // while its peer's daemon is down, so the peer cannot tell it.
   const missedMaintenance = round.findIndex(suspends) > round.findIndex(isFault) &&
     targetsOf(faults) > 1;
   return isSplit || missedMaintenance;

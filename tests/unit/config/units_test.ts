@@ -46,7 +46,7 @@ Deno.test("a clone's keys map to Pacemaker's meta attributes, such as clone-max 
   });
 });
 
-Deno.test("a resource inherits an unset key from its group, then its clone, then [defaults]", () => {
+Deno.test("a resource inherits a missing setting from its group, or else from its clone, or else from [defaults]", () => {
   assertEquals(resource(BASE + CLONE, "db")?.stickiness, 7);
   assertEquals(resource(`${BASE}${CLONE}stickiness = 3\n`, "db")?.stickiness, 3);
   const grouped = BASE.replace('members = ["vip"', 'failure_timeout = "1m"\nmembers = ["vip"');

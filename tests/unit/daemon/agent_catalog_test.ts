@@ -46,15 +46,18 @@ function withAgent(name: string, test: (dir: string) => Promise<void>): void {
   });
 }
 
-withAgent("an agent gets long timeouts until its slow meta-data action returns", async (dir) => {
-  await Deno.writeTextFile(`${dir}/hangs`, "");
-  const { catalog, first, later, warnings } = await load(dir, 10);
-  assertEquals(startTimeout(first), 300_000);
-  assertMatch(warnings.join(), /^Agent meta-data unavailable: ocf:test:slow: no response/);
-  await Deno.remove(`${dir}/hangs`);
-  assertEquals(startTimeout(await later), 90_000);
-  await catalog.close();
-});
+withAgent(
+  "while an agent's meta-data action hangs, its operations get long fallback timeouts",
+  async (dir) => {
+    await Deno.writeTextFile(`${dir}/hangs`, "");
+    const { catalog, first, later, warnings } = await load(dir, 10);
+    assertEquals(startTimeout(first), 300_000);
+    assertMatch(warnings.join(), /^Agent meta-data unavailable: ocf:test:slow: no response/);
+    await Deno.remove(`${dir}/hangs`);
+    assertEquals(startTimeout(await later), 90_000);
+    await catalog.close();
+  },
+);
 
 withAgent(
   "a failed meta-data query is retried, and a corrupt meta-data cache file is ignored",

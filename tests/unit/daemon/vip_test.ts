@@ -194,7 +194,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "the monitor reports another host that still answers for the address, and the end of the conflict",
+  "a virtual IP's monitor reports when another host answers for the address, and again when that host stops answering",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using one = new NamespaceChild(spaces, "host1");

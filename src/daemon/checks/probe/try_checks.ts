@@ -23,7 +23,8 @@ const MAX_ATTEMPTS = 3;
 const RETRY_DELAY: Millis = 200;
 
 /**
- * Runs each changed health check on this node, and returns the results in the order of `trials`.
+ * Runs the new or changed health checks of a proposed configuration on this node. Returns their
+ * results in the same order.
  */
 export async function testRunHealthChecks(
   trials: readonly ProposedHealthCheck[],

@@ -51,8 +51,8 @@ export class AgentLog {
   messages(operation: Operation, outcome: AgentOutcome, now: Instant): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
-    // Do not log the output for a systemd unit: it only lists the unit's properties, and the
-    // service logs to the journal itself.
+    // Do not log the output of an operation on a systemd service. It only lists systemd's
+    // properties of the service, which writes its own messages to the journal.
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";

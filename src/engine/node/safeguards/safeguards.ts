@@ -209,8 +209,8 @@ export class Safeguards {
   }
 
   /**
-   * If this node has the arbiter's vote, returns how long its peers may count that vote too.
-   * Returns null if they may not count it.
+   * Returns how long the peers may count the arbiter's vote, which this node holds, towards their
+   * own quorum. Returns null if this node does not hold the vote, or if the peers may not count it.
    */
   lend(config: ClusterConfig, now: Instant): Millis | null {
     return this.#arbiterNeed.lend(this.#arbiter?.until ?? null, config, now);

@@ -72,8 +72,9 @@ export class StorageFencingTracker {
   }
 
   /**
-   * True if the peer in a two-node cluster may have fenced this node and be using the storage. Each
-   * node has quorum alone, so quorum does not show which one won the fence race.
+   * True if the peer in a two-node cluster may have fenced this node and may now be using the
+   * storage. Quorum cannot show which node won the fence race, because each node has quorum on its
+   * own.
    */
   #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
     const { entries, leadership, membership } = this.parts;

@@ -66,7 +66,8 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
   let shortLived: readonly BlockedTask[] = [];
-  // Repeat, because after one clone instance is withheld, the next plan may start another instead.
+  // Repeat until no start remains that a later plan would undo. After the start of one clone
+  // instance is removed, the new plan may start another instance instead.
   for (;;) {
     const found = yield* findStartsUndoneByLaterPlans(plan, input, planInStages);
     const more = found.filter((one) => !shortLived.some((known) => isSameAction(one, known)));
@@ -141,9 +142,10 @@ const busyIn = ({ nodes }: ScheduleInput): MustWaitPredicate => (id, name, wante
 };
 
 /**
- * Adds the units that cannot start because of a colocation to the blocked units. Such a unit is
- * only temporarily blocked if the other unit of the colocation is temporarily blocked too, or if
- * the plan changes that other unit.
+ * Extends the list of blocked units with those that a colocation keeps from starting. Such a block
+ * is temporary in two cases:
+ * - the other unit of the colocation is itself blocked temporarily;
+ * - the other unit is not blocked, and the plan has actions for it.
  */
 const withColocationBlocks = (
   blocked: readonly BlockedUnit[],

@@ -48,8 +48,8 @@ export interface FaultRates {
   /** The maximum delay of a late message. */
   readonly lateBy: Millis;
   /**
-   * How often the store expires a lease early. This and the following fields are occurrences per
-   * thousand seconds.
+   * The number of times per thousand seconds that the store expires a lease early. The fields below
+   * are also counts per thousand seconds.
    */
   readonly endsEarly: number;
   readonly pauses: number;
@@ -262,9 +262,9 @@ export class ArbiterSimulation {
   }
 
   /**
-   * Checks that a node begins to count the vote at least a quarter of `ttl` after any other node
-   * last counted it, which is the time allowed for stopping resources. A node that released the
-   * vote is exempt.
+   * Checks that at least a quarter of `ttl` passes between one node last counting the arbiter's
+   * vote and another node counting it. The first node needs that time to stop its resources. No gap
+   * is required if the first node released the vote.
    */
   #checkExclusion(node: Contestant): void {
     const holds = this.#counts(node);

@@ -56,7 +56,7 @@ const known = (reports: PeerReports) =>
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
-Deno.test("a report delta updates, adds and removes resources in the stored full report", () => {
+Deno.test("an incremental report updates, adds and removes resources in the stored report", () => {
   const reports = new PeerReports();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
@@ -81,7 +81,7 @@ Deno.test("a report that is older than the stored one is ignored", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("a report delta is applied even if its base version is older than the stored report", () => {
+Deno.test("an incremental report is applied even if it is based on an older version than the stored report", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);

@@ -38,7 +38,7 @@ Deno.test("a node's own attribute is immediately visible locally, and soon on th
   assertEquals(known(rig, N3, N1).transient, {});
 });
 
-Deno.test("an attribute for another node is immediately visible locally, and is resent until that node has it", () => {
+Deno.test("an attribute that is set for another node is visible at once on the sender, and is resent until the other node has it", () => {
   const rig = settled();
   rig.network.cut(N1, N2);
   assertEquals(set(rig, N1, N2, "5"), null);

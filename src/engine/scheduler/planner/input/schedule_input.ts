@@ -28,8 +28,8 @@ export interface ScheduleInput extends ClusterState {
 export interface UnitTarget {
   readonly unit: UnitName;
   /**
-   * The scheduler resources that the target applies to: the unit itself or, for a unique clone, the
-   * members of one instance.
+   * The resources that should run on `nodes`. This is normally the whole unit. For a globally
+   * unique clone, it is the members of one instance.
    */
   readonly resources: readonly (UnitName | ResourceId)[];
   readonly nodes: ReadonlySet<NodeName>;

@@ -41,8 +41,8 @@ export interface ExtractedPlan {
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
   readonly postponed: readonly PostponedAction[];
   /**
-   * The stops and demotions in `actions` that must not run, each with the reason. In each case, a
-   * dependent resource would have to stop first but cannot be stopped.
+   * The planned stops and demotions that must not run, each with the reason. Each would have to
+   * wait for a dependent resource that cannot be stopped.
    */
   readonly stalled: ReadonlyMap<ActionId, Reason>;
 }
@@ -241,9 +241,9 @@ class PrerequisiteCollector {
 }
 
 /**
- * Returns the failed, blocked resources that make a group's or clone's `stopped` pseudo action
- * unrunnable. Pacemaker does not remove the actions that are ordered after that pseudo action from
- * the graph, so they wait forever.
+ * Returns the failed, blocked resources that keep a group or clone from stopping. They make its
+ * `stopped` pseudo action unrunnable. Pacemaker leaves the actions that depend on that pseudo
+ * action in the graph, where they wait forever.
  */
 const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
   task === "stopped" && !runnable && resource !== null

@@ -28,8 +28,9 @@ export interface OverlapCopy {
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
   /**
-   * True if this resource runs on the node without failure and with its current definition. The
-   * same must hold for all earlier group members that have `overlap = true`.
+   * True if this copy runs without a failure and with the currently configured definition. Every
+   * earlier member of its group that has `overlap = true` must meet the same conditions on this
+   * node.
    */
   readonly isGood: boolean;
 }
@@ -103,7 +104,10 @@ function primaryNodeOf(
     activeNodes.find((name) => last.includes(name)) ?? activeNodes[0];
 }
 
-/** Returns the planner's input with the extra copies of `overlap` resources reported as stopped. */
+/**
+ * Hides the second copy of each resource that may run on two nodes during a move (`overlap =
+ * true`). The returned input shows those copies as stopped.
+ */
 export function withoutOverlapCopies(
   input: ScheduleInput,
   copies: readonly OverlapCopy[],
