@@ -26,7 +26,7 @@ interface UncleanReasons {
   unheard: null;
   /** The node shut down after failing to stop the resource. */
   leftRunning: { resource: ResourceId };
-  /** The node is unreachable, but the DC has not declared it absent yet. */
+  /** The node is unreachable, but the DC has not yet concluded that it is gone. */
   notFencedYet: null;
   /** The partition has lost quorum, and `no_quorum` is "fence". */
   quorumLost: null;

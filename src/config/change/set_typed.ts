@@ -88,8 +88,8 @@ function locate(
   }
   const path = [...parent, key];
   const read = getOwnProperty(schema, key)?.read;
-  // Accept an unknown key here. The later validation of the file reports it and suggests a
-  // correction.
+  // Do not reject an unknown key here. The file is validated later, and that step reports the key
+  // and suggests a correction.
   if (read === undefined) return ok({ path: [...path, ...rest], accepts: () => true });
   if (rest.length === 0) return ok({ path, accepts: (value) => isValid(read, value) });
   const { keys, isMany } = read.form ?? {};

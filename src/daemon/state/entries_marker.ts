@@ -34,8 +34,9 @@ export class NodeEntriesMarker {
   }
 
   /**
-   * Creates the file that marks the saved node entries as up to date. Call it after the state was
-   * saved. Returns an error message, or null on success.
+   * Creates the file `entries-valid`, which confirms that the saved records of shut-down and fenced
+   * peers are up to date. Call it after saving the state. Returns an error message, or null on
+   * success.
    */
   async create({ nodes = {} }: SavedState): Promise<string | null> {
     if (this.#exists || Object.keys(nodes).length === 0) return null;

@@ -103,8 +103,9 @@ export class AddressBatch {
       netlinkChangeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     } else {
       const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
-      // Reset the connections first, because that may need the routes. Then remove the routes, so
-      // that none outlasts its address if the daemon dies.
+      // Reset the connections first, because sending the resets may need the virtual IP's routes.
+      // Then remove the routes before the addresses, so that no route is left behind if the daemon
+      // dies in between.
       this.#resetConnections(planned, interfaces.value);
       for (const { vip } of planned) {
         if (vip.routes.length > 0) {

@@ -39,8 +39,8 @@ import {
 import { isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * A node sends extra pings once its peer's heartbeat has been missing for this many keepalive
- * intervals, or for `OVERDUE_FRACTION` of deadtime if that is longer.
+ * The number of keepalive intervals without a heartbeat from the peer before a node sends extra
+ * pings. The node always waits at least `OVERDUE_FRACTION` of deadtime.
  */
 const OVERDUE_KEEPALIVES = 1.2;
 const OVERDUE_FRACTION = 0.25;
@@ -82,8 +82,9 @@ export class IsolationDetector {
   #isIsolated = false;
   #isPingDue = false;
   /**
-   * The period after this node's isolation ends in which it must not claim quorum alone, because
-   * the peer may still rely on its `isolated` heartbeats.
+   * The waiting period after this node stops being isolated. During it, this node must not claim
+   * quorum without its peer. The peer may still be relying on earlier heartbeats in which this node
+   * declared itself isolated.
    */
   #wait: { readonly from: Instant; readonly until: Instant } | null = null;
 

@@ -24,8 +24,8 @@ import type { SavedState } from "./saved_state.ts";
 const RETRY_DELAY: Millis = 5000;
 
 /**
- * The parts of `SavedState` that the caller supplies. Each field is the same object until its
- * content changes.
+ * The fields of `SavedState` that the caller supplies. They are compared by identity, so the caller
+ * must reuse each object until its content changes.
  */
 type Contents = Required<Omit<SavedState, "boot" | "resources">>;
 
@@ -72,8 +72,8 @@ export class Persistence {
   }
 
   /**
-   * Returns the peers that have returned, but may still be recorded on the disk as shut down or
-   * fenced.
+   * Returns the peers that are running again, although the state file may still record them as shut
+   * down or fenced.
    */
   unsavedReturns(entries: SavedNodeEntries): readonly NodeName[] {
     const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];

@@ -44,9 +44,9 @@ export const SAVED_STATE_SCHEMA = v.object({
   cleaned: recordByNameSchema(stamp),
   resources: SAVED_RESOURCES_SCHEMA,
   /**
-   * The resources that are to keep running if this node loses its lease, but for which the peers
-   * had not acknowledged that yet (`LeaseExemption`). Absent if an older hb without this feature
-   * saved the state.
+   * Some resources may keep running when this node loses its lease (`LeaseExemption`). This lists
+   * those for which the peers had not yet acknowledged that exception. Absent if an older hb
+   * without this feature saved the state.
    */
   unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),
   /**

@@ -37,8 +37,8 @@ const TOO_LARGE = "the file is too large to distribute (the limit is about 64 Ki
 export class ReloadedConfigCommitter {
   #digest = { of: "", value: "" };
   /**
-   * The last attempt to commit the reloaded file. The retry delay applies only while the file and
-   * the set of online nodes are unchanged.
+   * The last attempt to commit the reloaded cluster.toml. The next attempt waits for a retry delay,
+   * unless the file or the set of online nodes has changed.
    */
   #attempt:
     | { readonly of: string; readonly at: Instant; readonly result: PaxosRoundResult }
@@ -93,7 +93,7 @@ export class ReloadedConfigCommitter {
 
   /**
    * Whether the loaded cluster.toml may have been restored from a backup. Such a file must not be
-   * committed, because it could overwrite the only copy of a newer file on an offline node.
+   * distributed to the cluster, because an offline node may hold the only copy of a newer file.
    */
   #mayBeRestored(): boolean {
     const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;

@@ -70,7 +70,7 @@ export interface ClusterNodeState {
    * report can be trusted.
    */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
-  /** The evidence that resources are stopped, if the node no longer sends reports. */
+  /** For a node that no longer sends reports: the evidence that its resources have stopped. */
   readonly departure?: AbsentNodeEvidence;
   /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: UncleanReason | null;

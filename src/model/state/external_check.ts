@@ -12,8 +12,8 @@ const EXTERNAL_FAILURE = v.object({
   active: nameSchema<NodeName>(),
   detail: BOUNDED_TEXT_SCHEMA,
   /**
-   * The number of consecutive failed attempts. It stops rising once the active node has confirmed
-   * the failure, to avoid report traffic.
+   * The number of consecutive failed health checks. Counting stops once the active node has
+   * confirmed the problem, because each new value would have to be sent in a report.
    */
   attempts: WHOLE_NUMBER_SCHEMA,
 });

@@ -24,7 +24,7 @@ export interface PlannedChange {
   readonly what: ChangeVerb;
   readonly from: SchedulerNode | null;
   readonly to: SchedulerNode | null;
-  /** The change is blocked if this action is not runnable. */
+  /** The action that performs the change. If it is not runnable, the change is blocked. */
   readonly action: GraphAction;
   /**
    * The action that supplies the reason for the change. If it is null, this change's own `action`

@@ -18,8 +18,8 @@ export interface DisruptionCause {
   /** The arbiter's vote may be unavailable. */
   readonly arbiter?: true;
   /**
-   * How long the fault or command lasts; zero if absent. Infinite if it can postpone other actions
-   * indefinitely.
+   * The duration of the fault or command; the default is zero. It is Infinity if the fault or
+   * command can delay other actions without limit.
    */
   readonly for?: Millis;
 }
@@ -34,8 +34,8 @@ const maxCoveredRestart = (
   Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
 
 /**
- * Returns the stops and fencing that a fault can justify, or null if it justifies none. If the
- * result names no node or resource, the fault justifies only the moves that follow from changed
+ * Returns the resource stops and the fencing that are acceptable consequences of a fault, or null
+ * if none are. A result without nodes or resources permits only the moves that follow from changed
  * scores.
  */
 export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {

@@ -114,9 +114,12 @@ export type Fault =
     readonly for: Millis;
   }
   /**
-   * The daemon is killed and loses saved data: /run (`run`), its latest saved state (`last state`),
-   * or both /run and the disk (`all`). With `disk`, the host crashes and gets an empty disk,
-   * because /run would otherwise still hold the state.
+   * The node loses saved data. `what` selects the loss:
+   * - `run`: the daemon is killed and loses /run.
+   * - `last state`: the daemon is killed and loses its latest saved state.
+   * - `all`: the daemon is killed and loses both /run and the disk.
+   * - `disk`: the host crashes and gets an empty disk. Without the crash, /run would keep the
+   *   state.
    */
   | {
     readonly kind: "wipe";

@@ -136,9 +136,9 @@ function rollout(draw: EpisodeContext): ScheduledFault[] {
 }
 
 /**
- * Reinstalls a host, usually during `hb set` commands. No other fault is added. A change may be
- * saved on only a bare majority that includes the reinstalled host, so a second fault could lose
- * it.
+ * Reinstalls a host, usually while `hb set` commands run, and adds no other fault. The reinstalled
+ * host may belong to the smallest majority that saved a change. A second fault could then destroy
+ * the last copy of that change.
  */
 function reinstallation(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;

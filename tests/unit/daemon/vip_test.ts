@@ -362,7 +362,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a duplicate IPv6 address is detected, and is refused or reported as configured",
+  "a duplicate IPv6 address fails the start with conflict = refuse, and is only reported by default",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, IPV6);
     await using one = new NamespaceChild(spaces, "host1");
@@ -438,7 +438,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a probe finds addresses whose netlink notification is lost or never sent",
+  "a probe finds a virtual IP even if the kernel's netlink notification about it was lost or never sent",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

@@ -19,7 +19,7 @@ const watched = (): readonly number[] =>
 
 testInOwnProcess(
   import.meta,
-  "a process exit is reported once, and a reused descriptor number is not closed, even if a child shares the pidfd",
+  "while a forked child shares the pidfd, a process exit is reported only once, and the watcher does not close a file that reuses the pidfd's number",
   async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
     const deaths = new ProcessExitWatcher();

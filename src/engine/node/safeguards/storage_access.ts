@@ -32,8 +32,8 @@ export class StorageFencingTracker {
     if (this.#peerReports().some(({ fenced }) => (fenced[self] ?? -1) >= generation)) {
       unfencer.revoke(now);
     }
-    // Check this node's storage access after any attempt to fence it. A failed or abandoned attempt
-    // leaves no confirmation, but may have removed its SCSI reservation key.
+    // Check this node's storage access after every attempt to fence it. Even a failed or abandoned
+    // attempt, which is never confirmed, may have removed the node's SCSI reservation key.
     const ended = this.#attemptsOnSelf().filter(({ state }) => state !== "underWay");
     const attempts = new Set(ended.map(({ id }) => JSON.stringify(id)));
     if (!attempts.isSubsetOf(this.#attempts)) unfencer.check(now);

@@ -80,7 +80,7 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
 const isSameAction = (one: BlockedTask, other: BlockedTask): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
-/** Computes a single plan, without checking that the sequence of plans converges. */
+/** Computes one plan. It does not check whether later plans would undo its actions. */
 function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const known = withReportsAdaptedToDcConfig(reported);
   const overlapping = unitsWithOverlapMembers(known);
@@ -114,8 +114,8 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     actions: [...actions, ...gratuitousArpActions(actions, input)],
     blocked: onePerUnit(withColocationBlocks(
       [
-        // Take the blocked units from the scheduler's first run. A rerun with corrected input omits
-        // the starts that must wait, so it no longer shows why they are blocked.
+        // Use the scheduler's first run to explain why units are blocked. Later runs leave out the
+        // starts that must wait, so they no longer show the reasons.
         ...blockedUnits(first, live, input, placements, actions),
         ...unitsBlockedByFencing(read.postponed, live, input),
         ...blocked,
@@ -162,8 +162,8 @@ const onePerUnit = (blocked: readonly BlockedUnit[]): readonly BlockedUnit[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
 /**
- * Marks a unit as permanently blocked if it is waiting for other units to change. They cannot
- * change while the plan is paused because earlier plans led back to a previous state.
+ * Turns a temporary block into a permanent one if the unit is waiting for other units to change. It
+ * is used while planning is paused because of a loop, when no unit can change.
  */
 const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
   ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)
@@ -171,9 +171,8 @@ const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
     : blocked;
 
 /**
- * Pauses the plan because of a scheduling cycle, in which hb's own actions keep returning the
- * cluster to an earlier state. Removes all actions except gratuitous ARP, and reports the affected
- * units as blocked.
+ * Pauses the plan when hb's own actions keep returning the cluster to an earlier state. It removes
+ * all actions except gratuitous ARP, and reports the affected units as blocked.
  */
 function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));

@@ -84,8 +84,8 @@ function unpackClone(w: WorkingSet, input: CloneInput): Clone {
   // Clones default to a stickiness of 1, so that instances do not swap nodes needlessly.
   const meta = { ...own, globallyUnique: unique, stickiness: own.stickiness ?? 1 };
   const cloneMax = meta.cloneMax ?? Math.max(1, w.nodes.length);
-  // If the clone is configured as globally unique but its agent does not support that, it becomes
-  // anonymous and has at most one instance per node.
+  // A clone that is configured as globally unique becomes anonymous if its agent does not support
+  // unique instances. It then has at most one instance per node.
   const limit = own.globallyUnique && !unique ? w.nodes.length : Infinity;
   const clone: Clone = enlist(w, {
     ...baseOf(w, input, meta, null),

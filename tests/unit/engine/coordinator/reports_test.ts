@@ -103,7 +103,7 @@ Deno.test("a report is ignored if its node or generation differs from the sender
   assertEquals(reports.of(N1), null);
 });
 
-Deno.test("a stored report counts as current only if it has the requested generation and at least the requested version", () => {
+Deno.test("a stored report is not current if its generation differs from the requested one, or if its version is lower", () => {
   const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);

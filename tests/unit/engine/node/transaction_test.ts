@@ -21,7 +21,7 @@ Deno.test("every node shows a configuration revision's parent, user and originat
   assertEquals([parent, who, node], [first.digest, "alice as root (uid 0)", n2]);
 });
 
-Deno.test("only one of two concurrent configuration changes commits, and a change based on an outdated file is a conflict", () => {
+Deno.test("of two concurrent configuration changes only one commits, and a change based on an outdated cluster.toml fails with a conflict", () => {
   const cluster = new TransactionRig();
   cluster.submit(n1, 1);
   assertEquals([cluster.change(n2, 2), cluster.outcome(n1)], ["committed", "conflict"]);

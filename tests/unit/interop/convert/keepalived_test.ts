@@ -79,7 +79,7 @@ Deno.test("two hosts' files convert to one cluster with their names, preferred n
   assertEquals(vip?.params, { address: "10.0.0.100/24", interface: "eth0" });
 });
 
-Deno.test("host names are derived from the part in which the file paths differ", () => {
+Deno.test("host names are taken from the part that differs between the paths of the keepalived.conf files", () => {
   const names = (...paths: readonly string[]) =>
     converted(Object.fromEntries(paths.map((path) => [path, SOURCES[1] ?? ""])))
       .toml.match(/(?<=\[\[node\]\]\n(?:#.*\n)*name = ").*(?=")/g);
@@ -169,7 +169,7 @@ Deno.test("a node without carrier is banned, unless dont_track_primary is set", 
   assertEquals(pair("dont_track_primary").config?.locations, []);
 });
 
-Deno.test("the monitor timeout of a slow check exceeds the time that keepalived allowed it", () => {
+Deno.test("a slow keepalived check script converts to a monitor whose timeout is longer than keepalived's time limit", () => {
   const script = 'vrrp_script chk { script "/x.sh"\ninterval 60\n}';
   const check = pair("track_script { chk }", script).config?.resources
     .find(({ id }) => id as string === "chk");

@@ -51,9 +51,9 @@ export interface ResourceStateFingerprint {
 export interface NodeStateFingerprint
   extends ResourceStateFingerprint, Pick<ClusterNodeState, "resources"> {
   /**
-   * A string that summarizes the node's membership state, configuration match, ping results and
-   * unfencing state, for comparison. It dates from the last time that the node accepted actions,
-   * and is null if it never has.
+   * A string for detecting changes in the node's membership, configuration, ping results or
+   * unfencing state. It is updated only while the node can receive actions from the DC. Null if the
+   * node never could.
    */
   readonly conditions: string | null;
 }

@@ -50,7 +50,8 @@ export const unitsWithOverlapMembers = (
 ): readonly UnitWithOverlapMembers[] =>
   !quorum ? [] : units.flatMap((unit) => {
     const members = overlapEnabledMembersOf(unit, config);
-    // After a split brain, one node keeps the unit and the others stop all of its members.
+    // Skip a unit that is recovering from a split brain. One node keeps it, and the other nodes
+    // stop all its members, even those that allow overlap.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
@@ -61,8 +62,8 @@ export const overlapCopiesIn = (
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
     const primaryNodes = activeNodesOf({ ...unit, members: bound }, input.nodes);
-    // Members without `overlap` run on several nodes. This is a split brain, and the DC has yet to
-    // choose the node that keeps the unit.
+    // If members without `overlap = true` run on several nodes, this is a split brain and not a
+    // move. The DC must first choose the node that keeps the group.
     if (primaryNodes.length > 1) return [];
     const primaryNode = primaryNodes[0] ?? primaryNodeOf(unit, input);
     return input.nodes.flatMap((node) =>
