@@ -48,7 +48,7 @@ interface WaitingReasons {
   /** The node's configuration lacks the resource, so the node has not probed it. */
   notConfigured: { resource: ResourceId; node: NodeName };
   notUnfenced: { node: NodeName };
-  /** The DC knows of a later configuration revision than its own. */
+  /** The DC's configuration is outdated: it knows that a newer revision exists. */
   outdatedDc: { node: NodeName };
   /** The node must be fenced first. */
   unclean: {

@@ -103,8 +103,8 @@ export class ProblemList {
   }
 
   /**
-   * Returns the counter for messages that are similar to this one. Once there are `MAX_KINDS`
-   * counters, all new kinds of message share one counter for each severity.
+   * Returns the counter for the group of similar messages to which this message belongs. At most
+   * `MAX_KINDS` groups get their own counter. Further messages are counted only by severity.
    */
   #kindOf(severity: Problem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;

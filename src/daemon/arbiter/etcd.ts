@@ -95,8 +95,8 @@ export class EtcdStore implements ArbiterStore {
       { request_put: { key: this.#key, value: encode(by), lease } },
       this.#putTurn({ by, ttl }),
     ], call).catch(async (error: unknown) => {
-      // Revoking the etcd lease is safe even if the failed write took effect, because other nodes
-      // wait for `ttl` after a lease ends.
+      // The write may have taken effect despite the error. Revoking the etcd lease is still safe,
+      // because other nodes wait for `ttl` after a lease ends before they acquire the vote.
       await revokeLease(lease, call);
       throw error;
     });

@@ -125,8 +125,8 @@ export class NotifyScriptDispatcher {
       const observed = observe(part);
       if (observed.state === "MASTER" && !observed.managed) this.#leftRunning.add(resource);
       else this.#leftRunning.delete(resource);
-      // Keep the last score during a shutdown, because stopping the health checks must not change
-      // the VRRP priority that is passed to scripts.
+      // Do not update the score during a shutdown. Scripts receive a VRRP priority that is derived
+      // from it, and stopping the health checks must not change that priority.
       if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
       for (const state of notifyTransitions(this.#states.get(resource), observed)) {
         this.#enter(resource, state);

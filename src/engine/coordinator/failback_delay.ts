@@ -41,8 +41,9 @@ export class FailbackDelay {
 }
 
 /**
- * A fingerprint of the node states; any change restarts the failback timer. It omits attributes
- * that affect no placement, because agents may update them at every monitor.
+ * Returns a fingerprint of the node states. The failback timer restarts whenever it changes. Node
+ * attributes that do not affect placement are left out, because agents may update them at every
+ * monitor.
  */
 function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
   const read = new Set(locations.flatMap(nodeAttributesUsedBy));

@@ -102,7 +102,10 @@ export class IsolationDetector {
     return this.#isIsolated;
   }
 
-  /** True if this node has quorum only together with its peer. */
+  /**
+   * True if this node must not claim quorum without its peer, because it is isolated or recently
+   * was.
+   */
   get needsPeer(): boolean {
     return this.#isIsolated || this.#wait !== null;
   }
@@ -210,8 +213,8 @@ export class IsolationDetector {
   }
 
   /**
-   * The time of the last heartbeat or ping reply. A reply counts only if it came after the first
-   * extra ping, because that ping also collects old replies from before the fault.
+   * Returns the time of the last heartbeat or ping reply. Replies that arrive with the first extra
+   * ping are ignored, because sending that ping also reads queued replies from before the fault.
    */
   #lastContact({ config, peer }: Pair): Instant {
     const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : peer.lastHeartbeatAt;
@@ -221,9 +224,10 @@ export class IsolationDetector {
   }
 
   /**
-   * Whether the ping node is believed to be up, so that a missing reply means that this node is
-   * isolated. It is believed to be up if it replied until the peer was lost, or if the peer still
-   * reached it long after this node last did.
+   * Whether the ping node is presumed to be up, so that its silence means that this node is
+   * isolated. It is presumed to be up in either case:
+   * - it replied until contact with the peer was lost;
+   * - the peer could still reach it long after this node last did.
    */
   #shouldReply(ping: PingConfig, peer: Peer, peerPings: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;

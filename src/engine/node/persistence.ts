@@ -51,7 +51,9 @@ export class Persistence {
     | { readonly of: readonly unknown[]; readonly value: UnsavedStateReport | undefined }
     | null = null;
 
-  /** @param savedEntries the records of peers' shutdowns and fencings that are on the disk. */
+  /**
+   * @param savedEntries the records in the state file of which peers have shut down or were fenced.
+   */
   constructor(private readonly boot: string, private savedEntries: SavedNodeEntries) {}
 
   /** Returns the effect that saves the state, if it has changed or a failed write is due again. */

@@ -1,10 +1,11 @@
 /**
- * Commits a cluster.toml that was edited on disk and reloaded, so that offline nodes receive it
- * when they return.
+ * Makes a manually edited and reloaded cluster.toml the cluster's committed configuration, so that
+ * offline nodes receive it when they return.
  *
- * Committing on the first reload would overwrite the other nodes' files in the middle of a rollout,
- * and would spread a canary or a restored backup. The Paxos round therefore begins only after all
- * online nodes have loaded the same text, and it changes no file on them.
+ * The commit (a Paxos round) begins only after all online nodes have loaded the same text, so it
+ * changes no file on them. A commit on the first reload would overwrite the other nodes' files in
+ * the middle of a rollout. It would also spread a file that was being tested on one node, or a
+ * restored backup.
  */
 import {
   type Instant,

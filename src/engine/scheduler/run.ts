@@ -73,8 +73,8 @@ export function runToCompletion<Result>(stages: Generator<void, Result>): Result
 }
 
 /**
- * Makes the starts and promotions that `input.obstacles` blocks unrunnable. The ordering stage
- * later blocks the actions that depend on them.
+ * Marks each start or promotion that is listed in `input.obstacles` as unrunnable. The ordering
+ * stage later blocks the actions that depend on them.
  */
 function applyObstacles({ input, byId }: WorkingSet): void {
   const held = Map.groupBy(input.obstacles ?? [], ({ task, resource }) => `${task} ${resource}`);

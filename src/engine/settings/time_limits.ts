@@ -1,7 +1,7 @@
 /**
- * Time limits for the runtime settings standby, maintenance and ban. A limit is stored under its
- * own key, so that an older hb can still read the setting that it limits. That hb only forwards the
- * limit to its peers.
+ * Time limits for the runtime settings standby, maintenance and ban. Each limit is stored under a
+ * separate key, so that older hb versions can still read the setting itself. They pass the limit on
+ * to their peers, but do not enforce it.
  */
 import {
   type Millis,

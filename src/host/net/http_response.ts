@@ -12,7 +12,7 @@ const decoder = new TextDecoder();
 
 export class HttpResponseReader {
   #unread: Uint8Array = new Uint8Array();
-  /** Whether `body` has reached the end that the response declared. */
+  /** True once the response body has been read up to its declared end. */
   isComplete = false;
 
   /** @param read returns the next bytes, or null at the end. It may reuse its buffer. */

@@ -27,8 +27,8 @@ export interface PlannedChange {
   /** The action that performs the change. If it is not runnable, the change is blocked. */
   readonly action: GraphAction;
   /**
-   * The action that supplies the reason for the change. If it is null, this change's own `action`
-   * supplies the reason.
+   * The action whose reason explains this change. If null, the reason of the `action` field is
+   * used.
    */
   readonly source: GraphAction | null;
 }

@@ -25,8 +25,9 @@ export interface DisruptionCause {
 }
 
 /**
- * The longest time that a daemon restart may take without losing the previous daemon's lease. It
- * includes a safety margin, because the saved lease lags behind the last acknowledged heartbeat.
+ * The longest daemon restart after which the new daemon still has the old daemon's lease. It
+ * includes a safety margin, because the lease on disk is older than the last acknowledged
+ * heartbeat.
  */
 const maxCoveredRestart = (
   { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
@@ -94,7 +95,8 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
       return lasts;
     case "ask":
       return causeOfRequest(fault.request);
-    // A configuration change can redefine any resource or node, whenever the nodes agree on it.
+    // A configuration change can redefine any resource or node, and takes effect at an unknown
+    // time. So it justifies disruption on all nodes, without a time limit.
     case "set":
     case "edit":
     case "merge":

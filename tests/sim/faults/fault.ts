@@ -29,7 +29,10 @@ export type ConfigChangeFault =
     readonly edit: number;
     readonly then: "nothing" | "reload" | "restart";
   }
-  /** `hb apply --force` resolves conflicting manual edits, if there are any. */
+  /**
+   * An administrator runs `hb apply --force` to resolve any conflicting manual edits of
+   * cluster.toml.
+   */
   | { readonly kind: "merge"; readonly node: NodeName }
   /**
    * The host is reinstalled and loses hb's saved state. If `stale` is set, it also returns with the
@@ -104,7 +107,10 @@ export type Fault =
     readonly what: DatagramKind;
     readonly nth: number;
   }
-  /** The next `count` datagrams of one kind are delayed by `by`, or dropped if `by` is null. */
+  /**
+   * Delays the next `count` datagrams of the kind `what` on one network path. The field `by` is the
+   * delay in milliseconds; null drops the datagrams instead.
+   */
   | {
     readonly kind: "mail";
     readonly way: NetworkPath;
@@ -214,8 +220,8 @@ export interface ScheduledFault {
 }
 
 /**
- * Returns the fault classes of hb's guarantee table (`guaranteesOf`) to which this fault belongs. A
- * stall of up to a quarter of `deadtime` does not count as a hang.
+ * Returns the rows that cover this fault in the table of hb's guarantees (`guaranteesOf`). A daemon
+ * that stalls for at most a quarter of `deadtime` does not count as hung.
  */
 export function guaranteeRowsOf(
   fault: Fault,

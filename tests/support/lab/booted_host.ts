@@ -186,8 +186,8 @@ export class BootedHost extends ClusterNode {
   }
 
   /**
-   * Kills every process in the container, not only PID 1. The kernel would kill the others only
-   * after PID 1 has been scheduled and has exited. Until then, hb's daemon, which has real-time
+   * Kills every process in the container directly. If only PID 1 were killed, the others would live
+   * until it had been scheduled and had exited. Meanwhile hb's daemon, which has real-time
    * priority, would restore the IP addresses that `powerOff` removes.
    */
   #killProcesses(): void {

@@ -45,7 +45,7 @@ Deno.test("the slow stop warning recognizes storage and databases by their agent
   assertEquals(count(resource("a", "ocf:heartbeat:Filesystem"), clone), 0);
 });
 
-Deno.test("the stop timeouts of resources that must stop before a database count towards the database's stop time", () => {
+Deno.test("a database's estimated stop time includes the stop timeouts of the resources that must stop before it", () => {
   const both = [resource("a", "systemd:mariadb", "3s"), resource("b", "systemd:nginx", "3s")];
   assertEquals(count(...both), 0);
   assertEquals(count(...both, '[[order]]\nfirst = "a"\nthen = "b"'), 1);

@@ -106,7 +106,7 @@ Deno.test("an IPv6 virtual IP uses the interface with the most specific matching
   assertEquals(found, ["eth1", "eth0", undefined]);
 });
 
-Deno.test("the inability to send gratuitous ARP is reported on InfiniBand, but not on a tunnel", () => {
+Deno.test("an InfiniBand interface reports that it cannot send gratuitous ARP, while a tunnel skips it silently", () => {
   const params = readVipParams({ address: "10.0.0.5/24" }, "n1");
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;

@@ -67,7 +67,7 @@ namespaceTest("the monitor detects a virtual IP that was removed externally", as
 });
 
 namespaceTest(
-  "a virtual IP's interface is chosen by subnet, and monitor, stop and start give correct results if it is down or deleted",
+  "a virtual IP picks its interface by subnet, and its operations return the right status when that interface is down or deleted",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -409,7 +409,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "with source = true, the virtual IP's route copies onlink and the MTU from the default route, and a monitor restores its precedence over a newer default route",
+  "with source = true, the virtual IP's route keeps the default route's onlink flag and MTU, and a monitor puts it back ahead of a newer default route",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

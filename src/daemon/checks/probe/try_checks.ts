@@ -1,6 +1,6 @@
 /**
- * Tries new or changed health checks before a configuration change is accepted, within a time
- * limit.
+ * Test-runs new or changed health checks before a configuration change is accepted. The test run
+ * has a time limit.
  */
 import { type CheckResult, formatMillis, type Millis } from "../../../model/mod.ts";
 import type { ProposedHealthCheck } from "../../../engine/node/mod.ts";

@@ -26,7 +26,10 @@ import { IncompatibleNodes, RejectedDatagramLog } from "./limited_events.ts";
 export interface InboxResult {
   /** The accepted message, or null if there is none. */
   readonly incoming: ReceivedDatagram | null;
-  /** A message that is not accepted, because its sender's generation could still be a replay. */
+  /**
+   * A message that was not accepted because it could be a replay: the sender's generation number
+   * has not been verified yet.
+   */
   readonly unverified?: ReceivedDatagram;
   readonly effects: readonly Effect[];
 }

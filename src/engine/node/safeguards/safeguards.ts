@@ -182,7 +182,10 @@ export class Safeguards {
     this.#pings.discountPause(length, now);
   }
 
-  /** Gives up the arbiter's vote, which may have been lost during a long pause. */
+  /**
+   * Gives up the arbiter's vote after a long pause of this process, because the vote may have been
+   * lost meanwhile.
+   */
   startOver(now: Instant): void {
     this.#emit(...this.#arbiter?.resetAfterPause(now) ?? []);
     this.parts.membership.setArbiter(null);

@@ -119,8 +119,8 @@ export function unknownStateText(
   { on }: ResourceView,
   { phase, nodes, quorum }: Snapshot,
 ): string | null {
-  // If this partition has quorum, unreachable nodes have stopped their resources, unless they are
-  // unclean.
+  // Find the nodes that may still run the resource. With quorum, only unclean nodes may, because
+  // other unreachable nodes have stopped their resources. Without quorum, any unreachable node may.
   const silent = nodes.filter((node) =>
     !node.witness && !isKnownToRunNoResources(node) &&
     (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))

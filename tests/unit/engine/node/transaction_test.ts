@@ -32,7 +32,7 @@ Deno.test("of two concurrent configuration changes only one commits, and a chang
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("a refused change is discarded, and an offline node later gets the committed revision", () => {
+Deno.test("a refused configuration change is discarded, and a node that was offline receives the last committed configuration", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   assertEquals([cluster.change(n1, 1), cluster.change(n1, 2)], ["committed", "committed"]);
@@ -166,7 +166,7 @@ Deno.test("a cluster.toml of the maximum request size can be committed twice in 
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {
-  Deno.test(`${left} of ${nodes} nodes regain quorum with --without-quorum after the others are confirmed off`, () => {
+  Deno.test(`${left} of ${nodes} nodes regain quorum through a --without-quorum configuration change, once the other nodes are confirmed to be powered off`, () => {
     const cluster = new TransactionRig(nodes);
     const { rig } = cluster;
     const lost = rig.names.slice(left);

@@ -22,8 +22,8 @@ export interface ScheduleInput extends ClusterState {
 }
 
 /**
- * The nodes on which a unit, or one of its instances, should run even if another node scores
- * higher.
+ * The nodes chosen for a unit or for one clone instance. It should run there even if another node
+ * has a higher score.
  */
 export interface UnitTarget {
   readonly unit: UnitName;

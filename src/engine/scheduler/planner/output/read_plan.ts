@@ -146,7 +146,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
   const begun = new Set<ActionId>();
   const earlierOf = ({ after }: PlannedAction): Prerequisites => {
     const all = new Set<ActionId>();
-    // Many prerequisites share one `Prerequisites` object, so read each object once.
+    // Several of these actions may share one `Prerequisites` object. The set ensures that each
+    // object is read only once.
     for (const one of new Set(after.map((id) => earlier.get(id)))) {
       for (const id of one?.all ?? []) all.add(id);
     }

@@ -160,9 +160,9 @@ function duplicateStopsOn(
 const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**
- * Adds stops to the plan for the extra copies of resources after a split brain. Any start of the
- * same resource must wait for these stops. If the plan already stops such a copy, for example after
- * a failed migration, the new stop replaces the planned one.
+ * Extends the plan with stops for the surplus copies of resources that a split brain left running.
+ * A start of the same resource waits for these stops. An existing stop of such a copy, for example
+ * after a failed migration, is replaced by the new stop.
  */
 export function withStopsOfSplitBrainCopies(
   actions: readonly PlannedAction[],

@@ -87,8 +87,8 @@ export const retryStatusesOn = (
 };
 
 /**
- * True if the resource runs on no node or, for a promotable clone, is promoted on no node. The
- * optional `isUseless` selects running copies to ignore.
+ * True if the resource runs nowhere. For a promotable clone, true if no instance is promoted. A
+ * running copy is ignored if `isUseless` returns true for it.
  */
 function isDown(
   id: ResourceId,
