@@ -83,9 +83,8 @@ export class NotifyScriptDispatcher {
   }
 
   onEvent(event: Event): void {
-    // If a resource starts before it has any notify state, give it the state INIT. This is needed
-    // because a fast first start can finish before any status snapshot has shown the resource as
-    // stopped.
+    // Assign the notify state INIT to a resource that starts before it has any notify state. A fast
+    // first start can finish before any status snapshot has shown the resource as stopped.
     const isStart = event.kind === "operation" && event.action === "start";
     const part = isStart ? this.#parts.get(event.resource) : undefined;
     for (const { name } of part === undefined ? [] : [part, ...part.parents]) {

@@ -13,8 +13,8 @@ const NAME = "entries-valid";
 
 export class NodeEntriesMarker {
   /**
-   * True or false once this process has created or removed the marker file. Null while its
-   * existence is unknown.
+   * Whether the file `entries-valid` exists, or null if that is unknown. It is known once this
+   * process has created or removed the file.
    */
   #exists: boolean | null = null;
 

@@ -53,7 +53,10 @@ export class ConfigSourceTexts {
     return this.#texts.get(config) ?? "";
   }
 
-  /** Returns null if this version cannot parse a saved configuration, or `self` is not in it. */
+  /**
+   * Parses the saved configurations. Returns null if one of them is invalid for this hb version, or
+   * does not list the node `self`.
+   */
   parse({ inForce, number, next }: SavedConfigTexts, self: NodeName): SavedConfigState | null {
     const [first, second] = [
       this.#parse(inForce, self),

@@ -53,8 +53,9 @@ export class RemovedResourceTracker {
   }
 
   /**
-   * Delays the stop of a removed resource while its former dependents are stopping. It waits only
-   * for stops that are running or can begin now, so it never deadlocks.
+   * Delays the stop of a resource that was removed from cluster.toml while the resources that
+   * depended on it are stopping. Only stops that are running or can begin now cause a delay, so
+   * there is no deadlock.
    */
   orderStops(transition: Transition, nodes: readonly ClusterNodeState[]): Transition {
     if (this.#dependents.size === 0) return transition;

@@ -110,7 +110,10 @@ export class IsolationDetector {
     return this.#isIsolated || this.#wait !== null;
   }
 
-  /** True if isolation detection is off, or if a ping node has replied to this daemon. */
+  /**
+   * True if this node is not suspected of being isolated: a ping node has replied since the daemon
+   * started, or isolation detection is off.
+   */
   get isRuledOut(): boolean {
     return this.#config === null || this.#repliedAt.size > 0;
   }

@@ -86,9 +86,9 @@ export class Persistence {
   }
 
   /**
-   * Lists the runtime settings and peer records that are not on the disk yet, for this node's
-   * report. Returns undefined if everything is saved. The result is the same object until its
-   * content changes.
+   * Returns the part of this node's report that lists unsaved data: runtime settings, and records
+   * of peers that are running again. Returns undefined if everything is saved. The same object is
+   * returned until its content changes.
    */
   unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedStateReport | undefined {
     const { savedSettings: saved, written } = this;

@@ -30,7 +30,10 @@ export const SAVED_STATE_SCHEMA = v.object({
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
   attributes: v.optional(recordByNameSchema(v.string()), {}),
-  /** The kernel's boot id. Instants from another boot are meaningless. */
+  /**
+   * The kernel's boot ID. Saved readings of the monotonic clock (`Instant`) are valid only within
+   * the same boot.
+   */
   boot: v.string(),
   /** The generation that saved this state. */
   generation: v.optional(GENERATION_SCHEMA, 0),

@@ -49,8 +49,8 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
     return SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
-  // Write the setting again, so that this node is recorded as its last writer. The last writer is
-  // responsible for expiring it.
+  // Write the setting again to record this node as its last writer. The last writer must remove the
+  // setting when its time limit passes.
   const rewritten = writeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;

@@ -15,14 +15,16 @@ export interface FullHeartbeat {
 }
 
 /**
- * A full heartbeat is sent at least this often, for nodes that missed it and cannot request it. Its
- * datagrams stay available for retransmission that long.
+ * The longest interval between full heartbeats. Repeating them helps nodes that missed the last one
+ * and cannot ask for a retransmission. A full heartbeat stays available for retransmission for the
+ * same time.
  */
 const FULL_HEARTBEAT_INTERVAL: Millis = 5000;
 
 /**
- * Shortens `message` to a reference to `full`. Null if it is not an unchanged heartbeat, or a full
- * one is due.
+ * Returns the short form of a heartbeat, which refers to the last full heartbeat. Returns null if
+ * the message is not a heartbeat, if more than its counters have changed, or if a full heartbeat is
+ * due.
  */
 export function toShortHeartbeat(
   message: Message,

@@ -48,7 +48,7 @@ export class HttpResponseReader {
     }
   }
 
-  /** Returns null if the input ends before the line does. */
+  /** Reads the next line of the response. Returns null if the input ends before a newline. */
   async #line(): Promise<string | null> {
     let line = "";
     while (await this.#fill()) {

@@ -30,8 +30,8 @@ export const READINESS_REPORT_SCHEMA = v.object({
    */
   request: WHOLE_NUMBER_SCHEMA,
   /**
-   * The requests for a new readiness verification that this result answers. For each node, it has
-   * the latest `request` number that had arrived from that node before the verification began.
+   * Shows which requests to recheck readiness this result covers. It maps each node to the last
+   * `request` counter received from it before the check began.
    */
   answered: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),

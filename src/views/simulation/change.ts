@@ -64,7 +64,8 @@ function scheduledChanges(resource: Primitive): readonly PlannedChange[] {
   if (!managed || (from === null && to === null)) return [];
   const start = actionOn(resource, "start", to);
   const stop = actionOn(resource, "stop", start?.runnable ? from : null) ??
-    // With stop_unexpected, a resource that is active on several nodes keeps running on one.
+    // With `multiple-active=stop_unexpected`, the resource stays on one node and stops on the
+    // others. So look for a stop on any node.
     (meta.multipleActive === "stop_unexpected" && runningOn.length > 1
       ? actionOn(resource, "stop", null)
       : null);

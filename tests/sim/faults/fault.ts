@@ -239,8 +239,8 @@ export function guaranteeRowsOf(
       return fault.stall * MAX_STALL_FACTOR <= deadtime / 4 ? [] : ["hang"];
     case "freeze":
       return ["vmPause"];
-    // hb guarantees nothing after a snapshot rollback, which revives resources that now run
-    // elsewhere, even if the node was fenced.
+    // hb guarantees nothing after a virtual machine is rolled back to a snapshot. The rollback
+    // revives resources that now run elsewhere, and fencing cannot prevent that.
     case "revert":
       return ["unpromised"];
     case "cut":

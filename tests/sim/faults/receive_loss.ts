@@ -87,8 +87,8 @@ export function expectPeerToServe(
     cluster.at(later(cluster.now, after), () => {
       if (isWrong()) throw new Violation(`${peer} ${what} while ${fault.node} is isolated`);
     });
-  // The isolated node's daemon may end before its lease expires, and so before it has told its peer
-  // that it is isolated. In that case the peer is allowed to stop resources.
+  // The peer may stop resources if it never learns that the other node is isolated. That can happen
+  // if the isolated node's daemon ends before the lease expires.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
   cluster.at(later(cluster.now, DEADTIME * LEASE_FRACTION), () => {

@@ -22,7 +22,7 @@ function check(...tables: readonly string[]): { warnings: string[]; condition: s
 
 const count = (...tables: readonly string[]): number => check(...tables).warnings.length;
 
-Deno.test("a database without fencing gets a slow stop warning, and the partition guarantee requires it to stop in time", () => {
+Deno.test("without fencing, a database that stops slowly causes a warning, and the guarantee for network partitions holds only if it stops in time", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"));
   assertMatch(warnings.join(), /orders has 5s to stop.*\[\[fence\]\]/);
   assertMatch(condition, /stops orders within 5s/);

@@ -137,7 +137,7 @@ Deno.test("a template's promotion settings are ignored for a resource that is no
   }
 });
 
-Deno.test("[defaults.operation] applies to every operation for which its settings are valid", () => {
+Deno.test("a setting in [defaults.operation] applies to every operation that supports it", () => {
   const text = BASE.replace("[[group]]", '[defaults.operation]\non_fail = "standby"\n[[group]]');
   const nginx = resource(text, "nginx");
   assertEquals([nginx?.onFail.start, nginx?.onFail.monitor, nginx?.onFail.stop], [

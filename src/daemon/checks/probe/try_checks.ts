@@ -15,9 +15,9 @@ import { runLocalHealthCheck } from "./local_check.ts";
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;
 /**
- * The maximum number of attempts in the test run of a health check. Below this limit, a check gets
- * as many attempts as its `fall` setting, because in normal operation it also fails only after that
- * many failures.
+ * The maximum number of attempts when a health check is test-run. A check gets fewer attempts if
+ * its `fall` setting is lower. `fall` is the number of failures after which the check fails in
+ * normal operation.
  */
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY: Millis = 200;

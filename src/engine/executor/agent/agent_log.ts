@@ -118,7 +118,10 @@ interface Period {
   count: number;
 }
 
-/** Lowers the lines that exceed a resource's quota to the debug level. */
+/**
+ * Limits the log lines of each resource per period. Lines beyond the limit are logged only at the
+ * debug level.
+ */
 class RateLimit {
   readonly #periods = new Map<ResourceId, Period>();
 

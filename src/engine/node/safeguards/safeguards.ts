@@ -52,7 +52,7 @@ export type SafeguardInput = Extract<
 >;
 
 export interface SafeguardsContext extends ArbiterVotePolicyInput {
-  /** True if a resource should have stopped on this node by now, but has not. */
+  /** True if a resource on this node has missed the deadline by which it had to stop. */
   readonly overdue: boolean;
 }
 
@@ -177,7 +177,7 @@ export class Safeguards {
     this.#fenceExecutor.unfence(obstacle, now);
   }
 
-  /** Excludes a pause of this process from the ping timeouts. */
+  /** Keeps the time for which this process was paused from counting towards the ping timeouts. */
   discountPause(length: Millis, now: Instant): void {
     this.#pings.discountPause(length, now);
   }
@@ -274,9 +274,9 @@ export class Safeguards {
   }
 
   /**
-   * The maximum time between the expiry of a node's lease and the watchdog's reset of that node,
-   * which happens if its resources have not stopped. Null if the node last reported no armed
-   * watchdog, or if it may run resources without a lease.
+   * Returns the longest time from the expiry of a node's lease until its watchdog resets it. The
+   * reset happens only if the node's resources have not stopped. Returns null if the node's last
+   * report shows no armed watchdog, or if the node may run resources without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;

@@ -76,7 +76,10 @@ interface Contestant {
   wanted: boolean;
   pausedUntil: Millis;
   answeredHeldAt: Instant | null;
-  /** The real time at which the node last counted the vote. Null if it has since released it. */
+  /**
+   * The last time, on the simulation's clock, at which the node counted the arbiter's vote as its
+   * own. Null if the node has released the vote since.
+   */
   countedAt: Millis | null;
   holds: boolean;
 }

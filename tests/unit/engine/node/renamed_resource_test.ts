@@ -12,7 +12,7 @@ const shape = (name: string, node: string): ClusterShape => ({
   resource: { [name]: ['agent = "ocf:heartbeat:Dummy"', 'params = { state = "/run/db" }'] },
 });
 
-Deno.test("a renamed resource keeps running, in any order of the nodes' reloads", () => {
+Deno.test("a renamed resource keeps running, whichever node reloads cluster.toml first", () => {
   for (const active of [n1, n2]) {
     for (const order of [[n1, n2], [n2, n1]]) {
       for (const maintenance of [false, true]) {
@@ -32,7 +32,7 @@ Deno.test("a renamed resource keeps running, in any order of the nodes' reloads"
   }
 });
 
-Deno.test("if the agent does not find a renamed resource running, the old name is stopped before the new one starts", () => {
+Deno.test("if a renamed resource is not found running under its new name, it is stopped under the old name before it starts under the new one", () => {
   const rig = new ServiceRig(shape("db", n1)).boot();
   rig.agent = (node, { action, resource }) =>
     action === "start" && resource.id === "pg" && rig.runsOn(node).includes("db")

@@ -73,7 +73,7 @@ Deno.test("a node that rejoins keeps its manually edited cluster.toml, and insta
   assertEquals(cluster.versions, [1, 1, 1]);
 });
 
-Deno.test("a reinstalled node gets the committed cluster.toml, unless all nodes have since reloaded another file", () => {
+Deno.test("a reinstalled node receives the cluster's latest cluster.toml, whether that came from a configuration change or from a reload on all nodes", () => {
   const cluster = new TransactionRig();
   cluster.change(n1, 1);
   cluster.reinstall(n3, 0);

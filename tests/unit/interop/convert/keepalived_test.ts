@@ -195,7 +195,7 @@ Deno.test("tracked processes, files and interfaces convert to check resources", 
   );
 });
 
-Deno.test("a tracked interface that only one host has affects only that host", () => {
+Deno.test("a track_interface entry in one host's keepalived.conf converts to a location rule for that host only", () => {
   const host = (nic: string, priority: number) =>
     `vrrp_instance V {
     interface ${nic}

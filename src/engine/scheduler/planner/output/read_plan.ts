@@ -25,9 +25,9 @@ const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
 ]);
 
 /**
- * Returns whether an action must wait for a running or dispatched operation of `resource` on
- * `node`. `wanted` is the waiting action's task, or null if that action belongs to another
- * resource.
+ * Tells whether a planned action must wait, because an operation of `resource` is running on `node`
+ * or has been sent there. `wanted` is the planned action's task, such as "stop". It is null if the
+ * planned action is for a different resource.
  */
 export type MustWaitPredicate = (
   resource: ResourceId,
@@ -156,7 +156,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
     return { all, direct };
   };
   const place = (action: PlannedAction): void => {
-    // Actions in a dependency cycle never begin, so the cycle may be broken anywhere.
+    // Skip an action that was already visited, which also breaks dependency cycles. It does not
+    // matter where a cycle is broken, because its actions never run.
     if (begun.has(action.id)) return;
     begun.add(action.id);
     for (const id of action.after) {

@@ -59,7 +59,10 @@ export const withSplitBrainCopiesHidden = (input: ScheduleInput): readonly Clust
     return { ...node, resources };
   });
 
-/** The report as if the resource had been stopped. */
+/**
+ * Returns a copy of the resource's report with the state "stopped". A report with the state
+ * "unknown" is returned unchanged.
+ */
 export const asStoppedReport = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
@@ -96,8 +99,9 @@ type Conditions = Pick<PlannedAction, "after" | "waits">;
 interface DuplicateStops {
   readonly stops: readonly PlannedAction[];
   /**
-   * Additional dependencies for the stops and demotions that are already planned on the node. Each
-   * entry pairs such an action with the stops of split-brain copies that must finish before it.
+   * Extra prerequisites for the stops and demotions that are already planned on the node. Each
+   * entry is an action and the stops that must finish before it. Those stops remove the surplus
+   * copies that a split brain left.
    */
   readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
@@ -123,13 +127,13 @@ function duplicateStopsOn(
     planned,
     ({ kind, resource, node }) => formatActionId(kind, baseResourceId(resource), node),
   );
-  // A start may wait for the stop of an extra copy. To avoid a deadlock, that stop must not wait
-  // for any action that follows a start.
+  // A start may wait for the stop of a surplus copy of its resource. If that stop waited for an
+  // action that depends on a start, the plan could deadlock.
   const followsStart = (action: PlannedAction): boolean =>
     [...prerequisitesOf(action, byId)].some((id) => byId.get(id)?.kind === "start");
   /**
-   * Maps each step of the node's stop order to the conditions that later steps must wait for. A
-   * step that stops nothing inherits the conditions of its predecessors.
+   * For each step in the node's stop order, this records what the following steps must wait for. A
+   * step that stops nothing passes on what its own predecessors recorded.
    */
   const conditions = new Map<StopStep, Conditions>();
   for (const step of localStopOrder(input.config)) {
@@ -156,7 +160,10 @@ function duplicateStopsOn(
   return { stops: [...stops.values()], awaited };
 }
 
-/** Whether the resource may still turn out to be running. */
+/**
+ * Whether the resource might be running, because its state is unknown or an operation is in
+ * progress.
+ */
 const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**

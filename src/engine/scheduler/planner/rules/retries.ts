@@ -62,7 +62,10 @@ export function withNextRetryTime(
   return at === null ? reason : { ...reason, retryAt: at };
 }
 
-/** Whether a location constraint bans the node, so that no retry will use it. */
+/**
+ * Whether a location constraint bans the resource from the node. A failed resource is never retried
+ * on such a node.
+ */
 function isForbidden(
   id: ResourceId,
   { name }: ClusterNodeState,
