@@ -84,7 +84,9 @@ export class EventLog {
     return [...this.#events];
   }
 
-  /** The most recent part of the history, also if the disk is full or hung. */
+  /**
+   * Returns the most recent lines of the event history. It works even if the disk is full or hung.
+   */
   async tail(bytes = MAX_TAIL): Promise<HistoryTail> {
     this.#reading ??= readHistoryTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
     const { lines = [], truncated = true } = await awaitWithTimeout(READ_TIMEOUT, this.#reading) ??

@@ -63,8 +63,8 @@ export class LineWriter {
   }
 
   /**
-   * Reopens the destination before the next line is written. The callback `first` runs before the
-   * reopening, and its errors are ignored.
+   * Makes the writer reopen its destination before it writes the next line.
+   * @param first runs just before the destination is reopened. Its errors are ignored.
    */
   reopen(first: (() => Promise<unknown>) | null = null): void {
     this.#isStale = true;
@@ -88,8 +88,8 @@ export class LineWriter {
   async #drain(): Promise<void> {
     while (this.#waiting.length > 0) {
       const destination = await this.#open();
-      // The lines stay queued during the open, so that `flushAtExit` can write them. If the open
-      // failed, they are dropped.
+      // Take the lines from the queue only after the open has finished, so that `flushAtExit` can
+      // still write them until then. If the open failed, the lines are dropped.
       const bytes = this.#take();
       if (destination === null) continue;
       try {

@@ -14,7 +14,8 @@ export type ArbiterRecord =
     /** Node `by` has the vote. `lease` is the ID of its lease in the store. */
     held: { by: string; lease: string };
     /**
-     * The lease has expired or the record was deleted. `last` is null if no node ever had the vote.
+     * No node has the vote, because its etcd lease expired or its record was deleted. `last`
+     * describes the previous owner, and is null if there never was one.
      */
     none: { last: { readonly by: string; readonly ttl: Millis } | null };
   }>;
@@ -37,8 +38,8 @@ export type ArbiterRequest =
 
 export type ArbiterAnswer =
   /**
-   * The vote was acquired or renewed. The exact time is unknown, but it is after the request was
-   * sent.
+   * The node has acquired or renewed the arbiter's vote. This happened at an unknown time after the
+   * request was sent.
    */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /** The current record, returned after a read, a release or a request that had no effect. */

@@ -32,8 +32,8 @@ export interface ClusterStateSources {
 }
 
 /**
- * The state that a DC accumulates during its epoch and that no report contains, such as each
- * resource's last active node; see `active_nodes.ts`.
+ * The state that only the DC tracks, such as each resource's last active node. The DC builds it up
+ * during its epoch, and the nodes' reports do not contain it. See `active_nodes.ts`.
  */
 export interface CoordinatorMemory {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;

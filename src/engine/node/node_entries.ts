@@ -70,8 +70,8 @@ export class NodeEntries {
    */
   readonly #fencedAt = new Map<NodeName, Instant>();
   /**
-   * For each peer, a generation that still sent heartbeats after it was fenced. Other members'
-   * confirmations of that fencing are ignored.
+   * The peers whose fencing evidently failed, each with the generation that kept sending
+   * heartbeats. If other members report that generation as fenced, this node ignores them.
    */
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
@@ -204,8 +204,9 @@ export class NodeEntries {
     for (const [node] of entriesOf(this.#entries)) {
       if (!names.includes(node)) this.#set(node, undefined);
     }
-    // With `no_quorum = "ignore"`, a node fences without a majority. It must trust the fencing
-    // confirmations without a lease, or fencing would never finish.
+    // Normally a node trusts other members' fencing confirmations only while it has a lease. With
+    // `no_quorum = "ignore"` it fences without a majority, so it may have no lease. It must trust
+    // them anyway, or fencing would never finish.
     const hasLease = config.noQuorum === "ignore" || membership.hasQuorumLease(now);
     const members = leadership.members.flatMap((name) =>
       reports.currentOf(name, membership.peer(name)) ?? []
@@ -252,8 +253,8 @@ export class NodeEntries {
   }
 
   /**
-   * Accepts that a peer has shut down or was fenced, if a member already trusts that record or
-   * enough nodes report it.
+   * Marks a peer as shut down or fenced, based on the members' reports. It is enough that one
+   * member has verified this, or that sufficiently many nodes have it on record.
    */
   #adopt(
     node: NodeName,

@@ -172,8 +172,9 @@ export class ConfigChange {
   }
 
   /**
-   * Whether this node needs a majority under both the old and the new configuration. This begins
-   * before the joint consensus state is saved and advertised.
+   * Whether this node is in joint consensus, where quorum needs a majority under both the old and
+   * the new configuration. It is already true while the node is saving that state, before it tells
+   * its peers.
    */
   get #isJoint(): boolean {
     return this.#stage === "keeping" || this.#stage === "joint";
@@ -386,9 +387,9 @@ export class ConfigChange {
     const isLate = advertised.some((one) =>
       one.number > number && !this.#isActive(one.inForce) && !this.#isLoaded(one.inForce)
     );
-    // Once this node is behind, it stays so even if the peers with the later configuration become
-    // unreachable. A node with quorum counts as behind only if its configuration's sequence number
-    // is still 0.
+    // A node is "behind" if peers have activated a later quorum configuration without it. It stays
+    // behind even if those peers become unreachable. A node that has quorum becomes behind only if
+    // its configuration has never been in use (`number` is 0).
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
     const isOutdated = this.#isBehind ||
       this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);

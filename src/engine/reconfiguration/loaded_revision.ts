@@ -32,8 +32,8 @@ export const SAVED_REVISION_SCHEMA = v.object({
   /** The last committed revision that this node has loaded. */
   passed: v.nullable(REVISION_ANCESTOR_SCHEMA),
   /**
-   * The proposed revision that this node has validated (`id`), and the hash of the cluster.toml
-   * that this node had at that time (`over`).
+   * The proposed version of cluster.toml that this node has validated, or null. `id` identifies the
+   * proposal. `over` is the hash of the node's own cluster.toml at the time of the validation.
    */
   staged: v.nullable(v.object({ id: NAME_SCHEMA, over: NAME_SCHEMA })),
   /**
@@ -46,9 +46,9 @@ export const SAVED_REVISION_SCHEMA = v.object({
 export interface SavedRevision extends Infer<typeof SAVED_REVISION_SCHEMA> {}
 
 /**
- * The number of earlier cluster.toml versions that are remembered, so that a returning node's
- * outdated file can be recognized. The limit applies separately to committed revisions and to
- * reloaded files.
+ * The number of earlier cluster.toml versions that a node remembers. They are used to recognize the
+ * outdated file of a node that rejoins. Versions that the cluster committed and versions that were
+ * only reloaded locally each have this limit.
  */
 export const MAX_REMEMBERED_REVISIONS = 32;
 
@@ -108,8 +108,8 @@ export class LoadedRevision {
   }
 
   /**
-   * Marks a committed revision as already loaded, without activating it. This applies if the node
-   * loaded the revision's text earlier and has loaded another file since.
+   * Records a committed version of cluster.toml as already loaded, but does not activate it. Use
+   * this if the node loaded the same text earlier and has since loaded another file.
    */
   pass(entry: RevisionEntry): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };

@@ -50,8 +50,8 @@ const GENERATION_CODEC: SettingCodec<number> = {
 };
 
 /**
- * Extends a codec so that the value is followed by the generation of the daemon that accepted the
- * command; see `fence_requests.ts`.
+ * Wraps the codec of a setting's value so that it also stores a generation number. The number
+ * identifies the daemon that accepted the administrator's command; see `fence_requests.ts`.
  */
 const withRequester = <Value>(
   first: SettingCodec<Value>,
@@ -239,7 +239,10 @@ export const SETTING_KINDS = {
         ? `split brain of ${unit === WILDCARD ? "further resources" : unit} is acknowledged`
         : null,
   ),
-  /** The resources that a node may keep running without a lease; see `exemptions.ts`. */
+  /**
+   * The resources that a node may keep running after its lease expires, such as unmanaged ones; see
+   * `exemptions.ts`.
+   */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
   /**
    * The generation in which the node wrote its list of resources that may run without a lease (the

@@ -44,8 +44,9 @@ const STALLED: Millis = 100;
 
 export class WorkQueue {
   /**
-   * Runs before each 10 ms time slice of work. The daemon wakes an overdue engine here, so that
-   * after a stall the engine can cancel queued starts before they run.
+   * A hook that runs before each 10 ms time slice of work. The daemon uses it to run the engine if
+   * the engine's timer is overdue. After a process stall, the engine can thus cancel queued
+   * resource starts in time.
    */
   beforeSlice: () => void = () => {};
   readonly #tasks = new Map(PRIORITIES.map((priority) => [priority, new Set<() => void>()]));

@@ -64,9 +64,10 @@ export function clearResourceBans(
 }
 
 /**
- * Runs `hb clear`, and also removes the location constraints that Pacemaker's move and ban commands
- * left in the configuration.
- * @param lift if given, it is called instead of `hb clear` when there are no constraints to remove.
+ * Clears a resource's moves and bans by running `hb clear`. It also removes the location
+ * constraints that Pacemaker's move and ban commands left in the configuration.
+ * @param lift an optional replacement for `hb clear`. It is used only if there are no constraints
+ * to remove.
  */
 export const clearMovesAndBans = (
   resource: string,

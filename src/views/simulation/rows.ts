@@ -82,8 +82,8 @@ export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRo
     );
 
 /**
- * Whether the resource appears in the status. A group or clone is omitted if it has an active
- * member but no node on which it is recorded as running.
+ * Whether the resource appears in the status. The only omitted case is a group or clone that has an
+ * active member while its own `runningOn` list is empty.
  */
 const isListed = (resource: Resource): boolean =>
   !isActive(resource, false) || resource.runningOn.length > 0;

@@ -40,9 +40,9 @@ export function releaseOf(seed: number | undefined, name: NodeName, generation: 
 }
 
 /**
- * Rewrites a datagram as the sender's version would send it. A message that would not fit into one
- * datagram is left unchanged.
- * @param seed undefined if all nodes have the same version.
+ * Rewrites a datagram as the sender's simulated hb version would send it. The datagram is left
+ * unchanged if the rewritten message would not fit into it.
+ * @param seed selects each node's version. If it is undefined, all nodes run the same version.
  */
 export function rewriteForVersion(
   seed: number | undefined,

@@ -151,8 +151,8 @@ export const describePairCase = (
   (event === "nothing" ? "" : ` ${moment} deadtimes later`);
 
 /**
- * Returns at least `count` test cases for a cluster type, evenly spaced among all its cases. The
- * stride is prime, so that it does not keep selecting the same event or fault.
+ * Returns an evenly spaced sample of at least `count` test cases for one cluster type. The step
+ * between samples is prime, so that the sample does not keep hitting the same event or fault.
  */
 export function samplePairCases(column: GuaranteeColumn, count: number): readonly PairCase[] {
   const all = pairCasesOf(column);

@@ -1,6 +1,6 @@
 /**
  * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The tests ask
- * each kernel for the virtual IP. No partition, crash or pause may cause a split brain, unless a
+ * each kernel whether it has the virtual IP. No partition, crash or pause may cause a split brain, unless a
  * test allows it.
  *
  * Time limits, with deadtime 1 s and ttl 2 s: a node stops its resources within ¾ deadtime, or
@@ -163,7 +163,7 @@ for (const [how, lose] of LOSSES) {
 }
 
 arbitrated(
-  "if the node with the arbiter's vote crashes, its peer takes over once the etcd lease has expired and a further ttl has passed",
+  "if the owner of the arbiter's vote crashes, its peer waits for the etcd lease to expire plus one ttl, then takes over",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();
@@ -240,7 +240,7 @@ arbitrated(
 );
 
 arbitrated(
-  "no node runs the address during a partition while etcd is paused, and one does after it resumes",
+  "during a partition, no node has the virtual IP while etcd is paused, and one node gets it after etcd resumes",
   async (stage) => {
     const { n1, n2 } = stage;
     stage.etcd.signal("SIGSTOP");

@@ -182,9 +182,10 @@ Deno.test("a datagram that was prepared before a stall is not sent after it", ()
   }));
 
 /**
- * Simulates a daemon stall of one minute after the engine has returned the effects `before`, but
- * before the driver executes them. The engine answers the wake input after the stall with the
- * effects `woken`.
+ * Simulates a one-minute daemon stall between the engine returning effects and the driver executing
+ * them.
+ * @param before the effects that the engine returns before the stall.
+ * @param woken the effects that the engine returns when it is woken after the stall.
  */
 const stallBeforeEffects = (
   fixture: DriverFixture,
@@ -202,7 +203,7 @@ const stallBeforeEffects = (
 
 const operation = (id: number) => ({ id }) as Operation & FenceOperation;
 
-Deno.test("after a daemon stall, a pending agent operation does not run if the engine then cancels it", () =>
+Deno.test("an agent operation that a daemon stall delayed does not run if the engine cancels it after the stall", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },
@@ -218,7 +219,7 @@ Deno.test("after a daemon stall, a pending agent operation does not run if the e
     ]);
   }));
 
-Deno.test("after a daemon stall, the fencing and the watchdog feed that were requested before it are dropped", () =>
+Deno.test("fencing and watchdog feeds that the engine requested before a daemon stall are not executed after it", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },

@@ -25,8 +25,9 @@ export interface ExternalCheckIo {
 }
 
 /**
- * The number of new failures that a standby node must report before the active node warns. One is
- * not enough, because that attempt may have begun before the active node's own check passed.
+ * The number of new failed health checks that a standby node must report before the active node
+ * warns that the service is unreachable. One failure is not enough: that check may have begun
+ * before the service passed its check on the active node.
  */
 const MIN_FAILURES = 2;
 const MAX_DETAIL = 200;

@@ -92,9 +92,9 @@ export class ResourceFailureClearer {
 
   tick(record: ResourceRecord, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
-    // Clear the failures if the resource's configuration has changed since it failed. Wait until
-    // the resource is cleanly started or stopped, so that `on_fail` still applies and a failed stop
-    // still blocks the resource.
+    // Clear the failures if the resource's configuration has changed since it failed. First wait
+    // until the resource is cleanly started or stopped. Clearing earlier would skip the `on_fail`
+    // recovery, or unblock a resource whose stop failed.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && pendingActionOf(record) === null && isRedefinedSinceFailure(record)) {
       record.hasFailedCheck = false;

@@ -59,10 +59,10 @@ export function recordFailure(
 }
 
 /**
- * Returns the digest of the resource definition to which a failure is attributed. This is normally
- * the definition with which the resource was started. If the configured definition has the same
- * agent and parameters, it is used instead, because a changed health check applies without a
- * restart.
+ * Returns a digest of the resource's definition, to be stored with a failure. Normally this is the
+ * definition with which the resource was started. If the configured definition has the same agent
+ * and parameters, its digest is returned instead. The reason is that a changed health check takes
+ * effect without a restart.
  */
 export function digestOfFailingDefinition(
   { running, runningAs, config }: ResourceRecord,
@@ -109,8 +109,8 @@ export function clearFailures(record: ResourceRecord): void {
 export function failuresExpireAt(record: ResourceRecord): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
-  // Failures do not expire during the back-off after a failed health check. If they did, the
-  // service would bounce between nodes.
+  // After a failed health check, the resource waits for a retry on this node. Its failures must not
+  // expire during that wait, or the service would bounce between nodes.
   if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
   const failed = record.lastFailure === null
     ? record.failures

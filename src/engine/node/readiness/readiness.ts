@@ -74,9 +74,9 @@ export class Readiness {
   }
 
   /**
-   * Schedules a readiness verification if a start has failed, because the verification may reveal
-   * the cause. If it finds one, the resource may run on this node again once a later verification
-   * passes.
+   * After a failed start, schedules a check of whether this host can start its resources. The check
+   * may find the cause of the failure. In that case the resource may run here again as soon as a
+   * later check passes.
    */
   noteResults(effects: readonly ExecutorEffect[]): void {
     this.#isDue ||= effects.some((effect) =>

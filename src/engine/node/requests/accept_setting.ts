@@ -34,8 +34,9 @@ export interface RuntimeSettingRequestContext {
 }
 
 /**
- * Returns the new settings or a refusal, or null if no resource, group or clone has that name. The
- * caller must check that a named node is configured.
+ * Applies a command such as `hb stop` to the runtime settings. Returns the new settings, or the
+ * reason for a refusal. Returns null if the command names an unknown resource, group or clone. If
+ * it names a node, the caller must check that the node exists.
  */
 export function acceptRuntimeSettingRequest(
   request: RuntimeSettingRequest,

@@ -58,8 +58,8 @@ export class LeftoverResourceStopper {
     unmanaged.update(config, settings, self);
     const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
-    // Leave a resource running only if the peers know that it may run here without a lease
-    // (`LeaseExemption`). If they do not know that, they start it elsewhere.
+    // Leave a resource running only if the peers know that it keeps running here after this node's
+    // lease expires. Otherwise the peers would start a second copy. See `LeaseExemption`.
     this.#isSpared = (id) =>
       (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);

@@ -2,7 +2,7 @@
  * The last step of a rolling upgrade from Heartbeat: both nodes run hb, and switch to hb's native
  * protocol without stopping resources.
  *
- *     heartbeat3 removed from the file, no group moving ─► `status` carries hb=leaves
+ *     cluster.toml drops heartbeat3, no group is moving ─► the node announces hb=leaves
  *     both nodes send hb=leaves ─► 2 keepalives ─► the daemon restarts with the native engine
  *
  * A node never switches alone, because a peer that came back as a Heartbeat member would not

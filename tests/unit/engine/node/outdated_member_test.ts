@@ -55,7 +55,7 @@ Deno.test("a returning member logs no configuration mismatch while it installs t
   assertEquals(events.filter(({ kind }) => kind === "configDiffers"), []);
 });
 
-Deno.test("an administrator can force-apply the manually edited cluster.toml of the last node, which then takes over", () => {
+Deno.test("the only surviving node takes over after an administrator force-applies its hand-edited cluster.toml", () => {
   const cluster = new TransactionRig(2);
   const { rig } = cluster;
   const edited = { ...rig.config, autoFailback: !rig.config.autoFailback };
