@@ -113,8 +113,8 @@ function checkApart(
 const lineOf = (checking: CheckContext, path: TomlPath): string => ` (line ${checking.line(path)})`;
 
 /**
- * Returns true if a negative and a positive colocation apply to the same pair of units in the same
- * roles.
+ * Returns true if the negative colocation `apart` contradicts the positive colocation `together`.
+ * That is so if both name the same two resources, groups or clones, in matching roles.
  */
 function covers(
   apart: readonly [ColocationSide, ColocationSide],

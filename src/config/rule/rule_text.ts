@@ -64,7 +64,7 @@ export function parseRule(text: string): Result<Rule, RuleSyntaxError> {
   }
 }
 
-/** Unwinds the recursive parser after a syntax error. `parseRule` always catches it. */
+/** The exception that the parser throws at a syntax error. `parseRule` always catches it. */
 class Fault extends Error {
   constructor(readonly told: RuleSyntaxError) {
     super(told.reason);

@@ -34,7 +34,7 @@ const MAX_WAITING = 10_000;
 export class LineWriter {
   #destination: OpenLogDestination | null = null;
   #waiting: string[] = [];
-  /** Null if no line is queued or being written. */
+  /** The running task that writes the queued lines. Null if no line is queued or being written. */
   #draining: Promise<void> | null = null;
   /** True while the other thread may be writing. */
   #isWriting = false;

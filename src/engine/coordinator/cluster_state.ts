@@ -1,6 +1,7 @@
 /**
- * Builds this node's view of the cluster state, from which the DC plans. On other nodes it lacks
- * the last active nodes and the outstanding orders, which only the DC tracks.
+ * Builds the cluster state that the DC uses to compute a plan. Other nodes can build it too, but
+ * without two things that only the DC tracks: each resource's last active node, and the unfinished
+ * actions.
  */
 import type {
   ClusterConfig,

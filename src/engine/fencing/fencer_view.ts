@@ -19,8 +19,8 @@ export interface NodeToFence {
   /** The delay before fencing, in addition to the delays of the first device. */
   readonly delay: Millis;
   /**
-   * True if an administrator requested the fencing. It then has no delay, and the target may fence
-   * itself if it is the only node.
+   * True if an administrator requested the fencing. Such a request is not delayed. If the target is
+   * the only node, it may fence itself.
    */
   readonly byOperator: boolean;
   /**
@@ -42,9 +42,10 @@ export interface FencerView {
    */
   readonly unreachableFor: (target: NodeName) => Millis | null;
   /**
-   * The time from the node becoming unreachable until its watchdog resets it, according to the
-   * node's last report. By then the node has either stopped its resources or stopped feeding the
-   * watchdog. Null if the watchdog was not armed, or if the node keeps running without quorum.
+   * Returns how long after becoming unreachable the node is reset by its watchdog, according to its
+   * last report. After that time its resources are down: it has either stopped them, or stopped
+   * feeding the watchdog. Returns null if the watchdog was not armed, or if the node keeps running
+   * without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */

@@ -294,7 +294,10 @@ export class NodeEntries {
     this.#validate(node, { generation, ending }, now);
   }
 
-  /** A fenced generation that still sends heartbeats reveals a fence device that does not work. */
+  /**
+   * Detects a fencing that did not work: the fenced daemon still sends heartbeats. If so, discards
+   * the record of the fencing and returns an event.
+   */
   #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
     const peer = this.parts.membership.peer(node);
     // A node keeps running after storage fencing, so its heartbeats do not show that the fencing

@@ -71,8 +71,8 @@ export interface ConfigChangeStatus {
     /** The keys of cluster.toml that differ from the active configuration. */
     readonly changes: readonly string[];
     /**
-     * The conditions that block the configuration change. Only the DC knows them all; other nodes
-     * report only a missing DC.
+     * The conditions that block the configuration change. The list is complete only on the DC. On
+     * other nodes it can only say that there is no DC.
      */
     readonly awaited: readonly ConfigChangeBlocker[];
   } | null;
@@ -121,14 +121,14 @@ export class ConfigChange {
   /** True if this node has seen peers that activated a later quorum configuration without it. */
   #isBehind = false;
   /**
-   * When this node last received a heartbeat, possibly a replayed one, from a running cluster that
-   * it is not part of. Null if it never did.
+   * The last time that this node received a heartbeat from a running cluster to which it does not
+   * belong. That heartbeat may have been a replay. Null if there has been none.
    */
   #otherClusterSeenAt: Instant | null = null;
   readonly #keys: KeyRotation;
   /**
-   * The cached digests of the configuration. The cache is replaced only when the cluster keys
-   * change, because digesting 1,000 resources delays a heartbeat.
+   * A cache of configuration digests. Hashing 1,000 resources is slow enough to delay a heartbeat,
+   * so the cache is kept until the cluster keys change.
    */
   #digests: ConfigDigests;
   #active: ActiveConfig;
@@ -140,7 +140,8 @@ export class ConfigChange {
   #agreedAt: Instant | null = null;
   #obstacles: readonly ConfigChangeBlocker[] = [];
   /**
-   * The sequence number of the last request to save the configuration state (the `config` effect).
+   * The serial number of the latest request to write the configuration state to disk. The write's
+   * result carries the same number.
    */
   #serial = 0;
   readonly #out: ConfigEffect[] = [];
@@ -286,8 +287,8 @@ export class ConfigChange {
     { serial, problem }: ConfigInput & { kind: "configKept" },
     now: Instant,
   ): readonly Event[] {
-    // Ignore the result of any write but the latest, because it does not prove that the joint
-    // consensus state is on disk.
+    // Only the result of the latest write matters. An earlier write may not have contained the
+    // joint consensus state.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
@@ -348,9 +349,9 @@ export class ConfigChange {
   }
 
   /**
-   * Whether every other node has already activated this node's pending configuration. The
-   * configurations' sequence numbers cannot show this, because both nodes of a partitioned two-node
-   * cluster may have made changes.
+   * Whether every other node has already activated this node's pending configuration. This compares
+   * digests. Comparing sequence numbers would not work: in a partitioned two-node cluster, each
+   * node may have counted changes of its own.
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],

@@ -25,8 +25,8 @@ export const SAVED_REVISION_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   hash: NAME_SCHEMA,
   /**
-   * The hashes of the cluster.toml files that this node loaded before the current, uncommitted one,
-   * oldest first.
+   * While the loaded cluster.toml is not committed by the cluster, this lists the hashes of the
+   * files that this node loaded before it. The oldest comes first.
    */
   earlier: v.array(NAME_SCHEMA),
   /** The last committed revision that this node has loaded. */
@@ -65,8 +65,8 @@ export class LoadedRevision {
   ) {
     const before = this.saved = saved ?? this.#initial(now);
     const head = this.missing;
-    // The previous daemon process may have exited after it installed the committed cluster.toml but
-    // before it saved that fact.
+    // The file on disk may already be the latest committed cluster.toml. This happens if the
+    // previous daemon wrote the file but exited before it recorded that.
     if (head !== null && replica.contentOf(head)?.text === text) this.install(head, text, null);
     else this.#load(text, "restart", now);
     if (this.saved === before) this.#activate({});

@@ -28,7 +28,10 @@ export interface SavedConfigState {
   readonly active: ClusterConfig;
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
-  /** The pending configuration if the node was in the joint state; otherwise null. */
+  /**
+   * The pending configuration, if the node was in joint consensus when it saved this state.
+   * Otherwise null.
+   */
   readonly next: ClusterConfig | null;
 }
 

@@ -89,8 +89,9 @@ const LIFETIME: SettingCodec<OverrideExpiry> = {
 
 /** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
 /**
- * In the stored value of a ban, the keyword "ending" replaces "except" while the ban is being
- * lifted. Both keywords have the same length, so the value stays within the size limit.
+ * Encodes a ban's scope as text, such as `promoted except n1 n2`. While such a ban is being lifted,
+ * "ending" replaces "except". The two words have the same length, so the text cannot outgrow the
+ * size limit of a setting.
  */
 const BAN: SettingCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
@@ -245,8 +246,8 @@ export const SETTING_KINDS = {
    */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
   /**
-   * The generation in which the node wrote its list of resources that may run without a lease (the
-   * `exemption` setting).
+   * The generation of the daemon that wrote a node's `exemption` setting. That setting lists the
+   * resources that the node may run without a lease.
    */
   exemptionAuthor: new SettingKind<[NodeName], number>(
     "exemptionAuthor/NODE",

@@ -37,8 +37,8 @@ const SLICE: Millis = 10;
 const PAUSE: Millis = 1;
 
 /**
- * If `beforeSlice` takes longer than this, the process may have been paused after the engine ran,
- * so `beforeSlice` is called again.
+ * The time after which a call of the `beforeSlice` hook counts as stalled. The process may have
+ * been paused after the hook ran the engine, so the hook is called again.
  */
 const STALLED: Millis = 100;
 

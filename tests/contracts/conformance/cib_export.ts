@@ -227,13 +227,12 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
 }
 
 /**
- * Adapts a generated configuration for comparison with Pacemaker. Removes the settings that keep
- * resources stopped, which most generated configurations have, and the causes of ties that
- * Pacemaker breaks differently.
- *
- * Also turns off `interleave` for a clone with a negative colocation. Unlike Pacemaker, hb
- * deliberately keeps such a clone away from every instance of the other clone (see
- * `ensureConvergence`).
+ * Adapts a generated configuration so that hb's plan can be compared with Pacemaker's:
+ * - Removes the settings that keep resources stopped. Most generated configurations have some.
+ * - Removes the causes of placement ties that Pacemaker breaks differently.
+ * - Turns off `interleave` for a clone with a negative colocation. Unlike Pacemaker, hb
+ *   deliberately keeps such a clone away from every instance of the other clone (see
+ *   `ensureConvergence`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;

@@ -85,8 +85,9 @@ class Stage {
 }
 
 /**
- * Defines a test that begins once both nodes report the address on n1. It asserts that there was no
- * split brain, unless `twoAtMost` is set.
+ * Defines a test with two nodes and an arbiter. The test begins once both nodes report that n1 has
+ * the virtual IP. At the end it asserts that there was no split brain; `twoAtMost` skips that
+ * assertion.
  */
 function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMost = false): void {
   scenario(name, { nodes: 3, networks: 2, needs: ETCD_REQUIRED_PROGRAMS }, async (lab) => {

@@ -103,8 +103,9 @@ export class StateFileWatcher implements Disposable {
   }
 
   /**
-   * Reads the watched files on all nodes and records changes. A resource can move between two
-   * reads, so the result counts only if a second pass confirms it.
+   * Reads the watched files on all nodes and records changes. The files are read one by one, and a
+   * resource can move in between. So all files are read a second time, and the sample is retaken if
+   * any differs.
    */
   #takeSample(): void {
     const marks = this.#nodes.flatMap((node) =>

@@ -14,7 +14,7 @@ function guarantees(nodes: number, ...more: string[]): readonly string[] {
     );
 }
 
-Deno.test("storage fencing neither stops a hung node's resources nor recovers from a failed stop", () => {
+Deno.test("storage fencing alone cannot stop a hung node's resources, and cannot recover a resource whose stop failed", () => {
   assertEquals(guarantees(2, DISK), [ONE, SPLIT, SPLIT, BLOCKED]);
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });

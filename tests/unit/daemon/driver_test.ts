@@ -236,7 +236,7 @@ Deno.test("fencing and watchdog feeds that the engine requested before a daemon 
     ]);
   }));
 
-Deno.test("a stall does not fail the monitor of a fence device", () =>
+Deno.test("a fence device monitor that was requested before a daemon stall still runs after it", () =>
   withDriver((fixture) => {
     const monitor: FenceOperation = { ...operation(1) as FenceOperation, action: "monitor" };
     stallBeforeEffects(fixture, [{ kind: "runFence", operation: monitor }], []);
@@ -340,7 +340,7 @@ Deno.test("the timer wakes the engine at each successive deadline", () =>
     assert(fixture.log.length >= 4);
   }));
 
-Deno.test("a daemon stall drops neither a pending ping nor a pending check that resources could start", () =>
+Deno.test("pings and resource readiness checks that were requested before a daemon stall still run after it", () =>
   withDriver((fixture) => {
     stallBeforeEffects(fixture, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);

@@ -55,8 +55,8 @@ Deno.test("a service process that exits right after a successful monitor is repo
     ["lsb:web", "monitor", 0, 1],
     // A unit with Type=oneshot has no main process.
     ["systemd:web", "monitor", 0, 0],
-    // No exit is reported after a start, because the service may not have replaced its stale PID
-    // file yet.
+    // After a start operation, a dead process in the PID file is not reported as an exit. The
+    // service may not have overwritten its old PID file yet.
     ["lsb:web", "start", 0, 0],
   ] as const;
   for (const [agent, action, mainPid, expected] of cases) {

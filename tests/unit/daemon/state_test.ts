@@ -113,7 +113,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
     }
   }));
 
-Deno.test("a generation number reserved for the next daemon is saved to disk, and a daemon that starts without the reservation gets a greater number", () =>
+Deno.test("a reserved generation number is saved to disk, so a daemon that starts without the reservation skips that number", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.reserveNextGeneration(), WALL + 1);

@@ -85,8 +85,9 @@ export class ExternalCheck {
     if (verdict === "unknown") return;
     if (verdict === "failed") return this.#withdraw();
     const before = this.#baseline;
-    // Leave the baseline empty the first time that the local check passes, because the failure
-    // counts in `nodes` were read before the check ran. The next update fills it.
+    // Record each standby node's failure count, so that only later failures count towards a
+    // warning. Record nothing the first time that the local check passes, because these counts were
+    // read before that check ran. The next update records them.
     this.#baseline = new Map(
       before &&
         failures.map((

@@ -95,8 +95,8 @@ export function clearFailures(record: ResourceRecord): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
-  // Keep `hasFailedCheck` while the health check is still failing. If it were cleared, the DC would
-  // consider this node healthy.
+  // While the health check is still failing, keep the flag that records its failure. Without the
+  // flag, the DC would consider this node healthy.
   if (record.check?.state === "failing" && record.hasFailedCheck) return;
   record.hasFailedCheck = false;
   record.failedAs = null;

@@ -1,9 +1,11 @@
 /**
- * Schedules this node's readiness verifications, one at a time, and keeps their result.
+ * Schedules readiness verifications, which check whether this host could start each resource. They
+ * run one at a time, and the latest result is kept.
  *
- * A command that may move resources needs fresh results. Its node increments `request` in its
- * report. Every node then verifies again and echoes the number in `answered`. Reports are recovered
- * after a loss, so the exchange needs no retries. An unchanged result causes no traffic.
+ * A command that may move resources needs fresh results. The node that runs the command increments
+ * `request` in its report. Every node then verifies again and copies that number to `answered` in
+ * its own report. Lost reports are recovered anyway, so this exchange needs no retries. An
+ * unchanged result causes no traffic.
  */
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReports } from "../../coordinator/mod.ts";

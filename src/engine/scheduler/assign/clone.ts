@@ -136,9 +136,9 @@ function assignInstance(
 }
 
 /**
- * Undoes the assignment of a cloned group that was meant to stay on its node but was assigned to
- * another. Pacemaker 2.1.5 omits this, so a node can get two instances and a running cluster would
- * never converge.
+ * Undoes the assignment of one instance of a cloned group. This is needed if the instance should
+ * stay on its current node but was assigned to another. Pacemaker 2.1.5 omits this step. A node can
+ * then get two instances, and the placement never becomes stable.
  */
 function unassignGroupInstance(
   group: Group,

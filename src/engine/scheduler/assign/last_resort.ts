@@ -28,7 +28,7 @@ import { dependentInfluencesPrimary } from "./new_colocation.ts";
 export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primitive): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
-  // Last-resort ranks do not apply to clone instances: an instance that fails its health check may
+  // Do not ban low-ranked nodes for clone instances. An instance that fails its health check may
   // still be useful, and has no better node to move to.
   if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
@@ -40,7 +40,8 @@ export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primit
 }
 
 /**
- * Whether `node` has a worse last-resort rank for the resource than the resource's assigned node.
+ * Whether `node` ranks worse for the resource than the node to which the resource is assigned.
+ * Ranks come from `SchedulerInput.lastResorts`, and outweigh scores.
  */
 export function hasWorseRankThanAssignedNode(
   working: WorkingSet,
@@ -53,8 +54,9 @@ export function hasWorseRankThanAssignedNode(
 }
 
 /**
- * Returns the last-resort rank of the instance's assigned node for the promoted role. Instances
- * with a lower rank are promoted first.
+ * Returns the rank of the instance's assigned node as a place for the promoted role. Rank 0 is
+ * best, and instances with a lower rank are promoted first. Ranks come from
+ * `SchedulerInput.lastResorts`.
  */
 export function lastResortRankForPromotion(working: WorkingSet, instance: ChildResource): number {
   const node = soleNodeOfResource(instance, "next");

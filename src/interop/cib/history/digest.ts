@@ -37,8 +37,8 @@ interface CachedOperation {
    */
   readonly paramsByNode: Map<string, DigestedParams>;
   /**
-   * For each node, whether the first history entry compared for this operation had an
-   * `op-restart-digest`.
+   * Records for each node whether the operation has an `op-restart-digest`. As in Pacemaker, the
+   * first history entry that is compared decides this for all later entries.
    */
   readonly hasRestartDigest: Map<string, boolean>;
 }
@@ -51,10 +51,10 @@ export class OperationDigestComparer {
   constructor(readonly reading: CibReadContext) {}
 
   /**
-   * Compares the parameter digests of a history entry with the current configuration.
+   * Compares the parameter digests of an operation history entry with the current configuration.
    *
-   * @param expired true if the entry is a failure that has expired. This counts as a changed
-   * restart digest, so that the operation is scheduled again.
+   * @param expired true if the entry is an expired failure. The entry is then treated as if its
+   * `op-restart-digest` had changed, so that the operation is scheduled again.
    */
   compare(
     primitive: CibPrimitive,

@@ -113,7 +113,10 @@ const LEFT = {
   acls: "only root and members of the haclient group can control hb",
 } as const;
 
-/** Files of other systems, whose lines may resemble crm commands. */
+/**
+ * Matches the names of Heartbeat's and keepalived's files. They are skipped, because their lines
+ * could be mistaken for crm commands.
+ */
 const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
 /** True if the file's first element is `<cib>` or `<configuration>`. */

@@ -95,7 +95,7 @@ Deno.test("a peer's live generation is replaced only by a generation that names 
   assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
 });
 
-Deno.test("a peer's new generation must acknowledge a message that was sent after its previous generation became trusted", () => {
+Deno.test("a restarted peer is trusted only if it acknowledges a message sent after its previous generation was accepted", () => {
   const identity = newCheck();
   assertEquals(isVerified(identity, { at: 1100 }), true);
   assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);
@@ -116,7 +116,7 @@ Deno.test("a duplicate node name is reported once, after both hosts have proved 
   assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
 });
 
-Deno.test("a node detects that it was restored from a snapshot if a peer acknowledges a message that it has not sent, or reports it as cloned", () => {
+Deno.test("a node detects a snapshot rollback if a peer acknowledges a message that the node never sent, or reports the node as cloned", () => {
   for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
     const identity = newCheck();
     identity.detectRollback(keepalive(heard));

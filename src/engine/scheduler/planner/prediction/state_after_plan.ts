@@ -101,9 +101,9 @@ function reportAfter(
 }
 
 /**
- * Returns a placement target for each unit that these actions affect. The target keeps the unit on
- * the nodes where it runs in the given cluster state. Each instance of a unique clone gets its own
- * target.
+ * Returns the current placement of each resource, group or clone that these actions affect. Each
+ * result is a placement target that names the nodes where it runs in the given cluster state. Each
+ * instance of a unique clone gets its own target.
  */
 export function placementTargetsAtCurrentNodes(
   actions: readonly PlannedAction[],
