@@ -197,8 +197,8 @@ function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, Allowed
 }
 
 /**
- * Maps each unit to the nodes in its `prefer` lists. With `symmetric_cluster = false`, those nodes
- * count as allowed.
+ * Maps each group, clone or standalone resource to the nodes that its `prefer` keys name. With
+ * `symmetric_cluster = false`, naming a node there allows it to run on that node.
  */
 function preferences({ draft, directory }: CheckContext): Map<string, ReadonlySet<string>> {
   const preferred = new Map<string, Set<string>>();

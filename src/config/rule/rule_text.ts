@@ -207,8 +207,8 @@ class RuleParser {
   }
 
   /**
-   * Returns true if the next token is a comparison operator, so that a preceding `hours` or similar
-   * is an attribute name and not a date unit.
+   * Returns true if the next token is a comparison operator. The parser uses this to tell an
+   * attribute named `hours`, as in `hours eq 5`, from the date unit in `hours 9-16`.
    */
   #comparisonFollows(): boolean {
     const operation = this.#peek()?.text.split(":").at(-1) ?? "";

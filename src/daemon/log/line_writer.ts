@@ -17,7 +17,10 @@ export interface LineWriterTarget {
   open(): Promise<OpenLogDestination>;
   /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
-  /** Called once when lines start being dropped, and with null when writing works again. */
+  /**
+   * Called once with the reason when the writer starts to drop lines. Called with null when writing
+   * works again.
+   */
   onProblem(why: string | null): void;
 }
 

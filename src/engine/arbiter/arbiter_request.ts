@@ -25,9 +25,12 @@ export type ArbiterRequest =
   & UnionByKind<{
     look: null;
     /**
-     * Acquires the vote for the node `by`, if the record's revision still equals `after`. The new
-     * lease expires unless it is renewed within the time `keep`. Once it has expired, other nodes
-     * must wait for the time `ttl`.
+     * Acquires the arbiter's vote.
+     * - `by`: the node that gets the vote.
+     * - `keep`: the time after which the store's lease expires, unless it is renewed.
+     * - `ttl`: how long other nodes must wait after that lease has expired.
+     * - `after`: the expected revision of the vote's record. With any other revision, nothing
+     *   changes.
      */
     acquire: { by: NodeName; keep: Millis; ttl: Millis; after: string };
     /** Renews the lease, then checks that the vote's record still has this lease and revision. */

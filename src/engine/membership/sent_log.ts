@@ -1,9 +1,10 @@
 /**
- * The send times of this node's recent datagrams. When a peer acknowledges a sequence number, its
- * send time gives the start of the lease on the local clock.
+ * A log of the times at which this node sent its recent datagrams. When a peer acknowledges a
+ * datagram, the lease is counted from that datagram's send time on the local clock.
  *
- * Consecutive datagrams with the same time share an entry. Otherwise a few long reports would push
- * out a heartbeat before its acknowledgement arrives, and this node would lose its lease.
+ * Consecutive datagrams with the same time share one entry. Without that, a few long reports could
+ * evict a heartbeat's entry before its acknowledgement arrives. This node would then lose its
+ * lease.
  */
 import type { Instant } from "../../model/mod.ts";
 

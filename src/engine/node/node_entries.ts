@@ -60,13 +60,13 @@ export class NodeEntries {
   /** Immutable and replaced on each change, so that callers can compare it by identity. */
   #entries: SavedNodeEntries;
   /**
-   * The peers whose recorded shutdown or fencing is known to be current: they cannot have returned
-   * since.
+   * The peers whose recorded shutdown or fencing can be trusted, because they cannot have rejoined
+   * since it was recorded.
    */
   readonly #valid = new Set<NodeName>();
   /**
-   * When this daemon learned that each peer was fenced. Only a heartbeat after that time shows that
-   * the fencing failed.
+   * For each fenced peer, the time at which this daemon learned of the fencing. Only a heartbeat
+   * that arrives later shows that the fencing failed.
    */
   readonly #fencedAt = new Map<NodeName, Instant>();
   /**
@@ -90,8 +90,8 @@ export class NodeEntries {
   }
 
   /**
-   * The fields of this node's report that describe absent and fenced peers. Each is the same object
-   * until its content changes.
+   * The fields of this node's report that describe absent and fenced peers. The same object is
+   * returned until its content changes.
    */
   get reported(): ReportedEntries {
     const { membership } = this.parts;
@@ -263,8 +263,8 @@ export class NodeEntries {
     now: Instant,
   ): void {
     const { self, leadership, membership } = this.parts;
-    // In a quorum override, an operator has confirmed that the node is off. That confirmation lasts
-    // until the node returns, even across restarts of this daemon.
+    // An administrator who overrides quorum thereby confirms that the absent nodes are off. That
+    // confirmation lasts until the node returns, even if this daemon restarts.
     if (membership.proxyFor.includes(node) && !leadership.isReachable(node)) {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
@@ -360,9 +360,10 @@ export function wouldNoticeAbsentNodeReturn(
   config: ClusterConfig,
 ): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
-  // In a two-node cluster, the absent node can run resources alone only after it has fenced its
-  // peer. The peer then reboots and discards its records (`noteInterruption`). This argument fails
-  // if the fencing method leaves the host running.
+  // In a two-node cluster, the absent node can run resources alone only after it has fenced the
+  // other node. The fenced node reboots and discards its records (`noteInterruption`). So a record
+  // that still exists proves that the absent node has not run resources. The proof fails if the
+  // fencing method leaves the host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));

@@ -16,14 +16,14 @@ export interface ResumedConfig {
     /** True if quorum requires a majority under both configurations (joint consensus). */
     readonly joint: boolean;
     /**
-     * A further configuration that must wait until the pending change completes, or null. It is set
-     * if cluster.toml changes the quorum configuration once more.
+     * A configuration that is queued behind the pending one, or null. It is set if cluster.toml has
+     * a different quorum configuration than the pending one.
      */
     readonly after: ClusterConfig | null;
   } | null;
 }
 
-/** The configuration state that the last `config` effect saved. */
+/** The configuration state that the previous daemon last saved to disk. */
 export interface SavedConfigState {
   readonly active: ClusterConfig;
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */

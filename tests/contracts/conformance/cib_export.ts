@@ -103,8 +103,8 @@ export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(renderSimulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
 
 /**
- * Returns the changes that hb's scheduler alone plans for a cold start, without the probes and the
- * rules that the daemon adds.
+ * Returns the resource changes that hb's scheduler plans when nothing runs yet. It calls the
+ * scheduler directly, so the daemon's probes and additional rules do not apply.
  */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(

@@ -21,8 +21,8 @@ export const NEWER_RELEASE: Release = {
 };
 
 /**
- * The period of unknown messages: one in every 50 datagrams from the newer hb version has a message
- * kind that the older version does not know.
+ * Every 50th datagram from the newer hb version gets a message kind that the older version does not
+ * know.
  */
 const UNKNOWN_KIND_PERIOD = 50;
 

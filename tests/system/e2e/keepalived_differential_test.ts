@@ -19,9 +19,9 @@ import {
 import { EVENTUAL_TIMEOUT_MS, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 /**
- * The default seeds, each with the host that keepalived makes active after each fault. The test
- * waits until both clusters reach that state. These seeds generate configurations with preemption,
- * so the result does not depend on timing.
+ * Maps each default seed to the expected active host after each fault, as recorded from keepalived.
+ * The test waits until both clusters have that active host. These seeds generate configurations
+ * with preemption, so the result does not depend on timing.
  */
 const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
   [3, ["n2", "n1", "n1", "n1", "n1", "n3", "n2", "n3"]],
@@ -29,8 +29,8 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
 ]);
 
 /**
- * For a seed without expected results in `RECORDED`, hb and keepalived must agree on the active
- * host for this many milliseconds: a check interval, a takeover and a margin.
+ * How long hb and keepalived must agree on the active host, in milliseconds. This applies to seeds
+ * that have no recorded results. It covers a check interval, a takeover and a margin.
  */
 const STABLE = 5000;
 const DISAGREEMENT = 25_000;

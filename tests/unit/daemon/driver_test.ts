@@ -95,7 +95,7 @@ const datagram: Input = { kind: "datagram", link: "l" as never, bytes: new Uint8
 const queueIsIdle = (): Promise<void> =>
   new Promise((resolve) => workQueue.add("background", resolve));
 
-Deno.test("1,000 results reach the engine in order in four batches, and an engine timer that is due runs between the batches", () =>
+Deno.test("the driver delivers 1,000 results in order in four batches, and runs a due engine timer between batches", () =>
   withDriver(async (fixture) => {
     const results = Array.from(
       { length: 1000 },

@@ -126,7 +126,7 @@ Deno.test("a reserved generation number is saved to disk, so a daemon that start
     await next.store.close();
   }));
 
-Deno.test("a daemon that sends a heartbeat before it opens the state directory keeps the generation from that heartbeat, and still loads the saved state", () =>
+Deno.test("a daemon that has already sent a heartbeat keeps its generation when it opens the state directory and loads the saved state", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.reserveNextGeneration();

@@ -49,9 +49,9 @@ export class ExternalCheck {
   ) {}
 
   /**
-   * Runs one round: a standby node checks the service through its virtual IP, and the active node
-   * verifies the failures that standby nodes report.
-   * @param serving the node that runs both the service and the virtual IP, if any.
+   * Runs one round of the check. A standby node tests the service through its virtual IP. The
+   * active node repeats the test locally if a standby node reports failures.
+   * @param serving the node that runs both the service and the virtual IP, or null.
    */
   async update(serving: NodeName | null, nodes: readonly NodeView[]): Promise<void> {
     const active = nodes.find(({ name, maintenance }) => name === serving && !maintenance);

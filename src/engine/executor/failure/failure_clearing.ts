@@ -73,9 +73,9 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Handles the result of retrying a failed probe. If it fails again, the resource stays banned
-   * from this node and the back-off grows. Any other result clears the failure, and a regular probe
-   * follows.
+   * Handles the result of retrying a failed probe. If the probe fails again, the resource stays
+   * banned from this node, and the delay before the next retry grows. Any other result clears the
+   * failure, and a regular probe follows.
    */
   noteRepeatedProbe(
     record: ResourceRecord,

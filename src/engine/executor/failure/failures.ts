@@ -79,8 +79,9 @@ export const isRedefinedSinceFailure = ({ failedAs, config }: ResourceRecord): b
   failedAs !== null && config !== null && failedAs !== digestOfResourceDefinition(config);
 
 /**
- * The actions whose soft failures increase the fail count. As in Pacemaker, migrations and reloads
- * are excluded, because a restart follows their failure.
+ * The actions for which a recoverable failure (Pacemaker: soft error) increases the fail count. As
+ * in Pacemaker, a failed migration or reload does not count, because the resource is then
+ * restarted.
  */
 const COUNTED: ReadonlySet<string> = new Set([
   "probe",

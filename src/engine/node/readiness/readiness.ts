@@ -137,10 +137,10 @@ export class Readiness {
   }
 
   /**
-   * Records the result of a readiness verification. Returns an event for each resource that has
-   * become ready or unready.
+   * Records the result of checking whether this host could start its resources. Returns an event
+   * for each resource whose result has changed.
    *
-   * @param excluded returns the resources that this node is not expected to run, which cause no
+   * @param excluded returns the resources that this node is not expected to run. They cause no
    * event.
    */
   finish(
@@ -180,8 +180,8 @@ export class Readiness {
   }
 
   /**
-   * The resources that are fully active on this node. An unpromoted instance does not count,
-   * because a DRBD secondary gives no access to its data.
+   * Returns the resources that are fully active on this node. An unpromoted clone instance does not
+   * count. For example, a DRBD secondary runs but gives no access to its data.
    */
   #active(config: ClusterConfig, now: Instant): ReadonlySet<ResourceId> {
     const { resources } = this.executor.changesSince(0, now);

@@ -59,8 +59,8 @@ export function acceptRuntimeSettingRequest(
 }
 
 /**
- * Writes the overrides to the runtime settings. They all share one logical timestamp, so that
- * timestamps do not run ahead of the clock.
+ * Returns the runtime settings with these changes applied. All changes get the same logical
+ * timestamp. Incrementing it for each change would make it run ahead of the wall clock.
  */
 const write = (
   overrides: readonly RuntimeOverride[],

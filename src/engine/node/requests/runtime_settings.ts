@@ -147,8 +147,8 @@ class Unmanaged {
     this.#unmanaged.has(baseResourceId(id));
 
   /**
-   * True if this node may not start or stop the resource. Other nodes may still take it over if
-   * this node dies.
+   * True if this node must neither start nor stop the resource. If only this node is in
+   * maintenance, other nodes may still take the resource over when this node dies.
    */
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 

@@ -43,8 +43,8 @@ export class LeftoverResourceStopper {
     now: Instant,
   ) {
     this.#before = saved?.boot === boot ? saved.resources : {};
-    // The function that computes resource digests is a stub, because digests are used only in
-    // reports to other nodes.
+    // The executor's third argument computes resource digests. A stub is enough here, because
+    // digests appear only in reports to other nodes, and none are sent.
     this.#executor = new Executor(
       deriveExecutorSettings(config, null, self),
       this.#before,

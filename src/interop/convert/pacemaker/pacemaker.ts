@@ -80,8 +80,8 @@ const RESOURCES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Sets the cluster name from corosync.conf, and enables `auto_failback`. If the CIB has a
- * `cluster-name` property, it replaces this name later.
+ * Copies the cluster name from corosync.conf, and enables `auto_failback`. A later step overwrites
+ * the name if the CIB has a `cluster-name` property.
  */
 function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): void {
   const cluster = draft.table("[cluster]");

@@ -104,7 +104,7 @@ Deno.test("the vote expires ¾ ttl after the last successful request if the stor
   assertMatch(n1!.lease.view(contest.clockOf(n1!)).problem ?? "", /no answer/);
 });
 
-Deno.test("after a pause, the vote does not count until the store confirms it", () => {
+Deno.test("after a daemon pause, a node does not count the arbiter's vote until the store confirms that it still has it", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   n1!.lease.resetAfterPause(contest.clockOf(n1!));

@@ -1,4 +1,7 @@
-/** A simulated linearizable store with its own clock and etcd's known faults. */
+/**
+ * A simulation of the arbiter's etcd store. It is linearizable, has its own clock, and can
+ * reproduce etcd's known faults.
+ */
 import type {
   ArbiterAnswer,
   ArbiterRecord,
@@ -8,7 +11,9 @@ import type { Millis } from "../../../../src/model/mod.ts";
 
 /** Planted bugs in the store, which the simulation must detect. */
 export type StoreFault =
-  /** An expired lease is reported as released. */
+  /**
+   * The bug in which the store reports the vote as released although its lease has merely expired.
+   */
   | "endsAreReleases"
   /** A release succeeds even if its revision is outdated. */
   | "releasesAnything";

@@ -86,7 +86,7 @@ Deno.test("heartbeats of a peer's unverified generations are acknowledged for a 
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
-Deno.test("a peer's live generation is replaced only by a generation that names it as predecessor, even without an acknowledgement", () => {
+Deno.test("a peer's new generation replaces a live one only if it names that one as its predecessor, and then needs no acknowledgement", () => {
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
@@ -170,7 +170,7 @@ Deno.test("a replay of this node's own old heartbeat is not mistaken for a dupli
   assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
 });
 
-Deno.test("the send time of an acknowledged message is still known after many fragments of long reports were sent", () => {
+Deno.test("a node still knows when it sent an acknowledged message after it has sent 20,000 more datagrams in bursts", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
     identity.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));

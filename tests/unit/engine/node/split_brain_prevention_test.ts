@@ -43,9 +43,10 @@ function coordinatorComesBack(silence: number): readonly string[] {
 }
 
 /**
- * The third node and then the DC stop receiving the active node's heartbeats. After `silence` ms
- * the third node receives them again, but the DC now receives nothing from the third node, so its
- * view of that node is stale.
+ * Plays this scenario on three nodes, and returns any split brains:
+ * - The third node, and later the DC, stop receiving the active node's heartbeats.
+ * - After `silence` ms, the third node receives them again.
+ * - At that moment the DC stops hearing the third node, so it keeps that node's outdated report.
  */
 function memberRegainsActiveNode(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -81,7 +82,7 @@ function flapLinks(seed: number): readonly string[] {
   });
 }
 
-Deno.test("a DC that regains contact with only one member does not take over too early", () => {
+Deno.test("a partitioned DC that regains contact with only a standby node causes no split brain", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(coordinatorComesBack(silence), [], `after ${silence} ms`);
   }
@@ -101,9 +102,10 @@ Deno.test("links that flap in one direction never cause a split brain", () => {
 });
 
 /**
- * The active node of three shuts down, returns while the third node is partitioned, and gets the
- * service back. The DC's daemon then restarts, forgets that return, and forms a majority with the
- * third node.
+ * Plays this scenario on three nodes, and returns any split brains:
+ * - n1, the active node, shuts down.
+ * - While n3 is partitioned, n1 starts again and gets the service back.
+ * - The daemon of n2 restarts, forgets that n1 has returned, and forms a majority with n3.
  */
 function returnDuringPartition(outage: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });

@@ -281,7 +281,7 @@ Deno.test("a relayed datagram yields its hop count and the original message", ()
   assertEquals(problem(receiver, once), "replayed");
 });
 
-Deno.test("a node ignores its own datagrams, and treats datagrams with its name but another generation as possible replays", () => {
+Deno.test("a node ignores its own datagrams, and marks those from another generation of itself as possible replays", () => {
   const self = codecOf();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
   assertEquals(self.read(wrapForRelay(one(self)), ETH0), { ok: true, value: null });
