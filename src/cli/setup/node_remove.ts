@@ -169,8 +169,9 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
 }
 
 /**
- * Aborts unless the host is the node to remove and belongs to this cluster. A stopped node may lack
- * its cluster.toml and keys, because an interrupted removal may already have deleted them.
+ * Aborts unless the host is the node to remove and belongs to this cluster. If the node is stopped,
+ * its cluster.toml and keys may be missing. That is accepted, because an interrupted removal may
+ * have deleted them.
  */
 async function requireIdentity(
   host: SetupHost,

@@ -96,7 +96,7 @@ function statusOf(
   detail: string,
 ): CheckStatus | undefined {
   if (params["warn"] === "false") return undefined;
-  // Arguments and variable assignments may contain secrets.
+  // Show only the program's name, because the rest of the command line may contain secrets.
   const program = /^[\w./-]+(?=\s|$)/.exec(params["command"] ?? "")?.[0] ?? "command";
   return { name: params["file"] || program, state: healthy ? "passing" : "failing", detail };
 }

@@ -38,9 +38,9 @@ const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRec
   runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);
 
 /**
- * Whether a cleanup counts as the administrator's confirmation that the resource was stopped
- * manually. This is true after a failed stop if hb cannot check the resource, because its agent is
- * missing or it was removed from the configuration.
+ * Whether a cleanup is taken as the administrator's confirmation that the resource was stopped by
+ * hand. This applies if a stop has failed and hb cannot probe the resource. hb cannot probe it if
+ * its agent is missing, or if it is no longer configured.
  */
 export const cleanupConfirmsStop = ({ state, config, lastFailure }: ResourceRecord): boolean =>
   state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);

@@ -9,7 +9,8 @@ import type {
 } from "../../model/mod.ts";
 
 /**
- * A request to fence a node. It stays in effect as long as each call of `Fencer.want` repeats it.
+ * A request to fence a node. The caller must repeat it in every call of `Fencer.want`; omitting it
+ * withdraws the request.
  */
 export interface NodeToFence {
   readonly node: NodeName;

@@ -53,11 +53,17 @@ export interface NodeEntriesInput {
 
 const NOTHING_TO_REPORT: ReportedEntries = { fenced: {} };
 
-/** Messages that a node sent before it was powered off arrive within this fraction of deadtime. */
+/**
+ * The grace period after a fencing, as a fraction of deadtime. A heartbeat that arrives within it
+ * may have been sent before the power-off, so it does not show that the fencing failed.
+ */
 const GRACE_FRACTION = 0.25;
 
 export class NodeEntries {
-  /** Immutable and replaced on each change, so that callers can compare it by identity. */
+  /**
+   * The record of each peer. The object is replaced on each change and never mutated, so callers
+   * can compare it by identity.
+   */
   #entries: SavedNodeEntries;
   /**
    * The peers whose recorded shutdown or fencing can be trusted, because they cannot have rejoined
@@ -105,9 +111,9 @@ export class NodeEntries {
   }
 
   /**
-   * Handles a reboot or stall of this host: the recorded shutdowns and fencings of peers are no
-   * longer trusted. In a two-node cluster the records are discarded, because the peer may have
-   * fenced this node meanwhile.
+   * Handles a reboot or stall of this host. This node stops trusting its records of which peers
+   * have shut down or were fenced. In a two-node cluster it discards them, because the peer may
+   * have returned and fenced this node.
    */
   noteInterruption(): void {
     this.#valid.clear();
@@ -352,8 +358,8 @@ export class NodeEntries {
 }
 
 /**
- * True if at least one of `nodes` would have noticed an absent node that returned and ran
- * resources. If so, their records of that node's shutdown or fencing can be trusted.
+ * Suppose that an absent node had rejoined and run resources. Returns true if at least one of
+ * `nodes` would have noticed. In that case their records of its shutdown or fencing can be trusted.
  */
 export function wouldNoticeAbsentNodeReturn(
   nodes: readonly NodeName[],

@@ -134,8 +134,8 @@ export class ConfigChange {
   #active: ActiveConfig;
   #retryAt: Instant | null = null;
   /**
-   * The time since which all required nodes have had the next configuration loaded. Null until they
-   * have.
+   * The time at which all required nodes had loaded the pending configuration. Null while any of
+   * them has not.
    */
   #agreedAt: Instant | null = null;
   #obstacles: readonly ConfigChangeBlocker[] = [];
@@ -213,8 +213,8 @@ export class ConfigChange {
   }
 
   /**
-   * Compares the sender's configuration with this node's. They count as the same if one node has
-   * activated the configuration that the other is changing to.
+   * Compares the configuration in a peer's heartbeat with this node's. The two also count as the
+   * same during a change, if one node's active configuration is the other's pending one.
    */
   compareWith(
     { terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">,
@@ -268,9 +268,9 @@ export class ConfigChange {
       this.#after = loaded;
       return [];
     }
-    // A new configuration needs no agreement between the nodes in two cases. Either no node has had
-    // quorum under the active configuration yet (`#number` is 0), or the new one leaves the quorum
-    // configuration unchanged.
+    // The new configuration takes effect without the other nodes' agreement in two cases:
+    // - No node has had quorum under the active configuration yet (`#number` is 0).
+    // - The settings that determine quorum are unchanged.
     if (this.#number === 0 || this.#isActive(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
       this.#former = this.#next;
@@ -401,11 +401,13 @@ export class ConfigChange {
   }
 
   /**
-   * Handles a heartbeat that may be a replay, because it has not been verified as fresh.
+   * Handles a heartbeat that has not been verified as fresh, and so may be a replay.
    *
-   * Such a heartbeat matters only to a new node, which must not form its own cluster beside a
-   * running one. An abbreviated heartbeat that this node cannot decode (`lacks`) also reveals a
-   * running cluster. It is sent only if all members are connected, so this node is not a member.
+   * It matters only to a new node, which must not form its own cluster beside a running one. The
+   * node notes a running cluster in two cases:
+   * - The heartbeat advertises a different quorum configuration that is already in use.
+   * - The heartbeat is abbreviated, and this node cannot decode it (`lacks`). Peers abbreviate
+   *   heartbeats only while all members are connected, so this node is not one of them.
    */
   noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;
@@ -420,8 +422,8 @@ export class ConfigChange {
   }
 
   /**
-   * Proposes the previously proposed configuration again, because other nodes have already agreed
-   * on it. The current cluster.toml is applied afterwards.
+   * Resumes a configuration change that a reload had replaced, because the other nodes have already
+   * agreed on it. The current cluster.toml is queued, and applied afterwards.
    */
   #returnToFormer(): void {
     if (this.#former === null) return;

@@ -1,6 +1,6 @@
 /**
- * Tracks the revision that this node has loaded. A file that is loaded by a reload or a restart
- * also becomes a revision.
+ * Tracks which revision (numbered version) of cluster.toml this node has loaded. A hand-edited file
+ * also gets a revision when a reload or a restart loads it.
  */
 import * as v from "valibot";
 import { hashOfText } from "../../config/mod.ts";

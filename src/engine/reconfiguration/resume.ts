@@ -36,10 +36,12 @@ export interface SavedConfigState {
 }
 
 /**
- * Returns the configuration with which a daemon starts. If cluster.toml has another quorum
- * configuration than the saved one, the saved one stays active and the new one becomes pending, as
- * after a reload. A change that a running cluster cannot make applies immediately, because it
- * requires stopping all hosts first.
+ * Returns the configuration with which a daemon starts. If the quorum settings in cluster.toml
+ * differ from the saved ones, the saved configuration stays active. The file then becomes pending,
+ * as after a reload.
+ *
+ * Some changes are impossible in a running cluster, and require stopping all hosts first. A file
+ * with such a change takes effect immediately.
  */
 export function resumeConfig(
   file: ClusterConfig,

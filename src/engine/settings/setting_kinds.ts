@@ -223,8 +223,8 @@ export const SETTING_KINDS = {
   ),
   /**
    * Records that an administrator has run `hb fence confirm` for the node. The value has two
-   * numbers: the generation of the node that is off, and the generation of the daemon that accepted
-   * the command.
+   * generation numbers. The first belongs to the node that is off, and the second to the daemon
+   * that accepted the command.
    */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",

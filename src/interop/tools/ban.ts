@@ -58,8 +58,9 @@ export function clearResourceBans(
   const [node, promoted] = [optionValue(options, "node"), hasOption(options, "promoted")];
   const lift = () =>
     sendChangeRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
-  // When a resource agent calls this tool, it runs inside the daemon and `call.config` is null. The
-  // tool must not parse the configuration there, so it lifts only the ban in the runtime settings.
+  // If a resource agent calls this tool, the tool runs inside the daemon, and `call.config` is
+  // null. It must not parse the configuration there. So it clears only the ban in the runtime
+  // settings, and leaves the location constraints alone.
   return call.config === null ? lift() : clearMovesAndBans(resource, node, promoted, call, lift);
 }
 

@@ -149,9 +149,10 @@ const agentText = ({ class: standard, provider, type }: AgentName): string =>
   [standard, ...(provider === null ? [] : [provider]), type].join(":");
 
 /**
- * Returns the reason for a failed probe on `node`, or on any node if `node` is null. As in crm_mon,
- * a clone's failures are looked up under the name of its direct child. A cloned group therefore
- * never shows a probe failure, because history is recorded under its members' names.
+ * Returns the reason for a failed probe on `node`, or on any node if `node` is null.
+ *
+ * Like crm_mon, this looks up a clone's failures under the name of the cloned resource or group.
+ * Failures are never recorded under a group's name, so a cloned group shows none.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
   const top = topLevelResourceOf(resource);

@@ -22,8 +22,11 @@ export const GUARANTEE_COLUMNS = [
 export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
 
 /**
- * The events that can follow the permanent network fault. In their names, "holder" means the active
- * node and "lead" means the DC. "back" means that the node returns after three deadtimes.
+ * The events that a test case can add after its permanent network fault. Their names use these
+ * words:
+ * - "holder": the active node.
+ * - "lead": the DC.
+ * - "back": the node returns after three deadtimes.
  */
 export const PAIR_EVENTS = [
   "nothing",

@@ -31,8 +31,8 @@ import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding
 
 const TTL = 2000;
 /**
- * The time from the loss of the node with the arbiter's vote until the other node acquires the
- * vote.
+ * The time until the arbiter's vote is free again after its owner is lost. The etcd lease must
+ * expire, and then the other node waits one more ttl.
  */
 const FREED = TTL + TTL;
 
@@ -104,9 +104,9 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
     await stage.held("n1", EVENTUAL_TIMEOUT_MS);
-    // Wait longer than the arbiter's ttl. The nodes treat the vote as free only after its etcd key
-    // has been absent for ttl, because someone may have deleted the key of a vote that is still in
-    // use.
+    // Wait longer than the arbiter's ttl, so that both nodes consider the vote free. They do so
+    // only after its etcd key has been absent for a whole ttl. The reason is that someone may have
+    // deleted the key while a node still uses the vote.
     await until("both have looked for ttl", EVENTUAL_TIMEOUT_MS, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
@@ -202,7 +202,7 @@ arbitrated(
 );
 
 arbitrated(
-  "the service survives the loss of etcd, but stops with a logged reason if the peer also fails",
+  "the service keeps running if etcd fails, but stops and logs the reason if the standby node fails too",
   async (stage) => {
     const { n1, n2 } = stage;
     await stage.etcd.kill();

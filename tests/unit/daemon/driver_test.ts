@@ -170,7 +170,7 @@ Deno.test("if the driver wakes the engine late, it also passes the datagrams tha
     assertEquals(fixture.inKernel, []);
   }));
 
-Deno.test("a datagram that was prepared before a stall is not sent after it", () =>
+Deno.test("the driver drops an outgoing datagram if the daemon stalls before sending it", () =>
   withDriver((fixture) => {
     fixture.answers = (input) => {
       if (input.kind !== "datagram") return [];

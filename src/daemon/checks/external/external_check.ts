@@ -37,8 +37,8 @@ export class ExternalCheck {
   failure: ExternalCheckFailure | null = null;
   unreachable: UnreachableService | null = null;
   /**
-   * The number of failures that each standby node had reported when the health check began to pass
-   * on this node. Null while the check does not pass here.
+   * Each standby node's count of failed checks at the time when the local check began to pass. Only
+   * failures beyond this count lead to a warning. Null while the local check does not pass.
    */
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 

@@ -23,8 +23,8 @@ import { cleanupConfirmsStop } from "../stop_evidence.ts";
 export interface FailureClearerCallbacks {
   isRetryEnabled(): boolean;
   /**
-   * Marks the resource as changed for the next report, and emits the events. If there are events,
-   * the resource's state is also saved to disk.
+   * Marks the resource as changed, so that the node's next report to the DC includes it. Also emits
+   * the events. If there are any, the resource's state is saved to disk.
    */
   changed(record: ResourceRecord, events: readonly Event[]): void;
   save(): void;

@@ -31,8 +31,9 @@ interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
 }
 
 /**
- * The maximum number of events that one readiness verification logs, because one missing interface
- * can affect a thousand virtual IPs. The remaining events follow the next verification.
+ * The maximum number of events to log after one check of whether this host could start its
+ * resources. Without a limit, one missing interface could log a thousand virtual IPs. The remaining
+ * events are logged after the next check.
  */
 const EVENTS_PER_RESULT = 10;
 

@@ -152,7 +152,10 @@ class Unmanaged {
    */
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 
-  /** A predicate for the resources whose monitors are paused. Later updates do not affect it. */
+  /**
+   * Returns a predicate that tells whether maintenance mode pauses a resource's monitors. The
+   * predicate keeps using the settings from the time of this call.
+   */
   get unmonitored(): (id: ResourceId) => boolean {
     const all = this.#isNodeInMaintenance || this.#isClusterInMaintenance;
     const some = this.#inMaintenance;

@@ -1,9 +1,10 @@
 /**
  * Stops the resources that a previous daemon left running, without joining the cluster.
  *
- * The peers see an unreachable node, so this follows the rules for a loss of quorum: the same stop
- * order, and the same exceptions for maintenance mode and unmanaged resources. The saved state may
- * miss the latest start, so every configured resource gets a stop.
+ * To its peers this node looks unreachable, so it behaves as after a loss of quorum. It uses the
+ * same stop order, and makes the same exceptions for maintenance mode and unmanaged resources. It
+ * runs a stop for every configured resource, because the saved state may not record the latest
+ * start.
  */
 import {
   type AgentTraitsMap,
@@ -95,8 +96,9 @@ export class LeftoverResourceStopper {
   }
 
   /**
-   * Returns the resource states to save for the next daemon. Resources that were stopped only as a
-   * precaution are omitted, so that they get no fail count; the next daemon probes them.
+   * Returns the resource states to save for the next daemon, which probes any resource that is
+   * omitted. Resources without a previously saved state are omitted. They were stopped only as a
+   * precaution, and must not get a fail count.
    */
   saved(): SavedResources {
     const entries = Object.entries(this.#executor.saved());

@@ -130,7 +130,7 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, at least a quarter of ttl passes between two different nodes counting the arbiter's vote", () => {
+Deno.test("under random faults, a node counts the arbiter's vote no sooner than a quarter of ttl after another node last did", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,

@@ -54,7 +54,7 @@ function isVerified(
 const alive = (generation: number): Peer =>
   newAlivePeer(UNSEEN, generation, instant(900), instant(900));
 
-Deno.test("a peer's new generation is trusted only if it acknowledges a recent message of this node's current generation", () => {
+Deno.test("a restarted peer is trusted only if it acknowledges a recent message from this node's running daemon", () => {
   assertEquals(isVerified(newCheck()), true);
   assertEquals(isVerified(newCheck(), { fields: { hears: [] } }), false, "no echo");
   assertEquals(
@@ -138,8 +138,8 @@ Deno.test("another host with this node's name is detected, and forgotten after a
 });
 
 /**
- * The state of peer n3, which receives n1's heartbeats and has received message 5 of n2's
- * generation 3.
+ * Builds the state of a third node, n3, that confirms that n2 is alive. n3 receives n1's
+ * heartbeats, and has received message 5 from generation 3 of n2.
  */
 const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
   ...newAlivePeer(UNSEEN, 1, instant(1000), instant(1000)),

@@ -20,8 +20,9 @@ function splitBrainsDuring(rig: Rig, play: () => void): readonly string[] {
 }
 
 /**
- * The DC is partitioned from the active node. After `silence` ms the third node receives the DC's
- * heartbeats again, and loses the active node instead.
+ * Plays this scenario on three nodes, and returns any split brains:
+ * - The DC loses contact with the active node, and the third node stops hearing the DC.
+ * - After `silence` ms the third node hears the DC again, but loses contact with the active node.
  */
 function coordinatorComesBack(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });

@@ -220,7 +220,7 @@ Deno.test("the codec marks a peer's datagrams as possible replays until it is to
   assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
-Deno.test("the codec trusts only the most recently admitted generation of a peer, even if it has a lower number", () => {
+Deno.test("the codec trusts only the peer generation that it was last told to trust, even if an earlier one had a higher number", () => {
   const receiver = codecOf(B);
   const [earlier, later] = [codecOf(A, 1), codecOf(A, 2)];
   const isVerified = (sender: MessageCodec) => {
@@ -233,7 +233,7 @@ Deno.test("the codec trusts only the most recently admitted generation of a peer
   assertEquals([isVerified(earlier), isVerified(later)], [true, false]);
 });
 
-Deno.test("a message addressed to another node or generation yields its timestamp but no content", () => {
+Deno.test("reading a message for another node or generation returns its timestamp but not its content", () => {
   const receiver = receiverTrustingA();
   const sender = codecOf();
   const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
