@@ -141,8 +141,8 @@ function checkTogether(
   for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
-    // Collect the colocated units and any clones that they are colocated with. Such a clone also
-    // restricts the units to its allowed nodes.
+    // Collect the resources and groups that must run together. Add the clones that they are
+    // colocated with, because they can run only on nodes where those clones are allowed.
     const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
     const allowed = [...new Set(units)].map((unit) =>
       [unit, [...places.get(unit)?.nodes ?? []]] as const

@@ -1,9 +1,9 @@
 /**
  * Decides whether a resource counts as stopped if its agent could not check the service.
  *
- * An agent that is missing, lacks a tool or rejects its parameters says nothing about the service.
- * That is normal on a node that never ran the resource. On a node that has run it, the service may
- * still be running.
+ * The agent may be missing, lack a tool or reject its parameters. Its result then does not show
+ * whether the service runs. On a node that never ran the resource, such a result is normal. On a
+ * node that has run it, the service may still be running.
  */
 import type { AgentAction } from "../../model/mod.ts";
 import {
@@ -30,9 +30,10 @@ export function adjustResultOfUnavailableAgent(
 }
 
 /**
- * Whether the resource may still run on this node: it was running, has a failure that no
- * administrator has cleaned up, or was left by the previous daemon, possibly in the middle of its
- * start.
+ * Whether the resource may still be running on this node. That is so in three cases:
+ * - It was running.
+ * - It has a failure that no administrator has cleaned up.
+ * - The previous daemon left it behind, possibly in the middle of a start.
  */
 const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRecord): boolean =>
   runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);

@@ -121,8 +121,8 @@ export class NodeEntries {
   }
 
   /**
-   * Discards all recorded shutdowns and fencings of peers. After a gap in its memory, such as a
-   * snapshot rollback, this node cannot know whether they have returned.
+   * Discards this node's records of which peers have shut down or were fenced. This is needed after
+   * an event such as a VM snapshot rollback, because the node may have missed a peer's return.
    */
   discardEndings(): void {
     for (const [node, { generation }] of entriesOf(this.#entries)) this.#set(node, { generation });
@@ -146,8 +146,8 @@ export class NodeEntries {
     const entry = this.#entries[node];
     if (entry === undefined || !this.#valid.has(node)) return null;
     if (this.parts.leadership.generationOf(node) > entry.generation) return null;
-    // Do not trust the record while the node's heartbeats are recent, because its next heartbeat
-    // may show that the fencing failed.
+    // While the node has recently sent heartbeats, do not report it as fenced or shut down. Its
+    // next heartbeat may show that the fencing failed.
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
       (this.#hasSentAfterFencing(node, keepalive) ||
@@ -306,8 +306,9 @@ export class NodeEntries {
    */
   #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
     const peer = this.parts.membership.peer(node);
-    // A node keeps running after storage fencing, so its heartbeats do not show that the fencing
-    // failed. The node learns of the fencing from a peer's report and begins a new generation.
+    // Skip a node that was only cut off from its storage. Such a node keeps running, so its
+    // heartbeats are expected. It learns of the fencing from a peer's report, and then begins a new
+    // generation.
     const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
     if (!this.#hasSentAfterFencing(node, deadtime * GRACE_FRACTION)) return [];

@@ -61,7 +61,10 @@ import type { ResumedConfig } from "./resume.ts";
 
 /** The status of this node's configuration relative to the other nodes. */
 export interface ConfigChangeStatus {
-  /** True if other nodes have a later quorum configuration, which denies this node a majority. */
+  /**
+   * True if this node cannot get quorum, because other nodes have activated a later quorum
+   * configuration.
+   */
   readonly outdated: boolean;
   /**
    * The pending configuration, which becomes active once all nodes have loaded it. Null if there is
@@ -106,8 +109,8 @@ export class ConfigChange {
   #loaded: Loaded;
   #next: Loaded | null;
   /**
-   * The configuration that was proposed before the latest reload. It is kept because the other
-   * nodes may have just agreed to activate it.
+   * The pending configuration that the latest reload replaced. It is kept because the other nodes
+   * may have just agreed to activate it.
    */
   #former: Loaded | null = null;
   /**
@@ -490,8 +493,9 @@ export class ConfigChange {
 
   #agrees({ inForce, number, next, joint }: AdvertisedQuorumConfig): boolean {
     if (this.#isNext(inForce)) return true;
-    // The peer missed an earlier change, so its old quorum configuration can no longer form a
-    // majority. It only needs to have loaded the new one, without entering joint consensus.
+    // A peer that missed an earlier change cannot form a majority under its outdated configuration.
+    // So it need not enter joint consensus. It is enough that it has loaded the pending
+    // configuration.
     if (number < this.#number && !this.#isActive(inForce)) return this.#isNext(next);
     return this.#isNext(next) && (joint || this.#stage === "proposed");
   }

@@ -37,9 +37,9 @@ export const SAVED_REVISION_SCHEMA = v.object({
    */
   staged: v.nullable(v.object({ id: NAME_SCHEMA, over: NAME_SCHEMA })),
   /**
-   * The revision that this node lost because another partition committed a conflicting one.
-   * `backup` is the suffix of the file that preserves it. The next revision resets this field to
-   * null.
+   * The version of cluster.toml that this node discarded, because another partition committed a
+   * conflicting one. `backup` is the file name suffix of its backup copy. The field is reset to
+   * null with the next version.
    */
   discarded: v.nullable(v.object({ number: WHOLE_NUMBER_SCHEMA, backup: NAME_SCHEMA })),
 });
@@ -79,8 +79,8 @@ export class LoadedRevision {
   }
 
   /**
-   * Whether this node uses a cluster.toml that was edited on disk and loaded by a reload or
-   * restart, and that the cluster has not committed.
+   * Whether this node uses a hand-edited cluster.toml that the cluster has not committed. A reload
+   * or a restart loads such a file.
    */
   get isUncommitted(): boolean {
     const { earlier, hash, passed } = this.saved;
@@ -145,9 +145,9 @@ export class LoadedRevision {
   }
 
   /**
-   * Builds the state for a daemon that has no saved revision. A downgrade to an older hb drops the
-   * saved revision but keeps the runtime settings, so the installed revision is recovered from
-   * those.
+   * Builds the initial record of the loaded cluster.toml version, for a daemon that has none saved.
+   * A downgrade to an older hb also loses the record, but keeps the runtime settings. So the
+   * installed version is looked up in the runtime settings.
    */
   #initial(now: Instant): SavedRevision {
     const { settings, parts: { self } } = this.replica;

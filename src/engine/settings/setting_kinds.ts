@@ -70,8 +70,9 @@ export type OverrideExpiry = "over" | {
   readonly until: WallTime;
   readonly length: Millis;
   /**
-   * The write counter (`SettingLogicalTimestamp.counter`) of the setting that expires. It ties this
-   * expiry to one particular write of that setting.
+   * Identifies the write of the setting to which this expiry applies, by its
+   * `SettingLogicalTimestamp.counter`. The expiry does not apply to a later write of the same
+   * setting.
    */
   readonly of: number;
 };

@@ -8,8 +8,8 @@ export interface CibProblem {
   /** The element that has the problem, such as `rsc_location prefer-node1`. */
   readonly where: string;
   /**
-   * The message. It continues the sentence that `where` begins, unless it starts with a capital
-   * letter.
+   * The description of the problem. If it starts with a capital letter, it is a complete sentence.
+   * Otherwise it continues a sentence whose subject is the `where` field.
    */
   readonly text: string;
   /**

@@ -49,9 +49,9 @@ const ABOUT_SETTINGS =
   /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
 
 /**
- * Turns off `interleave` for clones in a negative colocation, because hb and Pacemaker differ there
- * by design. hb keeps such a clone away from every instance of the other clone. Pacemaker keeps it
- * away from only one instance (see `ensureConvergence`).
+ * Turns off `interleave` for clones in a negative colocation, because hb and Pacemaker deliberately
+ * place them differently. hb keeps such a clone away from every instance of the other clone (see
+ * `ensureConvergence`). Pacemaker keeps it away from only one instance.
  */
 function withoutInterleavedAvoidance(config: ClusterConfig): ClusterConfig {
   const isNegative = ({ score }: { readonly score: number | null }): boolean => (score ?? 0) < 0;

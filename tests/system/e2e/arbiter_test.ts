@@ -145,7 +145,7 @@ arbitrated(
 
 for (const [how, lose] of LOSSES) {
   arbitrated(
-    `after ${how} of the standby, the active node gets the arbiter's vote and keeps its resources`,
+    `after ${how} of the standby node, the active node acquires the arbiter's vote and keeps its resources`,
     async (stage) => {
       const { n1, n2 } = stage;
       await lose(n2);
@@ -181,7 +181,7 @@ arbitrated(
 );
 
 arbitrated(
-  "in a partition only the node with the arbiter's vote runs the address, and keeps it afterwards",
+  "during a partition only the owner of the arbiter's vote has the virtual IP, and it keeps the IP after the partition heals",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();

@@ -37,8 +37,8 @@ const PLANTED = [
 ];
 
 /**
- * Returns the names of the chunks that the executable imports on demand. They appear near the end
- * of its file.
+ * Returns the file names of the JavaScript chunks that the hb executable imports on demand. They
+ * are found by searching the last 2 MB of the executable.
  */
 function partsOf(executable: string): readonly string[] {
   const bytes = Deno.readFileSync(executable).subarray(-2_000_000);

@@ -1,10 +1,11 @@
 /**
- * One node's part in the external check of one service.
+ * Detects a service that works on its active node but that other nodes cannot reach. Standby nodes
+ * run the service's health check through its virtual IP.
  *
- * A failure on a standby node proves little: the service may be moving, or it may be down, which
- * the active node's own check handles. So the standby only reports its consecutive failures. The
- * active node then repeats the check locally, and warns if it keeps passing while that count
- * rises. The rule uses no clock, so a slow node cannot cause a false alarm.
+ * A failure on a standby node proves little. The service may be moving, or it may be down, which
+ * the active node detects itself. So a standby node only reports its count of consecutive failures.
+ * The active node then runs the check locally, and warns if the check keeps passing while that
+ * count rises. This rule uses no clock, so a slow node cannot cause a false alarm.
  */
 import {
   type CheckResult,

@@ -44,8 +44,9 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Clears the failures that ban a resource from this node when the DC starts it here, because such
-   * a start is a retry. The back-off is kept, so it grows if the retry fails.
+   * Handles the DC's order to start a resource that its failures had banned from this node. Such a
+   * start is a retry, so the failures are cleared. The retry delay is kept, so that it grows if the
+   * retry fails.
    */
   noteStart(record: ResourceRecord): void {
     const { cause, stage } = record.retry ?? {};
@@ -53,8 +54,8 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Clears a failed probe or start whose cause is gone, for example because the node's readiness
-   * check for the resource passes again.
+   * Clears the failure of a probe or start once its cause is gone. It is called, for example, when
+   * a check shows that this host can start the resource again.
    */
   noteReady(record: ResourceRecord): void {
     const action = record.lastFailure?.action;

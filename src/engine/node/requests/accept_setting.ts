@@ -200,11 +200,11 @@ const metaIn = (
 ): ResourceMeta => effectiveMeta(part, config.defaults, runtimeOverridesIn(settings));
 
 /**
- * Lists a resource, group or clone (`part`) and its members. Each entry has the meta attributes
- * from cluster.toml that a command may override:
- * - `part` has its own and its inherited attributes.
- * - The resource or group inside a clone has its own attributes.
- * - Any other member has none.
+ * Lists a resource, group or clone and its members. Each entry has the meta attributes that
+ * cluster.toml sets for it, which a command such as `hb start` may override:
+ * - The first entry, `part` itself, has its own and its inherited attributes.
+ * - The resource or group directly inside a clone has only its own attributes.
+ * - Any other member has no attributes.
  */
 function partWithMembers(
   part: ConfigPart,

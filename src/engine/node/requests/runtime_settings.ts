@@ -31,8 +31,8 @@ interface SettingWrite {
 
 export class RuntimeSettings {
   /**
-   * The logical timestamp of the last write that this node has executed, for each runtime setting
-   * that triggers a single action (such as a cleanup).
+   * Some runtime settings, such as a cleanup, request an action that must run only once. This maps
+   * each such setting to the logical timestamp of the last request that this node has executed.
    */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();

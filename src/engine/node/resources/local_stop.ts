@@ -67,8 +67,8 @@ export class LeftoverResourceStopper {
   }
 
   /**
-   * Supplies the agents' meta-data, which contains the stop timeouts. Only virtual IPs stop before
-   * it arrives.
+   * Supplies the agents' meta-data, which contains the stop timeouts. Until this is called, only
+   * virtual IPs are stopped.
    */
   takeAgents(agents: AgentTraitsMap, now: Instant): void {
     this.#executor.configure(deriveExecutorSettings(this.config, agents, this.self), now);

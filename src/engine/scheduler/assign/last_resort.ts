@@ -68,8 +68,9 @@ export function lastResortRankForPromotion(working: WorkingSet, instance: ChildR
 }
 
 /**
- * Returns a function that ranks a node (0 is best) for `first` and all resources that must run on
- * the same node. The node gets its worst rank for any of these resources.
+ * Returns a function that gives each node a rank, where 0 is best. It considers the resource
+ * `first` and all resources that must run with it. A node gets the worst of its ranks for these
+ * resources.
  */
 function rankingOf(
   { input: { lastResorts } }: WorkingSet,
@@ -85,8 +86,8 @@ function rankingOf(
       sharing.add(other);
     }
   }
-  // Ignore the ranks if one of the colocated resources is unmanaged, because it could not follow
-  // the others to a better node.
+  // If any of the colocated resources is unmanaged, rank all nodes equally. That resource could not
+  // follow the others to a better node.
   if (sharing.values().some(({ managed }) => !managed)) return () => 0;
   const ranks = [...sharing].filter(({ meta }) => meta.targetRole !== "stopped")
     .flatMap(({ baseId }) => lastResorts?.get(baseId) ?? []);

@@ -23,9 +23,9 @@ import { openEnvelope } from "../../../engine/wire/mod.ts";
 import type { HeartbeatPeer, UpgradeFlag } from "./partner.ts";
 
 /**
- * The fraction of initdead for which a node's lease lasts after the switch to hb's native protocol.
- * It is below 1 because the peer may have switched slightly earlier, and so may finish waiting for
- * initdead earlier.
+ * The length of a node's lease after it switches to hb's native protocol, as a fraction of
+ * initdead. The peer may take over once initdead has passed since its own switch. It may have
+ * switched slightly earlier, so the fraction is below 1.
  */
 const LEASE_FRACTION = 0.75;
 
@@ -141,8 +141,8 @@ export class ProtocolUpgrade {
 }
 
 /**
- * Returns the effect that makes `config` the daemon's active configuration. Its `number` is 0,
- * which marks a configuration under which no node has had quorum yet.
+ * Returns the engine effect that makes `config` the daemon's active configuration. The
+ * configuration gets the sequence number 0, which means that no node has had quorum under it yet.
  */
 export const activeConfigEffect = (config: ClusterConfig): Effect => ({
   kind: "config",

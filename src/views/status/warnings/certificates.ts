@@ -6,9 +6,8 @@ import { currentHealthChecks } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
 /**
- * The expiry warning starts no earlier than this fraction of the certificate's lifetime before its
- * end. ACME clients renew when a third is left, so a short-lived certificate that is renewed on
- * time causes no warning.
+ * The warning appears only in the last quarter of a certificate's lifetime. ACME clients renew when
+ * a third is left, so a short-lived certificate that is renewed on time causes no warning.
  */
 const WARNING_PART = 0.25;
 

@@ -36,10 +36,12 @@ export class SimulatedStore {
   }
 
   /**
-   * Runs the first phase of a request, which grants or renews an etcd lease. The second phase,
-   * `endWith`, handles the record of the arbiter's vote. Returns the ID of a newly granted lease.
+   * Runs the first of a request's two phases, which grants or renews an etcd lease. Returns the ID
+   * of the lease if it is new. The second phase is `endWith`, which reads or changes the record of
+   * the arbiter's vote.
    *
-   * @param isDeposed true if a former etcd leader handles the renewal, which then has no effect.
+   * @param isDeposed true if a renewal reaches an etcd server that is no longer the leader. The
+   * renewal then has no effect.
    */
   beginWith(request: ArbiterRequest, now: Millis, isDeposed: boolean): string {
     this.#endLeases(now);

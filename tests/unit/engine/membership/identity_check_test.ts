@@ -71,7 +71,7 @@ Deno.test("a restarted peer is trusted only if it acknowledges a recent message 
   assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("heartbeats of a peer's unverified generations are acknowledged for a limited time, and newer arrivals do not evict the highest generation", () => {
+Deno.test("a node acknowledges a peer's unverified generations for a limited time, and keeps the highest one when more arrive", () => {
   const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
     isVerified(identity, { generation, fields: { hears: [] } });
@@ -150,7 +150,7 @@ const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> 
   ...known,
 });
 
-Deno.test("a node that acknowledges no message is trusted if another peer reports it alive, but a replay of its heartbeat is not", () => {
+Deno.test("a peer that acknowledges nothing is trusted if a third node reports it alive, unless its heartbeat is a replay", () => {
   const deaf = (other: Peer, rest: Scenario = {}) =>
     isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);
@@ -163,7 +163,7 @@ Deno.test("a node that acknowledges no message is trusted if another peer report
   assertEquals(deaf(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 
-Deno.test("a replay of this node's own old heartbeat is not mistaken for a duplicate host, even if a peer lists that generation as alive", () => {
+Deno.test("a node does not mistake a replay of its own old heartbeat for a second host, even if a peer reports that generation alive", () => {
   const identity = newCheck();
   const others = [vouching({ node: N1 })];
   isVerified(identity, { from: N1, others, fields: { hears: [] } });

@@ -45,9 +45,9 @@ export function stateAfterActions(
 }
 
 /**
- * Gives each pending `hb move` without a destination the node that these actions chose, as the DC
- * does. Such a move means "away from the active node". Without a destination, each later plan would
- * move the unit again.
+ * Fills in the destination of each pending `hb move` that names no node. Like the DC, it uses the
+ * node that these actions chose. A move without a destination means "away from the active node", so
+ * every later plan would repeat it.
  */
 function withDestinations(
   actions: readonly PlannedAction[],
@@ -74,8 +74,8 @@ function reportAfter(
   switch (kind) {
     case "start":
     case "migrate_from": {
-      // Starting a resource again after failures resets its fail count. Also assume that it passes
-      // its health check.
+      // If this start is a retry after failures, it resets the fail count. Drop the old health
+      // check result too, because the prediction assumes that the check will pass.
       const { retry, check: _, ...rest } = report;
       const failcount = retry?.cause === "failures" ? 0 : rest.failcount;
       return {
