@@ -185,9 +185,9 @@ export const configRollbackCommand: Command = {
 };
 
 /**
- * Finds the parent of the latest configuration revision by the parent's digest. It cannot simply
- * use the preceding history entry, because this node may have missed revisions. A rollback to that
- * entry would undo the missed revisions too.
+ * Returns the label of the revision on which the latest configuration revision is based. It
+ * searches by digest, because this node's history may have gaps. A rollback to the preceding
+ * history entry could therefore undo more than one revision.
  */
 function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   const latest = entries.at(-1)?.revision;

@@ -55,8 +55,8 @@ function completeOperations(
   const added = taken.filter((below) =>
     below !== undefined && !own.some((each) => each !== undefined && isSame(each, below))
   );
-  // If the resource sets its `monitor` key, that interval overrides the template's interval for the
-  // monitor with depth 0 and no role.
+  // If the resource has a `monitor` key, clear the interval of the plain monitor operation (depth
+  // 0, no role). The resource's key then takes precedence over the template's interval.
   return [...completed, ...added].map((operation) =>
     operation && monitor !== null && isPlainMonitor(operation)
       ? { ...operation, interval: null }

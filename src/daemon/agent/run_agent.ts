@@ -75,8 +75,8 @@ export class AgentRunner {
   }
 
   /**
-   * Logs that hb refused an agent's call of a Pacemaker command. Does nothing if this daemon has
-   * never run the resource's agent.
+   * Logs that an agent called a Pacemaker command and hb refused the call. Logs nothing if this
+   * daemon has never run that resource's agent.
    */
   logRefusal(call: RefusedToolCall): void {
     const operation = this.#lastOperations.get(call.resource);

@@ -1,4 +1,7 @@
-/** Corrects a virtual IP that has taken the place of the host's own address. */
+/**
+ * Handles a virtual IP that has displaced the host's own IP address, for example by becoming the
+ * primary address of the subnet.
+ */
 import {
   addAddress,
   type NetworkInterface,
@@ -25,9 +28,9 @@ export function vipDisplacesHostAddress(
 }
 
 /**
- * True if the interface still has the virtual IP, but has lost the address of the node's only
- * cluster link. The node then sends heartbeats and pings from the virtual IP but receives no
- * heartbeats, so it would neither stop its resources nor let a peer take them over.
+ * True if the interface has lost the IP address of the node's only cluster link, but still has the
+ * virtual IP. The node then receives no heartbeats, yet still sends heartbeats and pings from the
+ * virtual IP. As a result, it would not stop its resources, and no peer would take them over.
  */
 export const doesVipHideNodeIsolation = (
   vip: VipParams,

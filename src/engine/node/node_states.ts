@@ -167,7 +167,8 @@ function peerResources(name: NodeName, sources: Sources): SeenResources {
             ? stateAfterShutdown(name, leftBehind(report), sources)
             : unknown(name, sources);
         }
-        // The final heartbeat may have overtaken the final report.
+        // The peer has announced its shutdown in a heartbeat, but its last report may still be in
+        // transit. Wait up to deadtime for that report.
         if (since(peer.lastHeartbeatAt, sources.now) < sources.membership.deadtime) {
           return unknown(name, sources);
         }
@@ -386,9 +387,10 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * Returns the state of an absent node. Its resources count as stopped, except those that it may
- * keep running without a lease. No resource counts as stopped if hb only assumes that the node has
- * stopped, and one of the node's virtual IPs still answers pings.
+ * Returns the state of an absent node. Its resources count as stopped, with two exceptions:
+ * - Resources that the node may keep running without a lease do not count as stopped.
+ * - If the stop is only assumed and a virtual IP still answers pings, no resource counts as
+ *   stopped.
  */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;

@@ -81,6 +81,7 @@ export type ConfigEffect =
    */
   | { readonly kind: "file" } & ConfigFileTask
   /**
-   * Notifies the daemon of the loaded revision of cluster.toml, at startup and after each change.
+   * Tells the daemon which revision of cluster.toml the engine has loaded. The engine emits this
+   * effect at startup and after each change.
    */
   | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };

@@ -11,7 +11,10 @@ import {
   writeSetting,
 } from "../../model/mod.ts";
 
-/** A function that writes a setting. `by` is the node that accepted the command. */
+/**
+ * A function that returns the runtime settings with one setting changed. `by` is the node that
+ * accepted the administrator's command.
+ */
 export type SettingWriter<Of extends readonly unknown[]> = (
   settings: Settings,
   ...args: [...Of, by: NodeName, wallSeconds: number]

@@ -39,7 +39,8 @@ function deriveKeys(key: ClusterKey): DerivedKeys {
 export const ENCRYPTION_OVERHEAD = IV_LENGTH;
 
 /**
- * Encrypts a body. `header` contains the sender, generation and sequence number, so it is unique.
+ * Encrypts a datagram's body. The IV is derived from `body` and `header`. Each header is unique,
+ * because it contains the sender, its generation and a sequence number.
  */
 export function encryptBody(header: Uint8Array, body: Uint8Array, key: ClusterKey): Uint8Array {
   const { start: ivHmac, body: secret } = deriveKeys(key);

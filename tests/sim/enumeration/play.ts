@@ -1,6 +1,8 @@
 /**
- * Runs one sequence of faults and commands on a simulated cluster, then fails the active node and
- * finally repairs all faults.
+ * Runs one test sequence on a simulated cluster, in three phases:
+ * 1. Apply the chosen faults and commands.
+ * 2. Make the active node fail.
+ * 3. Repair all faults.
  */
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
 import { catchViolation } from "../run/result.ts";
@@ -30,7 +32,10 @@ export type StepChooser = (names: readonly string[], index: number) => string | 
 
 export interface SequenceResult {
   readonly steps: readonly string[];
-  /** The names of the steps that could extend this sequence, as filtered by `filterStepsByRole`. */
+  /**
+   * The names of the faults and commands that could come next in this sequence. `filterStepsByRole`
+   * selects them.
+   */
   readonly next: readonly string[];
   readonly violation: string | null;
   readonly events: number;

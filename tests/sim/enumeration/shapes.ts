@@ -24,8 +24,9 @@ export interface ConfigVariant {
   readonly witness: NodeName | null;
   readonly fencing: boolean;
   /**
-   * The number of configuration edits so far. It is added to the resource's start timeout, so that
-   * each start reveals which version of cluster.toml it used.
+   * The number of configuration edits so far. The generated cluster.toml adds this number to the
+   * start timeout. A test can therefore tell from a start's timeout which version of the file was
+   * used.
    */
   readonly edit: number;
 }

@@ -78,7 +78,10 @@ const withFiles = (spec: RunSpec, change: (file: ClusterConfig) => ClusterConfig
   ...spec.files === undefined ? {} : { files: spec.files.map(change) },
 });
 
-/** Replaces one version of the run's cluster.toml with the previous version. */
+/**
+ * Removes the cluster.toml version `gone` from the simulation run, by putting the preceding version
+ * in its place.
+ */
 function withoutFile(spec: RunSpec, gone: ClusterConfig): RunSpec {
   const files = spec.files ?? [];
   return {

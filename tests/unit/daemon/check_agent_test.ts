@@ -138,7 +138,7 @@ Deno.test("the check agent with init_fail needs `rise` successes to pass, and it
   });
 });
 
-Deno.test("a check that reads a number from a file converts it to a score, and with weight 0 passes only if the number is 0", async () => {
+Deno.test("the check agent converts a number in a file to a score; with weight 0, only the number 0 passes", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);

@@ -1,6 +1,6 @@
 /**
- * Tests the `staleBefore` time of a start operation. A systemd service that was already running
- * before that time counts as stale, and is restarted instead of adopted.
+ * Tests the cutoff time (`staleBefore`) of a start operation. If a systemd service was already
+ * running before that time, hb restarts it. Otherwise hb takes over the running service.
  */
 import { assertEquals } from "@std/assert";
 import type { InterpretedAgentResult } from "../../../src/engine/executor/mod.ts";

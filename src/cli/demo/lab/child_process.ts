@@ -71,7 +71,7 @@ export function reportToParentProcess(what: Record<string, unknown>): void {
   Deno.stdout.writeSync(line);
 }
 
-/** The lab's handle on a running helper process. */
+/** A child process in the test cluster, which reports its results as JSON lines. */
 export class HelperProcess<Message> {
   readonly #child: Deno.ChildProcess;
   readonly #reports: JsonLinesOutputFile<Message> = new JsonLinesOutputFile();

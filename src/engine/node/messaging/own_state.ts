@@ -70,8 +70,8 @@ const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;
 
 /**
- * Returns the maximum length of each explanation if `count` units are blocked. It never exceeds
- * `MAX_REASON_LENGTH`, because receivers reject a longer explanation.
+ * Returns the maximum length of one "why it cannot run" text, in a report that has `count` such
+ * texts. The result is at most `MAX_REASON_LENGTH`, because receivers reject longer texts.
  */
 const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));

@@ -127,7 +127,10 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   };
 }
 
-/** The blocked units. If no DC can give orders, all units are blocked for the same reason. */
+/**
+ * Returns the groups, clones and standalone resources that cannot run, each with the reason. If no
+ * DC can act, all of them are listed with the same reason.
+ */
 function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
   const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;

@@ -1,4 +1,7 @@
-/** Creates resource actions and sets their initial optional and runnable flags (custom_action). */
+/**
+ * Creates the actions of resources, and decides whether each is initially optional and runnable.
+ * Source: Pacemaker's custom_action.
+ */
 import { type GraphAction, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
 import { type ActionIdentity, findOrCreateAction } from "./create_action.ts";
 import { fenceNode } from "./fence_action.ts";

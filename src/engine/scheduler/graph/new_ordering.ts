@@ -100,8 +100,9 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
 }
 
 /**
- * Orders a task of `first` before the live migration of `then`. If that migration is half finished,
- * only `migrate_from` remains, so the task is ordered before that too.
+ * Orders an action (`task`) of the resource `first` before the `migrate_to` of the resource `then`.
+ * If that migration is already half finished, the action is also ordered before the remaining
+ * `migrate_from`.
  */
 function orderBefore(
   working: WorkingSet,

@@ -224,8 +224,8 @@ function orderBetween(
   const firstAction = back ? inverse(first.action) : first.action;
   const thenAction = back ? inverse(then.action) : then.action;
   const flags = flagsOf(sets.kind, thenAction, symmetry);
-  // require-all = false applies only to starts and promotes. Stops and demotes wait for the whole
-  // set.
+  // With require-all = false, one member of the first set is enough. This applies only to starts
+  // and promotions. After stops and demotions, the next set waits for all members.
   const goesDown = firstAction === "stop" || firstAction === "demote";
   if (!first.input.requireAll && !goesDown) {
     orderAfterAny(working, first, firstAction, then, thenAction, flags);

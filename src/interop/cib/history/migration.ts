@@ -34,7 +34,8 @@ export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): 
   }
   state.role = "started";
   const there = onlineNode(state, target);
-  // If the resource's state on the migration target is unknown, a probe will determine it.
+  // Stop here if the resource's state on the online target node is unknown. A probe will determine
+  // that state.
   if (there !== null && records.isUnknown(id, target)) return;
   const onTarget = !targetMovedOn && there !== null;
   if (arrival !== null && arrival.execution !== EXECUTION_STATUS.pending) {
@@ -106,9 +107,9 @@ function findSuccessful(
 }
 
 /**
- * Returns the id under which to look up the resource's history on other nodes. For an anonymous
- * clone instance it returns an id that matches nothing. This imitates Pacemaker, which searches for
- * an instance number that the history need not contain.
+ * Returns the ID under which other nodes record this resource's operation history. For an anonymous
+ * clone instance, it returns an ID that matches nothing. This imitates Pacemaker, which searches
+ * with an instance number that the history may not contain.
  */
 const nameOf = ({ record, primitive }: HistoryReplayState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;

@@ -55,7 +55,10 @@ interface Script {
    * objects and may appear in any order.
    */
   readonly replace: boolean;
-  /** The `node` lines of `crm configure show`, which a script may repeat but not change. */
+  /**
+   * The current `node` lines, as `crm configure show` prints them. A script may contain these lines
+   * unchanged, but may not modify them.
+   */
   readonly nodeLines: string;
 }
 

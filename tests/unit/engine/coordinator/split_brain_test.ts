@@ -38,7 +38,7 @@ const copyOn = (
   cutOffFor,
 });
 
-Deno.test("a node in standby loses a split brain even if it runs more resources", () => {
+Deno.test("after a split brain, a node in standby does not keep the resources, even if it runs more of them", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     { ...copyOn("n1", { vip: 9000, nginx: 9000 }), inStandby: true },
     copyOn("n2", { vip: 100 }, 50),

@@ -187,7 +187,7 @@ Deno.test("the only available node restarts a frozen service once, but leaves on
   }
 });
 
-Deno.test("a service that fails its check does not move to an unready standby", () => {
+Deno.test("a service that fails its health check does not move to a standby that is not ready to start it", () => {
   const rig = cluster();
   rig.readiness.breakOn(n2, "nginx");
   rig.readiness.enable();
@@ -287,7 +287,7 @@ Deno.test("a colocated virtual IP follows the service, unless the service is not
   }
 });
 
-Deno.test("a virtual IP stays with an unmanaged service that fails its check", () => {
+Deno.test("if an unmanaged service fails its health check, its virtual IP does not move away from it", () => {
   const colocation = '[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"';
   for (
     const shape of [{}, { groups: ["front: vip prefer n1", "web: nginx"], more: [colocation] }]

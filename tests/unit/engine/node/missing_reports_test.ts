@@ -69,7 +69,7 @@ Deno.test("a node that has all reports replaces a DC that receives none", () => 
   assertEquals(epoch(rig), settled);
 });
 
-Deno.test("the DC keeps its role but starts no resource if every node lacks some peer's report", () => {
+Deno.test("if every node misses the report of some peer, the DC stays DC but starts no resources", () => {
   const rig = started(1000, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
   rig.run(3000);
   const before = epoch(rig);

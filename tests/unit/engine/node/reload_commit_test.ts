@@ -118,7 +118,7 @@ Deno.test("a returning node keeps a newer cluster.toml that was copied to it whi
   assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
 });
 
-Deno.test("committing a reloaded cluster.toml does not overwrite a node's file that was reverted during the commit", () => {
+Deno.test("if a node's cluster.toml is reverted while a reloaded version is being committed, the commit does not overwrite it", () => {
   const story = new Rollout();
   const { rig } = story;
   story.reload(1, n1, n2);
@@ -128,7 +128,7 @@ Deno.test("committing a reloaded cluster.toml does not overwrite a node's file t
   assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
 });
 
-Deno.test("a cluster.toml that may be a restored backup is not committed while the peer is offline", () => {
+Deno.test("while the peer is offline, hb does not commit an older cluster.toml found at startup, because it may come from a backup", () => {
   const story = new Rollout(2);
   story.reload(1, n1, n2);
   story.stop(n1);
@@ -140,7 +140,7 @@ Deno.test("a cluster.toml that may be a restored backup is not committed while t
   assertEquals([story.versions, story.committed()], [[0, 1], 2]);
 });
 
-Deno.test("an earlier cluster.toml that is restored and reloaded reaches the offline peer when it returns", () => {
+Deno.test("if an older cluster.toml is restored and reloaded while the peer is offline, the peer receives it on its return", () => {
   const story = new Rollout(2);
   story.reload(1, n1, n2);
   story.stop(n2);

@@ -20,8 +20,8 @@ const LEFT: ResourceReport = { ...STOPPED, migration: { kind: "to", node: N2 } }
 const RUNS: ResourceReport = { ...STOPPED, state: "started", startedFor: 1000 };
 
 /**
- * A three-node cluster in which an administrator moves `vm` from n1 to n2. `here` is n1's report of
- * `vm`, and `there` is n2's.
+ * Builds the planner's input for three nodes, where an administrator moves the resource `vm` from
+ * n1 to n2. `here` is the state of `vm` on n1, and `there` is its state on n2.
  */
 function moved(here: ResourceReport, there: ResourceReport): ScheduleInput {
   const input = parseScheduleScenario(["resource vm", "n1", "n2", "n3", "move vm n2"]);

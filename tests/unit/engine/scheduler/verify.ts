@@ -58,8 +58,8 @@ export function planViolations(transition: Transition, input: ScheduleInput): re
 }
 
 /**
- * Reports units that the plan wrongly pauses because of a scheduling loop. No loop is possible if
- * no resources depend on each other.
+ * Finds resources that the plan wrongly blocks because of a dependency cycle. A cycle is impossible
+ * if no resource depends on another.
  */
 function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
   const { clones, colocations, colocationSets, orders, orderSets, options } = config;
@@ -275,7 +275,7 @@ function runsOrStarts(
   plan: Plan,
 ): boolean {
   const { state, busy } = resourceStatusOn(node, member);
-  // A failed resource that the plan does not stop counts as running.
+  // Treat a failed resource as running, unless the plan stops it.
   const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
   // Also accept an action that waits while `member` has an operation in progress. The DC plans that
   // action again when the operation ends.

@@ -185,7 +185,7 @@ export function stickinessOf(
   autoFailback: boolean,
   mayMove: ResourceInputContext["mayMove"],
 ): Score {
-  // A minimum of 1 prevents a move to an equally good node.
+  // Raise a stickiness of 0 to 1, so that the resource does not move to an equally good node.
   const usual = autoFailback ? stickiness || 1 : INFINITY;
   return mayMove(id) ? Math.min(usual, LOW_STICKINESS) : usual;
 }

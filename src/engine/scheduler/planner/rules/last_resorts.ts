@@ -88,18 +88,20 @@ function rankOf(
   const action = node.ordered[id] ?? report?.busy;
   const isLeaving = action === "stop" || action === "demote";
   const isStarting = serves && !isLeaving && (report?.check !== undefined || status.changing);
-  // A starting resource counts as healthy, unless it is an instance of a clone that is not
-  // promotable. Such an instance must first pass its health check, so that colocated resources do
-  // not move to it too early.
+  // Rank the node as healthy while the resource is starting there. The exception is an instance of
+  // a non-promotable clone, which must first pass its health check. Otherwise colocated resources
+  // would move to that instance too early.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
   return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
 }
 
 /**
- * Returns the resources that are pinned to one node, and those colocated with them. A resource is
- * pinned by an administrator's move, after a split brain, or because its start elsewhere is
- * blocked.
+ * Returns the resources that must stay on one node, plus the resources colocated with them. A
+ * resource must stay for one of these reasons:
+ * - An administrator moved it to that node.
+ * - That node was chosen to keep it after a split brain.
+ * - Its start on another node is blocked.
  */
 const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
