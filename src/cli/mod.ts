@@ -178,7 +178,7 @@ export async function main(
 
 /**
  * If hb was invoked through a symlink such as crm_mon, rewrites the arguments to `hb tool NAME …`.
- * Names such as `hb`, `hb-0.2` and `deno` skip the lookup, because loading the tool list would
+ * The list of such tool names is not loaded for `hb`, `hb-0.2` or `deno`, because loading it would
  * delay the daemon's first heartbeat.
  */
 async function withCalledName(

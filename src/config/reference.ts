@@ -22,8 +22,8 @@ export interface KeyReference {
   /** A noun phrase that describes the valid values. */
   readonly form: string;
   /**
-   * The key's default. `text` is a TOML value if `isValue` is true, and otherwise a description.
-   * Null if the key has no default.
+   * The key's default, or null if it has none. `isValue` tells whether `text` is a literal TOML
+   * value or a description in words.
    */
   readonly usual: { readonly text: string; readonly isValue: boolean } | null;
   /** For a required key, the line to add if it is missing. Null if the key is optional. */

@@ -1,8 +1,10 @@
 /**
- * Lets one hb@NAME instance keep the directories of an older release. Before RHEL 8.7, systemd does
- * not pass a unit its directories, so one instance of release 0af3ec1 used /var/lib/hb and /run/hb.
- * Nothing is moved, because running agents have files there and a downgrade needs them.
- * /var/lib/hb/instance records the owner.
+ * Lets one hb@NAME instance keep using the directories of an older release.
+ *
+ * Before RHEL 8.7, systemd does not tell a service which directories it has. On such hosts, an
+ * instance of release 0af3ec1 used the default ones, /var/lib/hb and /run/hb. They are not moved,
+ * because running agents have files there and a downgrade needs them. The file /var/lib/hb/instance
+ * names the instance that owns them.
  */
 import { writeFilesAtomically } from "../../host/file/durable_file.ts";
 import { statOf } from "../../host/file/stat.ts";

@@ -1,6 +1,7 @@
 /**
- * The daemon's entry point. It raises the priority and sends the early heartbeat, and only then
- * loads the rest of the program (`start_daemon.ts`), because loading takes longer than both.
+ * The daemon's entry point. It first switches to real-time priority and, after a restart, may send
+ * one heartbeat right away. Only then does it load the rest of the program (`start_daemon.ts`),
+ * because loading is slow.
  */
 import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";

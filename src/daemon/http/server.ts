@@ -52,7 +52,7 @@ interface Listener<Peer extends Connection> {
 
 export interface HttpClientIdentity {
   /**
-   * The key under which the per-client connection limit is counted, such as a user ID or an
+   * Identifies the client for the per-client connection limit, for example by user ID or IP
    * address. Null if the client may not connect.
    */
   readonly peer: string | null;

@@ -41,10 +41,13 @@ const LOCK_NB = 4;
 const LOCK_UN = 8;
 
 /**
- * Locks the directory exclusively, and returns the function that unlocks it. The lock is on the
- * directory itself, so a full disk cannot prevent it, and the kernel releases it however the
- * process ends. Unlocking needs LOCK_UN: a child that has not called exec yet shares the
- * descriptor, and would keep the lock after a mere close.
+ * Locks the directory exclusively, and returns a function that unlocks it.
+ *
+ * The lock is on the directory itself, so it works on a full disk. The kernel releases it when the
+ * process ends for any reason.
+ *
+ * Unlocking uses LOCK_UN, because closing the descriptor is not enough. A forked child shares the
+ * descriptor until it calls exec, and would keep the lock.
  */
 export function lockDirectory(path: string): Result<() => void, string> {
   const fd = libc().open(cString(path), O_DIRECTORY | O_CLOEXEC, 0);

@@ -172,9 +172,12 @@ export class HostAddressTracker {
 }
 
 /**
- * Rates how well the addresses show that an interface is configured. 2: an IPv4 virtual IP has a
- * host address in its subnet, which is then the primary address. 1: there is another host address.
- * 0: there is none.
+ * Rates how strongly the host's own addresses on an interface indicate that it is ready for the
+ * virtual IP:
+ * - 2: the virtual IP is IPv4, and the host has an address in its subnet. That address is then the
+ *   primary one.
+ * - 1: the host has some other address.
+ * - 0: the host has no usable address.
  */
 function relevance(vip: VipParams, addresses: readonly HostAddress[]): number {
   if (vip.version === 6) return Math.min(1, addresses.length);

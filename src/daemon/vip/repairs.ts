@@ -60,8 +60,9 @@ interface StartSteps {
 interface Tracked {
   readonly resource: ResourceId;
   /**
-   * The virtual IP's parameters, with the interface and prefix that were actually used. They are
-   * kept because the subnet that selected them may disappear.
+   * The virtual IP's parameters, with the interface and prefix length that were actually used. hb
+   * may have derived these two from a subnet of the host. They are stored because that subnet can
+   * disappear.
    */
   readonly vip: VipParams & { readonly interface: string };
   /** The cause to report if the address turns out to be missing from its interface. */
@@ -143,7 +144,11 @@ export class VipRepairs {
     this.#tracked.delete(key);
   }
 
-  /** Begins to repair all missing addresses, and those that displace the host's own address. */
+  /**
+   * Checks all tracked virtual IPs against the current interfaces. Starts to restore those that are
+   * missing, and corrects those that displace the host's own address or hide that the node is
+   * isolated.
+   */
   review(interfaces: NetworkInterfaces): void {
     const { supervisor, host } = this;
     if (supervisor === null) return;

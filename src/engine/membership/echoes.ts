@@ -21,8 +21,8 @@ type Peers = ReadonlyMap<NodeName, Peer>;
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /**
- * The upper limit, as a fraction of deadtime, for the time without a direct datagram after which a
- * peer counts as reachable only through other nodes.
+ * Caps the timeout for direct contact with a peer at this fraction of deadtime. After that timeout,
+ * the peer counts as reachable only through other nodes.
  */
 const DIRECT_TIMEOUT_FRACTION = 0.5;
 

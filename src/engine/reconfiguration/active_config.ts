@@ -98,9 +98,9 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
 }
 
 /**
- * Returns a configuration that is compatible with both the active and the next one. A node that has
- * loaded the next one sends heartbeats at the shorter interval. In the joint state, failure
- * detection uses the longer timeouts, and leases use the shorter ones.
+ * Merges the active and the next configuration into one that works during the change. It has the
+ * links of both, and the shorter heartbeat interval. During joint consensus (`joint`), failure
+ * detection uses the longer timeouts, while leases use the shorter ones.
  */
 function mergeConfigs(config: ClusterConfig, next: ClusterConfig, joint: boolean): ClusterConfig {
   const combined = {

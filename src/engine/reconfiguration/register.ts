@@ -13,8 +13,9 @@ import {
 
 export class ReplicatedJsonRegister<Value> {
   /**
-   * A cache of parsed values, keyed by the setting object that holds the first piece of the value.
-   * Every write replaces that object, so the cache never returns an outdated value.
+   * A cache of parsed values. A value is stored in pieces, one setting each, and the cache key is
+   * the first piece's setting object. Every write replaces that object, so an outdated value is
+   * never returned.
    */
   readonly #parsed = new WeakMap<object, Value | null>();
 

@@ -17,8 +17,8 @@ export interface FenceRequest {
 
 export interface PendingFenceRequest extends FenceRequest {
   /**
-   * The time of the request, in seconds since 1970. It is taken from the setting's last-writer-wins
-   * counter, which can run slightly ahead of the clock.
+   * The approximate time of the request, in seconds since 1970. It comes from the runtime setting's
+   * logical timestamp, which can be slightly ahead of the wall clock.
    */
   readonly requestedAt: number;
 }

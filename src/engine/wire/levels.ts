@@ -56,9 +56,9 @@ export class ProtocolLevelNegotiation {
   }
 
   /**
-   * Records the highest protocol level that a peer can read. If `isVerified` is false, the
-   * heartbeat may be a replay, so it may only lower the recorded level. Lowering is harmless, and
-   * lets the heartbeat's sender read the reply.
+   * Records the highest protocol level that a peer advertises in a heartbeat. An unverified
+   * heartbeat could be a replay, so it can lower the recorded level but never raise it. Lowering is
+   * harmless, and ensures that the sender can read the reply.
    */
   note(from: NodeName, { highest }: ProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);
@@ -66,7 +66,8 @@ export class ProtocolLevelNegotiation {
   }
 
   /**
-   * The level to write. A peer that has sent no heartbeat yet is assumed to read only the lowest.
+   * The protocol level for outgoing messages. Until a peer has sent a heartbeat, it is assumed to
+   * support only this node's lowest level.
    */
   get level(): number {
     const { lowest, highest } = this.own;

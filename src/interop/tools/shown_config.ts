@@ -13,9 +13,9 @@ export const isAgentCall = (call: ToolCall): boolean =>
   CALLER_VARIABLES.some((name) => call.environment(name));
 
 /**
- * Redacts the configuration's secrets unless the user passed `--show-secrets`. Resource agents and
- * DRBD handlers receive the real values, because they need them and must not wait while redaction
- * reads the agents' meta-data.
+ * Returns the configuration with its secrets redacted, unless the user passed `--show-secrets`.
+ * Resource agents and DRBD handlers always get the real values, which they need. They also must not
+ * be delayed by the redaction, which reads the agents' meta-data.
  */
 export async function configForDisplay(
   call: ToolCall,

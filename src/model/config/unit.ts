@@ -68,9 +68,9 @@ export interface NodePreference {
 }
 
 /**
- * Converts the `prefer` lists of cluster.toml to location scores. As in Pacemaker, the list of a
- * resource in an anonymous clone applies to the clone. Any other list inside a group or clone has
- * no effect.
+ * Converts the `prefer` lists of cluster.toml to location scores. The lists of resources inside a
+ * group or clone are ignored, with one exception. As in Pacemaker, if an anonymous clone contains a
+ * single resource, that resource's list applies to the clone.
  */
 export function preferencesOf(config: ClusterConfig): readonly NodePreference[] {
   const units = unitsOf(config);
@@ -91,9 +91,11 @@ export function preferencesOf(config: ClusterConfig): readonly NodePreference[] 
 }
 
 /**
- * Returns the unit's resources that may run on two nodes while it moves (`overlap = true`). Returns
- * none if another member is not an IP address, or if a constraint or the placement strategy
- * restricts the unit's start.
+ * Returns the resources of a group that may briefly run on two nodes during a move (`overlap =
+ * true`). A standalone resource counts as a group of one. The list is empty in these cases:
+ * - The resources are cloned.
+ * - A member that is not an IP address lacks `overlap = true`.
+ * - A constraint or the placement strategy restricts the start.
  */
 export function overlapEnabledMembersOf(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,

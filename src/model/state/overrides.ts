@@ -27,9 +27,9 @@ export const NO_OVERRIDES: Overrides = {
 };
 
 /**
- * Applies an administrator's runtime settings, such as `hb stop`, to a resource's configured meta
- * attributes. Stopping or unmanaging a group or clone applies to all its members, regardless of
- * their own settings.
+ * Returns a resource's meta attributes with the runtime settings applied, such as those from `hb
+ * stop`. If its group or clone is stopped or unmanaged, so is the resource, regardless of its own
+ * settings.
  *
  * @param names the name of the resource, followed by those of its group and clone, innermost first.
  */

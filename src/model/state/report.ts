@@ -141,10 +141,13 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    */
   history: v.array(HISTORY_ENTRY_SCHEMA),
   /**
-   * The digest of the resource's definition at the time it was started. Null while it is stopped.
+   * The hash of the configuration with which the resource was started. Null while it is stopped.
    */
   definition: v.nullable(NAME_SCHEMA),
-  /** The digest of the definition that a reload would apply without a restart, or null. */
+  /**
+   * If the resource's configuration has changed and a reload can apply the change without a
+   * restart, the hash of the new configuration. Otherwise null.
+   */
   reloadsTo: v.nullable(NAME_SCHEMA),
   /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
@@ -228,8 +231,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** The DC and epoch that the node followed when it wrote this report, or null. */
   follows: v.nullable(v.object({ node: nameSchema<NodeName>(), epoch: EPOCH_SCHEMA })),
   /**
-   * The time since the node was last partitioned, with all links down or without a quorum lease.
-   * Null if it never was.
+   * The time since the node was last isolated, or null if it never was. A node is isolated while
+   * all its links are down or it has no lease.
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */

@@ -56,7 +56,7 @@ Deno.test("hb config history lists each revision and names those that are missin
   });
 });
 
-Deno.test("a configuration revision that loses a conflict stays available under a label such as 2.2", async () => {
+Deno.test("if two configuration revisions have the same number, the superseded one stays available under a label such as 2.2", async () => {
   for (const next of [2, 3]) {
     const revisions: readonly Stored[] = [...stored(1), [
       revisionOf(2, { digest: "lost" }),

@@ -57,7 +57,7 @@ Deno.test("hb fence waits through failed attempts, and succeeds when the node is
   assertEquals([code, said], [0, ["n2 is fenced (off) by ipmi-n2 on n1 after 0.2 s"]]);
 });
 
-Deno.test("hb fence does not mistake an earlier successful attempt for its own", async () => {
+Deno.test("hb fence ignores a successful fencing attempt that happened before the command", async () => {
   const { code, complaints } = await type("fence n2 --timeout 200ms", { documents: [before] });
   assertEquals(code, 1);
   assertEquals(complaints, [
@@ -175,7 +175,7 @@ Deno.test("hb fence confirm fails if the node sends heartbeats again before the 
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("hb fence confirm succeeds once the node is offline if the daemon's status has no stopEvidence field", async () => {
+Deno.test("if the daemon does not report why a node counts as stopped, hb fence confirm succeeds once the node is offline", async () => {
   const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
   assertEquals(code, 0);
 });

@@ -172,7 +172,7 @@ Deno.test("hb restart fails if the resource is not running", async () => {
   assertEquals([code, complaints], [1, ["Cannot restart web: it is not running"]]);
 });
 
-Deno.test("hb unmanage waits for running operations to finish, while hb manage waits only until the setting is active", async () => {
+Deno.test("hb unmanage waits for running operations to finish, but hb manage returns as soon as the resource is managed again", async () => {
   const unmanaged = (busy: "start" | null) =>
     statusDocumentOf({ units: [web([reportOnNode(n1, "started", { busy })], { managed: false })] });
   const off = await order("unmanage web", {

@@ -316,7 +316,7 @@ async function runWithoutDescriptors(
   return JSON.parse(said);
 }
 
-Deno.test("an agent waits for a free file descriptor, and a timeout in that wait is a transient error", () =>
+Deno.test("without a free file descriptor, an operation waits for one, and fails with a transient error if it times out first", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/well`, "echo it is well");
     const monitor = (agent: string, timeout: number): Operation => ({

@@ -31,8 +31,8 @@ const MAX_POSTPONEMENT: Millis = 5000;
 const REPORT_AFTER: Millis = 10_000;
 
 /**
- * A snapshot of the inputs of the failover assessment, compared element by element to detect
- * changes.
+ * The input values of a failover prediction. Two such lists are compared element by element to
+ * decide if the prediction must be recomputed.
  */
 type Basis = readonly unknown[];
 

@@ -6,16 +6,20 @@ import type { Request } from "../input.ts";
 import { buildReadinessView } from "./view.ts";
 
 /**
- * True for a move, standby or ban that hb may refuse if the target node is not ready. A ban with
- * its own ID is never refused, because it comes from a program such as DRBD's fence handler.
+ * True for a move, standby or ban request that hb may refuse if the destination node is not ready.
+ * Forced requests are excluded. So are bans with an explicit ID, because those come from programs
+ * such as DRBD's fence handler.
  */
 export const isPlannedMove = (request: Request): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
 /**
- * True if the nodes must verify their readiness again before the request runs: for an explicit
- * verification, a planned move, or a command that can cause a failback.
+ * True if the nodes must check again that they could start the resources before this request is
+ * executed. That applies to:
+ * - an explicit request for this check;
+ * - a move, standby or ban that hb may refuse;
+ * - a command that can cause a failback.
  */
 export const needsFreshReadiness = (request: Request): boolean =>
   isPlannedMove(request) || request.kind === "verifyReadiness" || request.kind === "cleanup" ||

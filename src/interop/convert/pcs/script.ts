@@ -196,8 +196,8 @@ class ScriptRun {
   }
 
   finish(): string {
-    // If a script only edits one CIB file with `pcs -f` and never pushes it to the cluster, apply
-    // those edits anyway.
+    // Some scripts only edit a single CIB file with `pcs -f`, and never push it to the cluster.
+    // Apply their edits as if the file had been pushed.
     if (!this.#usesCluster && this.#files.size === 1) this.#apply([...this.#pending]);
     for (const { statement } of this.#pending) {
       this.account.left(

@@ -138,8 +138,9 @@ export class HeartbeatMember {
       isAutoFailback: () => this.#config.autoFailback,
     };
     this.#takeover = new TakeoverClass(host, this.#groups, () => this.#lines);
-    // Ignore deadlines in the past, to avoid a busy loop. Their work waits for some other
-    // condition, which is checked again at every keepalive.
+    // Ignore past deadlines, which would cause a busy loop. If a deadline has passed and its work
+    // is not done, that work is waiting for another condition. The condition is checked again with
+    // every heartbeat that this node sends.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
     this.#deadlines = new ComponentDeadlines({
       keepalive: () => this.#nextHeartbeatAt,
@@ -173,9 +174,9 @@ export class HeartbeatMember {
   }
 
   /**
-   * Whether this node may claim the virtual IP `id`. After this daemon has stalled, the answer is
-   * false for one `deadtime`. Heartbeat has no leases, so the peer needs that time to report that
-   * it has taken over.
+   * Whether this node may assign the virtual IP `id` to itself. The peer may have taken over while
+   * this daemon was stalled, and Heartbeat 3 has no leases to rule that out. So after a stall this
+   * returns false for one `deadtime`, which gives the peer time to announce a takeover.
    */
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return this.#phase === "joined" && !this.#isLate(now) &&

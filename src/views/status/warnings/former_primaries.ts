@@ -30,9 +30,9 @@ export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
 }
 
 /**
- * True if PGSQL.lock keeps the server from starting on this node. The pgsql agent demotes by
- * stopping the server, and leaves the lock file behind. So a demote after a failure already implies
- * the lock, even if no start has failed yet.
+ * True if the file PGSQL.lock prevents PostgreSQL from starting on this node. After a failure, a
+ * demote is enough evidence, even if no start has failed yet. That is because the pgsql agent
+ * demotes by stopping the server, and leaves the lock file behind.
  */
 function isLockedOut({ state, lastFailure, history }: ResourceOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;

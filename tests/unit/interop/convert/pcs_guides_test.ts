@@ -95,7 +95,7 @@ Deno.test("a fence device uses pcmk_off_timeout or pcmk_reboot_timeout, whicheve
   }
 });
 
-Deno.test("hostlist=NODE:DOMAIN makes external/libvirt fence only that node, and is passed to the plugin unchanged", () => {
+Deno.test("an external/libvirt device with hostlist=NODE:DOMAIN fences only NODE, and keeps its hostlist parameter unchanged", () => {
   const { config } = run("stonith create a external/libvirt hostlist=n1:guest-a");
   const device = config.fencing.devices.find(({ name }) => name === "a");
   assertEquals([device?.targets, device?.params], [{ n1: "n1" }, { hostlist: "n1:guest-a" }]);
