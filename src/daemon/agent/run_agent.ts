@@ -91,7 +91,8 @@ export class AgentRunner {
     const start = bootNow();
     this.#execute(operation, controller.signal).then((outcome) => {
       this.#running.delete(operation.id);
-      // The duration is rounded to 0.1 ms, because it is sent in every report.
+      // Round the duration to 0.1 ms. It is included in every report to the DC, so extra digits
+      // would waste space.
       this.finished(operation.id, outcome, Math.round(10 * (bootNow() - start)) / 10);
     });
   }

@@ -170,8 +170,8 @@ interface UnitLocation {
 }
 
 /**
- * Tracks where each unit runs or is promoted, and emits an event when it recovers or moves.
- * Ordinary clones are ignored.
+ * Tracks the node on which each group or standalone resource runs, and on which each promotable
+ * clone is promoted. Emits an event when one of them recovers or moves. Other clones are ignored.
  */
 export class UnitLocationTracker {
   readonly #known = new Map<UnitName, UnitLocation>();
@@ -205,8 +205,8 @@ export class UnitLocationTracker {
 interface Resolution extends SplitBrainWinner {
   readonly foundAt: Instant;
   /**
-   * The unit was a clone until the configuration changed. Its extra instances are expected, so they
-   * are not reported as a split brain.
+   * True if the resource or group was a clone before the last configuration change. Its extra
+   * instances are then expected, and are not reported as a split brain.
    */
   readonly wasCloned: boolean;
 }

@@ -48,8 +48,8 @@ const REHEARSE_EVERY: Millis = 300_000;
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
   /**
-   * The planner's dry run that is in progress, or null. A large dry run advances by one planning
-   * stage on each call of the method `rehearse`.
+   * The temporary `Coordinator` that is computing a throwaway plan to warm up the planner's code,
+   * or null. For a large plan, each call of `rehearse` runs one stage.
    */
   #rehearsal: Coordinator | null = null;
 

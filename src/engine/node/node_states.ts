@@ -86,9 +86,9 @@ function ownNodeState(sources: Sources): ObservedNodeState {
 }
 
 /**
- * Returns the node's unfencing state, or an empty object if unfencing is done or not needed. If
- * `wasFenced` is true, the state is "blocked" whatever the node reports, because the node may not
- * know yet that it was fenced.
+ * Returns the node's unfencing state, or an empty object if unfencing is done or not needed.
+ * @param wasFenced forces the state "blocked". The node's own report is ignored, because the node
+ * may not know yet that it was fenced.
  */
 function unfencingState(
   name: NodeName,
@@ -190,8 +190,8 @@ const hasReturnedElsewhere = (name: NodeName, peer: Peer, { leadership }: Source
   leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
 
 /**
- * The state of a node whose lease has expired: offline, or with fencing, unclean until it is
- * confirmed off.
+ * Returns the state of a node whose lease has expired. Without fencing, the node is offline. With
+ * fencing, it is unclean until it is confirmed to be off.
  */
 function stateAfterLeaseExpiry(
   name: NodeName,
@@ -236,12 +236,12 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * The state of a reachable peer. Its report is usable only if nothing except the current DC's own
- * orders can have made it outdated:
- * - A member must have written the report while following the current DC in the current epoch.
- * - For a peer that follows no DC, the report must be the peer's latest.
+ * Returns the state of a reachable peer. The peer's report is used only in these cases:
+ * - The peer is a member, and wrote the report under the current DC in the current epoch.
+ * - The peer follows no DC, and the report is its latest.
  *
- * See "Current reports" in docs/internals/safety.md.
+ * In both cases, only the current DC's own actions can have made the report outdated. See "Current
+ * reports" in docs/internals/safety.md.
  */
 function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
@@ -293,7 +293,7 @@ const isInThisEpoch = (
   followed !== null && followed.node === coordinator &&
   compareEpochs(followed.epoch, accepted) === 0;
 
-/** True if the node is a member that follows the same DC as this node. */
+/** True if the node `name` is a cluster member and accepts the same DC as the local node. */
 const isFollower = (
   name: NodeName,
   keepalive: Heartbeat,
@@ -348,8 +348,9 @@ export function resourcesLeftRunningOn(
 }
 
 /**
- * True if the node has shut down without a failed stop. Any resource that it left running must be
- * one that it had declared it would keep running without a lease.
+ * True if the node has shut down cleanly, which requires two things:
+ * - No resource failed to stop.
+ * - Any resource that still runs there was declared as running without a lease.
  */
 export function hasLeftCleanly(
   name: NodeName,

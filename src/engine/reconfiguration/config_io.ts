@@ -26,8 +26,8 @@ export type ConfigFileTask =
    */
   | { readonly action: "stage"; readonly trials?: readonly ProposedHealthCheck[] } & FileChange
   /**
-   * Writes `text` to a temporary file, backs up cluster.toml with the suffix `backup`, replaces
-   * cluster.toml and reloads it.
+   * Replaces cluster.toml with `text`, by way of a temporary file, and reloads it. The old file is
+   * kept as a backup, whose name ends with the value of `backup`.
    */
   | { readonly action: "install"; readonly backup: string } & FileChange
   /** Removes the temporary copy of cluster.toml that the action "stage" wrote. */
@@ -64,8 +64,9 @@ export type ConfigInput =
 
 export type ConfigEffect =
   /**
-   * Saves the active configuration and, during joint consensus, the pending one. The daemon
-   * configures its links and the arbiter from `working`, a merge that is compatible with both.
+   * Asks the daemon to save the active configuration, and during joint consensus also the next one.
+   * `working` is a merged configuration that is compatible with both. The daemon uses it to set up
+   * the links and the arbiter.
    */
   | {
     readonly kind: "config";

@@ -51,8 +51,9 @@ export class RevisionReencryptor {
   }
 
   /**
-   * Rebuilds the committed revision's content from this node's cluster.toml if a restart with new
-   * keys has made it undecryptable. The list of earlier revisions is lost.
+   * Recreates the content of the committed configuration revision from the local cluster.toml. This
+   * is needed if the daemon restarted with new keys and can no longer decrypt the revision. The
+   * list of earlier revisions is lost.
    */
   #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): RevisionContent | null {
     const { text, saved: { hash, passed } } = this.loaded;

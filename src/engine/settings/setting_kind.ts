@@ -22,7 +22,10 @@ export type SettingWriter<Of extends readonly unknown[]> = (
 
 export interface SettingCodec<Value> {
   readonly write: (value: Value) => string;
-  /** Returns null for a value that this version cannot parse, such as one from a newer hb. */
+  /**
+   * Parses the stored text of a setting. Returns null if it cannot, for example because a newer hb
+   * version wrote the text.
+   */
   readonly read: (text: string) => Value | null;
 }
 

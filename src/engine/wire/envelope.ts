@@ -63,7 +63,9 @@ export type RejectReason =
 export const MAX_PACKET_BYTES = 1280;
 const IPV6_AND_UDP_HEADERS = 40 + 8;
 
-/** The largest body that hb accepts. Earlier versions send bodies of this size. */
+/**
+ * The largest datagram body that hb accepts, in bytes. Older hb versions send bodies of this size.
+ */
 const BODY_LIMIT = 1200;
 
 /** The largest valid datagram: a full body with the longest names and key ID. */
@@ -149,8 +151,8 @@ export function openEnvelope(
   const view = new DataView(fixed.buffer, fixed.byteOffset);
   const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
   const body = bytes.subarray(reader.at);
-  // Reject a generation or sequence number that is too large for this node to acknowledge in a
-  // valid heartbeat.
+  // Reject an oversized generation or sequence number. This node would have to acknowledge it in a
+  // heartbeat, which would make that heartbeat invalid.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
     (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD);
   if (!isGood) return refuse("malformed");

@@ -1,9 +1,10 @@
 /**
- * A copy of the kernel's interfaces and addresses, updated from netlink notifications.
+ * A cache of the kernel's network interfaces and addresses, updated from netlink notifications.
  *
- * A dump for each operation would cost quadratic time with many virtual IPs. The kernel queues a
- * notification before it acknowledges a change, and every read empties that queue first, so the
- * copy is as current as a dump. `refreshIpv6` covers the exception.
+ * Fetching the full list for each operation would take quadratic time with many virtual IPs. The
+ * cache is as current as that list, for two reasons: the kernel queues a notification before it
+ * acknowledges a change, and every read applies the queued notifications first. `refreshIpv6`
+ * handles the one exception.
  */
 import { ok, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";

@@ -9,10 +9,12 @@ import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "../schema.ts";
 export const STRAY_RESOURCE_SCHEMA = v.object({
   resource: nameSchema<ResourceId>(),
   /**
-   * - `unit`, `address`: the resource's systemd unit or virtual IP is active.
-   * - `trigger`: a socket, timer or path unit that activates the resource's unit is active.
-   * - `enabled`: the resource's unit, or such a trigger, starts at boot.
-   * - `fstab`: the resource's mount unit starts at boot because of /etc/fstab.
+   * What was found outside of hb's control:
+   * - `unit`: the resource's systemd unit is active.
+   * - `address`: the resource's virtual IP is present.
+   * - `trigger`: a systemd socket, timer or path that can start the resource is active.
+   * - `enabled`: the resource's systemd unit, or such a trigger, starts at boot.
+   * - `fstab`: /etc/fstab mounts the resource's file system at boot.
    */
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
   /** The name of the systemd unit, or the IP address with its prefix length. */

@@ -75,8 +75,9 @@ function hasLostPeer(
 }
 
 /**
- * Returns the guarantees that hold under these faults: that a resource runs on at most one node,
- * and on at least one. `boots` is true if hosts may also reboot.
+ * Returns which of two guarantees hold under these faults: a resource runs on at most one node, and
+ * it runs on at least one node.
+ * @param boots true if hosts may also reboot.
  */
 export function guaranteesUnder(
   config: ClusterConfig,

@@ -14,9 +14,9 @@ const CONCURRENT = `# Another change.\n${BEFORE}`;
 const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
 
 /**
- * Runs a command against a fake daemon. `states` lists the outcome of each successive attempt to
- * change the configuration. After the first attempt, the active configuration becomes `CONCURRENT`,
- * as if someone else had changed it.
+ * Runs a command against a fake daemon. After the command's first attempt to change the
+ * configuration, the daemon simulates a concurrent change by switching to `CONCURRENT`.
+ * @param states the outcome of each attempt, in order.
  */
 async function run(
   args: readonly string[],

@@ -46,8 +46,8 @@ class Host {
   }
 
   /**
-   * Opens the instance's state directory. Returns true if it has the standby setting that the older
-   * release saved.
+   * Opens the state directory of the hb instance `name`. Returns true if the directory contains the
+   * older release's state, which is recognized by its setting `standby/n1`.
    */
   async inherits(name: string, isOldSystemd = true): Promise<boolean> {
     const opened = await openStateDirectory(

@@ -76,9 +76,11 @@ export class VirtualIpTakeoverGuard {
   }
 
   /**
-   * Returns the peer if this is a two-node cluster without fencing, the peer was never seen, and
-   * nothing proves that it is off. Returns undefined otherwise, or if there is no virtual IP to
-   * ping.
+   * Returns the peer for which this node must ping the virtual IPs before a takeover, or undefined.
+   * All of these must hold:
+   * - The cluster has two nodes, no fencing and at least one virtual IP.
+   * - This node has never received a heartbeat from the peer.
+   * - Nothing proves that the peer is off.
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
     if (

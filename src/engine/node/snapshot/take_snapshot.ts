@@ -161,7 +161,10 @@ function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): reado
   }));
 }
 
-/** The Pacemaker cluster properties that agents query, under Pacemaker's names. */
+/**
+ * Returns hb's values for the Pacemaker cluster properties that agents query, such as
+ * `stonith-enabled`.
+ */
 const optionsOf = (
   { name, noQuorum, options, fencing, watchdog }: ClusterConfig,
   maintenance: boolean,

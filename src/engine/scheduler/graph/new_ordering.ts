@@ -80,8 +80,8 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   if (!thenMoves || containsResource(first, then) || containsResource(then, first)) return;
   const firstTask = ordering.firstAction?.task ?? ordering.firstTask;
   const thenTask = ordering.thenAction?.task ?? ordering.thenTask;
-  // The `first` resource may be able to live-migrate too. An ordering after its start or stop then
-  // applies only if it does not actually migrate.
+  // If the resource `first` can live-migrate too, orderings after its start or stop must apply only
+  // when it does not migrate.
   const unlessMigrated = firstMoves
     ? ORDERING_FLAGS.optional | ORDERING_FLAGS.unlessFirstMigrates
     : ORDERING_FLAGS.optional;

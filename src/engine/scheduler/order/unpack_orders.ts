@@ -107,8 +107,9 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
 }
 
 /**
- * Returns how many instances of the clone `first` must be runnable before the ordered action may
- * run (clone-min, or 1 for require-all = false). Returns 0 if the constraint sets no such minimum.
+ * Returns how many instances of the clone `first` must be runnable before the dependent action may
+ * run. This is clone-min if that is set, or 1 if require-all is false. Otherwise it is 0, which
+ * means no minimum.
  */
 function enoughInstances(first: Resource, order: OrderConstraint): number {
   if (first.kind !== "clone") return 0;

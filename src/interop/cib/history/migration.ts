@@ -78,8 +78,9 @@ export function applyFailedMigrateFrom(state: HistoryReplayState, entry: LrmOper
 }
 
 /**
- * True if the resource may be active on one of the migration's two nodes: that node has a history
- * for the resource, and nothing in that history supersedes the migration.
+ * True if the resource may be active on the node `end`, which is the source or the target of the
+ * migration. That requires an operation history on that node, with no state newer than the
+ * migration.
  */
 const mayBeAt = (
   state: HistoryReplayState,

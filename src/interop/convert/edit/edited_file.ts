@@ -158,7 +158,10 @@ export class EditedConfigFile {
     throw new CibChangeError(`${id} is a ${found.kind}; name one of its resources`);
   }
 
-  /** The clone that contains a resource or group, directly or through a group. */
+  /**
+   * Returns the clone that contains the resource or group `id`, if any. For a member of a group,
+   * this is the clone of that group.
+   */
   cloneAround(id: string): ConfigObjectEntry | undefined {
     const group = this.entries("group").find(({ table }) =>
       asTomlStringList(table["members"]).includes(id)

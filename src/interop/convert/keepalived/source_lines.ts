@@ -29,7 +29,9 @@ const MAX_DEPTH = 10;
 const MAX_LINE_LENGTH = 10_000;
 
 /**
- * @param host the name that `@name` conditions are compared with. If null, no `@name` line applies.
+ * Preprocesses the text of keepalived.conf for one host.
+ * @param host the host name to compare with `@name` conditions. If it is null, all `@name` lines
+ * are excluded.
  */
 export function preprocessKeepalivedConf(text: string, host: string | null): PreprocessedSource {
   const reader = new SourceReader(host);

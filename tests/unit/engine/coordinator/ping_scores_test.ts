@@ -70,7 +70,7 @@ Deno.test("a ping outage shorter than deadtime does not change the scores", () =
   assertEquals(numbers(reach), [2, 2]);
 });
 
-Deno.test("a node that has left has no ping score, and its departure does not restart the dampening timer", () => {
+Deno.test("a node that leaves loses its ping score at once, and the other node's score stays unchanged", () => {
   const reach = settled();
   reach.forget(N2);
   assertEquals(reach.deadline(), Infinity);

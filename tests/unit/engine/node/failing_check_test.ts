@@ -105,7 +105,7 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   ]);
 });
 
-Deno.test("no warning remains if a health check that failed on all nodes recovers while the service is starting on the standby", () => {
+Deno.test("no warning remains if a health check fails on all nodes and then recovers during the start on the standby", () => {
   const rig = cluster();
   failOn(rig, rig.names, WARMING_UP);
   assertEquals(rig.during(15_000), move(n1, n2));
@@ -129,7 +129,7 @@ Deno.test("a flapping backend moves the service less and less often", () => {
   assert(movesPerMinute[0]! > 2 && movesPerMinute[3]! <= 2, movesPerMinute.join());
 });
 
-Deno.test("after a health check has failed on all nodes, retry_failed moves the service to a repaired standby without an operator", () => {
+Deno.test("with retry_failed, a service that failed its health check on all nodes moves automatically to a repaired standby", () => {
   for (const retries of [true, false]) {
     const rig = cluster({ cluster: [`retry_failed = ${retries}`] });
     failOn(rig, rig.names);
@@ -220,7 +220,7 @@ Deno.test("a service that usually starts quickly moves to another node if it res
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
-Deno.test("a service that always responds with errors while it starts is given time to pass its health check on every node", () => {
+Deno.test("a service that normally returns errors during startup gets time to become healthy, on every node", () => {
   const rig = waitingOnN1();
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
@@ -273,7 +273,7 @@ Deno.test("correcting a health check clears the failures that the old check caus
   assertMatch(rig.nagios(), /^CLUSTER OK: [^;]* \| /);
 });
 
-Deno.test("a colocated virtual IP follows the service, unless the service is not critical", () => {
+Deno.test("a colocated virtual IP moves with a failing service only if the colocation has influence = true", () => {
   for (const critical of [true, false]) {
     const rig = cluster({
       groups: ["front: vip prefer n1", "web: nginx"],

@@ -1,4 +1,6 @@
-/** The leases and votes that a daemon inherits from its previous generation. */
+/**
+ * Tests that a restarted daemon takes over the lease and the arbiter's vote from its previous run.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

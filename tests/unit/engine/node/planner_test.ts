@@ -51,7 +51,7 @@ Deno.test("a large plan is computed in several parts, with the same result as in
   assertEquals(plan, computePlan(LARGE));
 });
 
-Deno.test("new input while a large plan is being computed does not discard that plan, but schedules another one", () => {
+Deno.test("if the input changes while a large plan is being computed, the planner finishes that plan and then computes another", () => {
   const planner = new Planner();
   assertEquals(planner.plan([1], () => LARGE, NOW), null);
   assertEquals(planner.deadline(NOW), later(NOW, 1));

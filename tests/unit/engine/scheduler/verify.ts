@@ -297,8 +297,8 @@ const instanceLimitViolations = (
   resourceInstancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
-    // A resource with `overlap = true` may exceed its instance limit. Its old copy is stopped only
-    // when the old node accepts actions again.
+    // Skip a resource with `overlap = true`, which may run on two nodes at once. hb stops the copy
+    // on the old node only when that node accepts actions again.
     if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
     const copies = clone === null || clone.unique ? 1 : clone.max;
     const promoted = clone?.promoted?.max ?? 0;
@@ -324,8 +324,8 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
-  // Ignore actions that must still wait, because the next plan's check covers them. Also ignore
-  // running actions, because an earlier plan's check covered them.
+  // Ignore actions that must still wait, because they are checked with the next plan. Also ignore
+  // an action whose preceding group member already runs on the node, because it adds no instance.
   const adds = (...kinds: readonly PlannedAction["kind"][]) =>
     mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
   return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
