@@ -36,7 +36,10 @@ type Outcome =
    */
   | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
 
-/** The outcome of the configuration change so far. It can still change unless `isFinal` is true. */
+/**
+ * The current outcome of a configuration change. `isFinal` is true once the outcome can no longer
+ * change.
+ */
 type Progress = Outcome & { readonly isFinal: boolean };
 
 export async function commitConfigChange(

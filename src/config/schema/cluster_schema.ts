@@ -519,8 +519,8 @@ export const encodeConfigFile = (tables: Readonly<Partial<Record<keyof typeof FI
   encodeTomlTable(FILE, tables) ?? {};
 
 /**
- * The values of cluster.toml after each key has been validated on its own, but before the checks
- * that relate several keys. An invalid value is undefined; an absent key without a default is null.
+ * The decoded values of cluster.toml. Each key has been validated on its own, but not yet against
+ * other keys. An invalid value is undefined. An absent key without a default is null.
  */
 export type ConfigDraft = DecodedTable<typeof FILE>;
 export type LinkDraft = DecodedTable<typeof LINK>;

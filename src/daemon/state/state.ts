@@ -180,7 +180,10 @@ export class StateStore {
     return this.#last = this.#last.then(() => this.#keep(CONFIG, text));
   }
 
-  /** Keeps the text of an accepted configuration file on /run, as a fallback for a restart. */
+  /**
+   * Saves the text of the last accepted cluster.toml in /run. A restarted daemon can fall back on
+   * it.
+   */
   saveAccepted(text: string): void {
     this.#lastCopy = this.#lastCopy.then(() => this.#copy(ACCEPTED, text));
   }
@@ -244,14 +247,18 @@ export class StateStore {
     if (state !== null) await this.#copy(STATE, this.#textOf(state));
   }
 
-  /** Caches the serialized state, which is large with many resources and is written twice. */
+  /**
+   * Serializes the state and caches the text. The text can be large, and is needed twice: for /run
+   * and for the disk.
+   */
   #textOf(state: SavedState): string {
     if (this.#printed?.state !== state) this.#printed = { state, text: serializeSavedState(state) };
     return this.#printed.text;
   }
 
   async #write(): Promise<string | null> {
-    // The copy in /run must never be older than the file on disk.
+    // Wait for the state's copy in /run first, because that copy must never be older than the state
+    // file on disk.
     await this.#lastCopy;
     const waiting = this.#waiting;
     if (waiting === null) return null;

@@ -18,7 +18,9 @@ export interface SplitBrainCandidate {
 
 export interface SplitBrainWinner {
   readonly node: NodeName;
-  /** The rule that chose this node, as a clause for the log. */
+  /**
+   * A description of the rule that chose this node as the winner. It becomes part of a log message.
+   */
   readonly rule: string;
   /** How long the unit has been active on at least two nodes. */
   readonly together: Millis;

@@ -206,8 +206,9 @@ function checkCrash(
 }
 
 /**
- * A resource is in a crash loop if it has failed `failures` times, most recently within `uptime` of
- * its start. This replaces systemd's start limit, whose default is five starts in ten seconds.
+ * The thresholds of a crash loop. A resource is in one if it has failed `failures` times, and the
+ * last failure came within `uptime` milliseconds of its start. This replaces systemd's start limit,
+ * whose default is five starts in ten seconds.
  */
 const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
   failures: 5,

@@ -78,8 +78,8 @@ export type AgentOutcome =
     /** Address conflicts that the agent has detected. */
     readonly notes: readonly AddressConflictNote[];
     /**
-     * The health check status that the agent `ocf:hb:check` reports. Absent if it is unchanged or
-     * not reported.
+     * The status of the health check that the built-in agent `ocf:hb:check` runs. Absent if the
+     * agent reports no status, or if the status has not changed.
      */
     readonly checkStatus?: CheckStatus;
     /** The node attribute that `ocf:hb:check` sets; null deletes it. */

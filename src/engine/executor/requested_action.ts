@@ -1,6 +1,6 @@
 /**
- * An action that the executor must run, and the rules for cancelling the running operation in its
- * favour.
+ * Defines an action that this node has been asked to run on a resource. Also decides whether such
+ * an action cancels the operation that is already running.
  */
 import type { AgentAction, DispatchedActionName, Migration, NodeName } from "../../model/mod.ts";
 

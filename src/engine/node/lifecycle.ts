@@ -1,9 +1,10 @@
 /**
- * This node's phase: starting, ready, stopping its resources locally ("releasing"), or shutting
- * down.
+ * Tracks this node's phase: starting, ready, shutting down, or "releasing". A releasing node stops
+ * its resources on its own, without orders from a DC.
  *
- * Invariants (Lease, in docs/internals/safety.md): a node without leases from a majority stops all
- * resources that are not exempt. During that local stop it is not DC and starts nothing.
+ * Invariants (Lease, in docs/internals/safety.md): a node that loses its lease stops its resources.
+ * Exceptions, such as unmanaged resources, are defined in `lease_exemption.ts`. While the node
+ * stops its resources, it is not the DC and starts nothing.
  */
 import { baseResourceId, type Executor, localStopOrder, type StopStep } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
@@ -165,8 +166,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * True if no other node can have taken over this node's resources, or if `no_quorum` accepts that
-   * risk.
+   * True if this node has a lease, so that no other node can have taken over its resources. Also
+   * true if the `no_quorum` policy lets resources run without quorum.
    */
   hasLeaseOrNeedsNone(config: ClusterConfig, now: Instant): boolean {
     return !mustStopWithoutQuorum(config) || this.membership.hasQuorumLease(now);

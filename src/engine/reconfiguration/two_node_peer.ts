@@ -1,9 +1,9 @@
 /**
  * Remembers the peer that was offline when a two-node cluster gained a third vote.
  *
- * Joint consensus assumes that an absent node has no quorum under the old configuration. In a
- * two-node cluster, however, each node can have quorum alone. The guarantees of the new
- * configuration therefore hold only after that peer has activated it.
+ * Joint consensus assumes that an absent node has no quorum under the old configuration. That is
+ * false for two nodes, because each can have quorum alone. A split brain is therefore possible
+ * until the offline peer has activated the new configuration.
  */
 import * as v from "valibot";
 import { lastHeartbeat } from "../membership/mod.ts";

@@ -55,8 +55,8 @@ const factsOf = (path: string, { mode, uid, gid, isSymlink }: Deno.FileInfo): Pa
 });
 
 /**
- * Returns the user or group ID, or null if it is the kernel's overflow ID, which stands for all
- * unmapped IDs in a user namespace such as a container.
+ * Returns the user or group ID, or null if it is the kernel's overflow ID. In a user namespace,
+ * such as a container's, every unmapped ID appears as the overflow ID.
  */
 const known = (id: number | null): number | null => id === unknownId() ? null : id;
 

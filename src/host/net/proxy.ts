@@ -27,7 +27,10 @@ export function createHttpClient(options: ClientOptions): Deno.HttpClient {
 }
 
 export interface SelectedProxy {
-  /** Names the proxy and its variable, without credentials. */
+  /**
+   * Describes the proxy for messages: its address without credentials, and the environment variable
+   * that set it.
+   */
   readonly label: string;
   readonly options: Deno.Proxy;
 }

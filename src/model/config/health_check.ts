@@ -20,7 +20,7 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   status: v.optional(v.pipe(v.array(SAVED_FIELD_SCHEMAS.number), v.readonly())),
   /** Text that the response body must contain. */
   body: v.optional(v.string()),
-  /** Replaces the URL's host in the Host header and in TLS. */
+  /** The host name to use for the Host header and for TLS, instead of the one in the URL. */
   host: v.optional(v.string()),
   headers: v.optional(recordByNameSchema(v.string())),
   caFile: v.optional(v.string()),
@@ -72,7 +72,10 @@ export type CheckResult =
     readonly detail: string;
   };
 
-/** A check's status in a node's report. `unknown` means that the check cannot run. */
+/**
+ * The schema of a health check's status, as a node reports it to the DC. The state `unknown` means
+ * that the check cannot run.
+ */
 export const CHECK_STATUS_SCHEMA = v.object({
   name: BOUNDED_TEXT_SCHEMA,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),

@@ -10,7 +10,10 @@ import {
 } from "./random_operations.ts";
 import { nvpairs, walkXmlTree, xmlElement, type XmlTree } from "./tree.ts";
 
-/** The kind of operation history that each resource instance has on one node, by instance name. */
+/**
+ * Maps each resource instance's name to the kind of operation history that is generated for it on
+ * one node.
+ */
 type HistoryKinds = Map<string, HistoryKind>;
 
 export function randomStatus(

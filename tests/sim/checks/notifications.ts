@@ -52,8 +52,8 @@ export class NotificationChecker {
   }
 
   /**
-   * Lists the operations after `since` that lack a post-notification. Members of a partly started
-   * group are skipped, because they are not notified.
+   * Lists the operations that finished after `since` and still lack a post-notification. It skips
+   * the members of a partly started group, because those get no notifications.
    */
   missing(since: Instant, isWhole: (id: ResourceId, name: NodeName) => boolean): readonly string[] {
     return [...this.#awaitingPost].filter(([, { name, id, at }]) => at > since && isWhole(id, name))

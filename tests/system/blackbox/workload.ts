@@ -41,8 +41,8 @@ ExecStop=/bin/sleep 0.3
 `;
 
 /**
- * The panic command reboots only the test host. The default would reset the kernel that all hosts
- * share.
+ * Returns the fencing tables of cluster.toml. Self-fencing (`panic`) is set to reboot only the test
+ * host. The default would reset the kernel that all test hosts share.
  */
 const fencingTables = (command: string): string =>
   `[fencing]

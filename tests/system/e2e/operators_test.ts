@@ -94,7 +94,7 @@ scenarioServedByN1(
 const BLOCK = 'monitor = "500ms"\n[defaults.operation]\non_fail = "block"';
 
 scenarioServedByN1(
-  "a failure with on_fail = block is reported and not recovered, as hb simulate predicts",
+  "with on_fail = block, a failed resource is shown as blocked and is not restarted, and hb simulate predicts this",
   {
     cluster: { defaults: BLOCK },
   },

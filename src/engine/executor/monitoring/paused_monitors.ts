@@ -1,6 +1,6 @@
 /**
- * Tracks the resources whose monitors are paused for maintenance, and those that need a probe
- * afterwards.
+ * Tracks the resources whose monitors are paused for maintenance. When the pause ends, it remembers
+ * which of them still need a probe.
  */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { ResourceRecord } from "../resource_record.ts";

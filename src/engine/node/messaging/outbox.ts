@@ -72,8 +72,8 @@ const REPEAT_AFTER = 5;
 
 export class Outbox {
   /**
-   * Counts the changes to this node's report other than those of resource states, which the
-   * executor counts.
+   * The number of changes to this node's report, not counting changes of resource states.
+   * `Executor.version` counts those.
    */
   #otherChanges = 0;
   #lastReport: LastReportInputs | null = null;
@@ -188,8 +188,9 @@ export class Outbox {
       areReportedFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
-    // Delay a report whose only news is that operations have begun. A command's runtime settings
-    // are saved while its first operation runs, so one later report can carry both results.
+    // Delay the report if its only change is that operations have begun. An administrator's command
+    // is saved to disk while its first operation runs. One later report can then confirm both the
+    // save and the operation's result.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
       this.executor.hasOnlyPendingSince(last.executor);
     if (hasOnlyBegun && !heartbeatFollows) {
@@ -214,8 +215,8 @@ export class Outbox {
   }
 
   /**
-   * Periodically rebroadcasts the full report while this node has no DC. Such a node may be unable
-   * to receive, so requests for a lost report would not reach it.
+   * Periodically rebroadcasts the full report while this node has no DC. The node may be unable to
+   * receive messages. It would then never see a peer's request for a lost report.
    */
   #repeatReport(ownState: PublishedNodeState, now: Instant): readonly Effect[] {
     if (ownState.coordinator !== null || !this.isDue(now) || !this.#mayBeVerified) return [];
@@ -349,12 +350,12 @@ export class Outbox {
   }
 
   /**
-   * Answers a retransmission request with the lost datagrams, or with the full report if they are
-   * no longer buffered. In a large cluster all peers request the report at a cold start, so the
-   * answer is broadcast.
+   * Resends the datagrams that a peer has lost. If they are no longer buffered, sends this node's
+   * full report instead. A large cluster broadcasts that report, because all peers request it at a
+   * cold start.
    *
-   * A request that the peer sent before the latest full report reached it needs no answer. If that
-   * report is lost, the next heartbeat causes a new request.
+   * No new report is sent if the peer made its request before the latest full report reached it. If
+   * that report is lost too, the next heartbeat makes the peer ask again.
    */
   answer(
     { lost, heartbeat, received }: ResendRequest,

@@ -59,8 +59,8 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Withdraws the finding that a service or address is outside hb's control. That happens as soon
-   * as hb starts the resource here, or the resource becomes unmanaged.
+   * Stops reporting a stray once hb has started that resource on this node, or the resource has
+   * become unmanaged.
    */
   settle(): readonly Event[] {
     if (this.#suspects.length === 0) return [];
@@ -69,8 +69,8 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Logs the services and addresses that a peer reports as outside hb's control. Every node logs
-   * them, because an administrator reads the log of the active node first.
+   * Logs changes in the strays that a peer reports. Every node logs every peer's strays, because an
+   * administrator reads the active node's log first.
    */
   notePeer(report: NodeReport | null): readonly Event[] {
     return report === null ? [] : this.#update(report.node, report.strays ?? []);

@@ -102,9 +102,11 @@ function addGroupNeed(group: Group, all: ReadonlySet<Resource>, sum: Map<string,
 }
 
 /**
- * Adds the utilization of the clone's first instance to `sum`, unless the set `all` already
- * contains one of its instances. If `all` contains only members of a cloned group, that group's
- * utilization is added instead.
+ * Adds the utilization of one clone instance to `sum`. `all` is the set of resources that the
+ * caller counts.
+ * - An instance that is in `all` adds nothing.
+ * - An instance that is a group adds its utilization if only its members are in `all`.
+ * - If neither case applies to any instance, the first instance's utilization is added.
  */
 function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
   let existing = false;

@@ -131,8 +131,8 @@ function antiColocationOrderingApplies(
 }
 
 /**
- * Whether an action of a clone would wait for the stop of a failed, unmanaged resource. Such a stop
- * must not block the clone.
+ * Whether `action` belongs to a clone, and the action before it belongs to another resource that is
+ * failed and unmanaged. The clone must not wait for such a resource to stop.
  */
 function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolean {
   return resource !== null && resource !== action.resource && resource.failed &&

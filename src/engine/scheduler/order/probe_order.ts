@@ -57,7 +57,10 @@ function orderBeforeRestarts(
   }
 }
 
-/** The stops and demotes of other resources that an action would cause. */
+/**
+ * Returns the stops and demotions of other resources that the action `start` would cause by
+ * restarting them.
+ */
 function restartsAfter(
   working: WorkingSet,
   probed: Primitive,

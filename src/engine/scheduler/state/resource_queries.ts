@@ -84,12 +84,12 @@ function waitsForFencing(resource: Resource): boolean {
 type Mode = LocationScores["discovery"];
 
 /**
- * The resource-discovery settings from the location constraints of the resource and its parents, or
- * null if there are none.
+ * Returns the `resource-discovery` settings from the location constraints of the resource and its
+ * parents. Returns null if there are none.
  *
- * The result is cached on first use, which is right after location constraints are applied. A
- * role-specific constraint is therefore matched against the next role that the resource had at that
- * time.
+ * The result is cached at the first call, right after location constraints are applied. A
+ * role-specific constraint is matched against the resource's next role at that moment. Later role
+ * changes have no effect.
  */
 export function resourceDiscoveryOf(resource: Resource): ResourceDiscovery | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);

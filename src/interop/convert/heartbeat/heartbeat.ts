@@ -62,7 +62,10 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
   convertRemainingDirectives(settings, draft);
 }
 
-/** Converts haresources without ha.cf, taking the nodes from its lines. */
+/**
+ * Converts a haresources file that comes without an ha.cf. The node names are taken from the lines
+ * of haresources.
+ */
 function convertAlone(lines: readonly HaresourcesLine[], { draft, account }: ConversionTask): void {
   const nodes = new Map(lines.map((line) => [line.node.toLowerCase(), line]));
   for (const { node, statement } of nodes.values()) {

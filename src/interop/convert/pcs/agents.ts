@@ -94,8 +94,8 @@ export function defaultOperationsOfAgent(
     return [{ name: "monitor", ...builtIn }, { name: "start", timeout }, { name: "stop", timeout }];
   }
   const all = metadata?.ok ? metadata.value.actions.map(operationOf) : [];
-  // If every monitor of the agent is for a specific role, keep the role-specific operations,
-  // because the resource will presumably be made promotable.
+  // Keep the role-specific operations if the resource is promotable. Also keep them if the agent
+  // has only role-specific monitors, because the resource will then presumably be made promotable.
   const keepsRoles = isPromotable || all.every(({ name, role }) => name !== "monitor" || role);
   const advised = all.filter(({ name, role }) =>
     name === "promote" || name === "demote" ? isPromotable : keepsRoles || !role

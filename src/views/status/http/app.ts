@@ -243,7 +243,7 @@ export function isAllowedHostHeader(host: string, names: readonly string[]): boo
     [];
   if (address !== undefined) return true;
   if (name === undefined) return false;
-  // Browsers treat a dotted quad as an IP address and do not resolve it through DNS.
+  // An IPv4 address is safe from DNS rebinding, because browsers do not resolve it through DNS.
   if (/^\d{1,3}(\.\d{1,3}){3}$/.test(name)) return true;
   const asked = name.toLowerCase().replace(/\.$/, "");
   return asked === "localhost" || names.some((own) => own.toLowerCase() === asked);

@@ -1,6 +1,7 @@
 /**
- * Warnings about a changed cluster.toml or hb executable that the daemon has not loaded. They omit
- * the error messages, which may quote secrets from the configuration.
+ * Builds the warnings about a changed cluster.toml or hb executable that the daemon has not loaded.
+ * The warnings omit the load errors, because an error message may quote secrets from the
+ * configuration.
  */
 import {
   ordinaryWarning,

@@ -179,7 +179,7 @@ function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   return could;
 }
 
-Deno.test("a takeover based on outdated heartbeats is unsafe, but one that all members confirm for the same time interval is safe", () => {
+Deno.test("a takeover is safe if all members confirm that the node was silent at the same time, but not if it relies on old heartbeats", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
   assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));

@@ -41,8 +41,8 @@ function blockHeartbeats(rig: Rig): void {
 }
 
 /**
- * Returns a cluster in which n1 runs everything, and n2 has booted with its heartbeats blocked and
- * is delaying its takeover.
+ * Returns a cluster in which n1 runs all resources. n2 has booted and cannot exchange heartbeats
+ * with n1. It delays its takeover, because the virtual IP answers pings.
  */
 function held(): Rig {
   const rig = pair();
@@ -91,7 +91,7 @@ Deno.test("a fence confirmation allows the takeover and ends the pings, although
   assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
 });
 
-Deno.test("a takeover stays delayed while the virtual IP answers pings, even after two lost replies, a daemon pause or a daemon restart", () => {
+Deno.test("a node does not take over while the virtual IP answers pings, despite two lost replies or a daemon pause or restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
   rig.external.virtualIpsAnswer = false;

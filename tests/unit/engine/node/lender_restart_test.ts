@@ -1,6 +1,7 @@
 /**
- * Tests three nodes and an arbiter while one node is down. Both survivors need the arbiter's vote:
- * the lender has acquired it, and shares it with the borrower.
+ * Tests a cluster of three nodes and an arbiter while one node is down. Both surviving nodes need
+ * the arbiter's vote for quorum. One of them (the lender) acquires the vote, and lets the other
+ * (the borrower) count it too.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

@@ -54,7 +54,7 @@ Deno.test("after a node is lost, the incident summary gives the downtime as an u
   });
 });
 
-Deno.test("if a resource fails on the peer after a command, the incident summary names the failure as the cause and gives a minimum downtime", async () => {
+Deno.test("a resource failure after a command is named as the incident's cause, and the downtime is given as a lower bound", async () => {
   const incident = await incidentOf(
     [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
     [[1000, operation("monitor", false)], [1050, operation("stop")]],
