@@ -80,8 +80,8 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   if (device.agent.kind === "stonith") return [monitor];
   const targets = Object.keys(device.targets) as NodeName[];
   return [
-    // Skip the monitor action for a device with unfencing: fence_scsi's monitor fails until the
-    // node is unfenced, and the daemon does not use it.
+    // Do not test `monitor` on a device with unfencing, because the daemon does not use that
+    // action. With fence_scsi, it would fail until the node is unfenced.
     ...device.unfencing ? [] : [monitor],
     ...targets.map((target, index): FenceOperation => ({
       ...{ id: index + 1, device, target, timeout },

@@ -93,9 +93,9 @@ export const reportCommand: Command = {
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
     for (const [path, content] of files) {
-      // Redact configuration errors, because they may quote secrets. Skip the output of `hb check`
-      // if cluster.toml parses. The file's secrets are then known, and each is redacted
-      // individually later.
+      // Redact configuration error messages, because they may quote secrets. The output of `hb
+      // check` is exempt if cluster.toml parses. In that case its secrets are known, and a later
+      // step redacts exactly those.
       const isSafe = path === "config/check.txt" && config !== null;
       if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }
@@ -154,8 +154,9 @@ async function addNodes(
 type GetText = (path: string) => Promise<Result<string, string>>;
 
 /**
- * Collects a peer's files over ssh, or else its status from its status port. Returns the reason if
- * the status is missing, and null otherwise.
+ * Adds a peer's diagnostic files to `files`, fetching them over ssh. If that fails, fetches only
+ * the peer's status from its HTTP status port. Returns null if the status was obtained, or else the
+ * reason why not.
  */
 async function addOther(
   files: Map<string, string>,

@@ -33,7 +33,8 @@ export class ServiceExitWatcher {
   async watchMainProcess(operation: Operation, outcome: AgentOutcome): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
-    // systemd resets MainPID when the main process exits.
+    // If a systemd service has no MainPID right after its start, its main process has already
+    // exited.
     const isStartedUnit = agent.class === "systemd" && operation.action === "start";
     if (isStartedUnit && pid === 0) return this.died(id);
     if (pid === 0 || this.#watched.get(id) === pid) return;
@@ -58,8 +59,9 @@ async function mainProcess(
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
     const pids = pidFiles.map(readPidFile).filter((pid) => pid > 1);
-    // Prefer a running process. Otherwise return the exited PID, except right after a start, when
-    // the PID file may still be stale.
+    // Prefer a PID whose process is running. If there is none, return the PID of the exited
+    // process. Do not do that right after a start, because the PID file may still be from an
+    // earlier run.
     const exited = action === "start" ? undefined : pids[0];
     return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
   }

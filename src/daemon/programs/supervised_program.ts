@@ -192,8 +192,9 @@ async function explain(
 }
 
 /**
- * Saves the program's PID and start time in a file. If that fails, the next daemon can find the
- * program only by the marker variable in its environment.
+ * Saves the program's PID and start time in a file, so that the next daemon can find the process. A
+ * write error is ignored. The process can then be found only by the variable that hb sets in its
+ * environment.
  */
 function writeNote(path: string, { pid, startedAt }: SpawnedChild): void {
   try {

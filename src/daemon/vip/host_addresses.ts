@@ -153,8 +153,8 @@ export class HostAddressTracker {
   }
 
   /**
-   * True if all cluster links of this node are unicast links on this interface, and the interface
-   * has lost their local addresses.
+   * True if this interface has lost the local addresses of all the node's heartbeat links. False if
+   * any link uses another interface or is not unicast.
    */
   hasLostAllLinks(place: NetworkInterface): boolean {
     return !this.#hasOtherLinks &&

@@ -16,8 +16,8 @@ type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
 type Peers = ReadonlyMap<NodeName, Peer>;
 
 /**
- * If no datagram has arrived directly from a peer for this many keepalive intervals, the peer
- * counts as reachable only through other nodes.
+ * The timeout for direct contact with a peer, in keepalive intervals. After this long without a
+ * direct datagram, the peer counts as reachable only through other nodes.
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /**

@@ -16,8 +16,8 @@ import {
 
 export interface ActiveConfig {
   /**
-   * The active configuration. During a configuration change, it has the links of both the old and
-   * the new configuration, and the shorter keepalive interval.
+   * The active configuration. While a change is pending, it combines the links of the old and new
+   * configurations, and uses the shorter of their keepalive intervals.
    */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];

@@ -192,8 +192,8 @@ async function writeNodeAttribute(
 }
 
 /**
- * Returns `{ fromAgent: true }` if the caller is a resource agent. The daemon lets agents store
- * permanent attributes and properties without quorum.
+ * Returns the field that marks a request as coming from a resource agent, or `{}` for other
+ * callers. The daemon lets agents store permanent attributes and properties even without quorum.
  */
 const origin = (call: ToolCall): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };

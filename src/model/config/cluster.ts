@@ -254,9 +254,10 @@ export interface ArbiterConfig {
    */
   readonly key: string;
   /**
-   * The duration that governs the arbiter's vote. etcd expires the holder's lease after half of it,
-   * and the holder counts the vote for three quarters of it. Other nodes wait for the full duration
-   * after the expiry before they take the vote.
+   * The time to live of the arbiter's vote. Three periods derive from it:
+   * - etcd expires the voting node's etcd lease after half the TTL.
+   * - That node counts the vote for three quarters of the TTL.
+   * - After the expiry, other nodes wait one full TTL before they take the vote.
    */
   readonly ttl: Millis;
   /** The timeout for one request. */
@@ -290,8 +291,8 @@ export interface HeartbeatConfig {
   /** True if the peer's ha.cf has `auto_failback legacy`, or no auto_failback. */
   readonly legacyFailback: boolean;
   /**
-   * Maps each group to the name of its haresources line. Heartbeat names a line after its first
-   * resource. A group is omitted if hb derives the same name by itself.
+   * The name by which Heartbeat knows each group: that of the first resource on the group's
+   * haresources line. A group has no entry if hb can derive this name itself.
    */
   readonly lines: Readonly<Record<UnitName, string>>;
 }

@@ -124,8 +124,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
   /**
-   * The last action that the DC ordered for the resource and that this node accepted, and whether
-   * it has finished.
+   * The last action that this node accepted from the DC for the resource, and whether that action
+   * has finished.
    */
   instruction: v.nullable(
     v.object({ ...orderIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
@@ -184,7 +184,10 @@ export const isStartedAndNotStopping = (
   { state, busy }: Pick<ResourceReport, "state" | "busy">,
 ): boolean => state === "started" && busy !== "stop";
 
-/** The resource's own health check fails, although hb may keep it running. */
+/**
+ * True if the resource's health check is failing. The resource may still be running, because hb
+ * does not always stop it for that.
+ */
 export const isHealthCheckFailing = (
   { check, retry }: Pick<ResourceReport, "check" | "retry">,
 ): boolean => check?.state === "failing" && retry?.cause === "check";

@@ -168,9 +168,10 @@ function assessNode(
 }
 
 /**
- * Suggests changes that would make the resource prefer the given node to its assigned node. `best`
- * is the score of the assigned node. If that is INFINITY, no score can exceed it, so the suggestion
- * is to remove the INFINITY preferences or, if there are none, to run `hb move`.
+ * Suggests changes that would make the given node outscore the resource's assigned node. No score
+ * can beat INFINITY. In that case, it suggests removing the INFINITY preferences, or running `hb
+ * move` if there are none.
+ * @param best the score of the assigned node.
  */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,

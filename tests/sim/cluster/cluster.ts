@@ -319,8 +319,8 @@ export class SimulatedCluster {
         return;
       }
       const now = host.clock.at(this.now);
-      // If the host's clock paused meanwhile, the deadline is still ahead, so wait again. A
-      // difference below 0.001 ms is a rounding error.
+      // If the host's clock was paused since the timer was set, the deadline has not been reached
+      // yet, so set the timer again. Ignore a difference below 0.001 ms, which is a rounding error.
       if (deadline - now > 0.001) return this.#queueWake(name, daemon, deadline);
       daemon.wakeAt = instant(-1);
       this.#step(name, daemon, { kind: "wake" }, Math.max(now, deadline) as Instant);

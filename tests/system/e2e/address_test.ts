@@ -120,8 +120,8 @@ scenarioServedByN1(
 );
 
 /**
- * A start that failed because the interface was down must not keep the service stopped until `hb
- * cleanup`.
+ * A start fails while the interface is down. Once the interface is back, the node must be able to
+ * run the service again without `hb cleanup`.
  */
 for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
   scenarioServedByN1(

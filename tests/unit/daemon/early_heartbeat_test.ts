@@ -76,7 +76,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("after a kill, the next daemon may send one heartbeat before parsing its configuration, using the reserved generation and the first cluster key", () =>
+Deno.test("after a daemon is killed, its successor may send one heartbeat before parsing the configuration, with the reserved generation and the first key", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({
@@ -124,7 +124,7 @@ Deno.test("no early heartbeat is sent if the node name, version or configuration
   }
 });
 
-Deno.test("no early heartbeat is sent while another daemon locks the state directory, but one is allowed after the lock is released", () =>
+Deno.test("a restarted daemon sends its startup heartbeat only if no other daemon has locked the state directory", () =>
   afterKill(({ room, speaks }) => {
     const other = lockDirectory(`${room}/state`);
     assert(other.ok);

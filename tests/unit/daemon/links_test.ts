@@ -307,8 +307,9 @@ Deno.test("if a link changes state before any listener exists, the first listene
   };
   links.listen(events);
   links.listen(events);
-  // A restarted daemon first reads its links from a file that the previous daemon left in /run. The
-  // fields may then be in another order, but it is the same link, so it must stay open.
+  // Configuring the same link with its fields in another order must not reopen it. This happens
+  // after a daemon restart, when the links are first read from a file that the previous daemon left
+  // in /run.
   const { name, ...rest } = bcast("nowhere0");
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);

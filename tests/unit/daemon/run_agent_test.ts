@@ -360,7 +360,7 @@ Deno.test("a child in another session is killed when its agent times out", () =>
     await eventually(() => !alive(strayOf(dir)), "it is dead");
   }));
 
-Deno.test("a process that a timed-out start left behind is killed only after the stop action, because it may be the service", () =>
+Deno.test("if a start times out, a process that it left behind may be the service, so it is killed only after the stop action", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "start");
     const ended: AgentOutcome[] = [];

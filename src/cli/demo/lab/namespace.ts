@@ -20,9 +20,9 @@ export class LinuxNamespaceSet {
   }
 
   /**
-   * Creates the outer namespace, which isolates the lab from the host. The shell that keeps it
-   * alive runs the script `cleanup` with `args` as soon as this process closes the namespace or
-   * exits for any reason.
+   * Creates the outermost namespace, which isolates the test cluster from the host. A shell process
+   * keeps the namespace alive. That shell runs the script `cleanup` with `args` when this process
+   * closes the namespace or exits for any reason.
    */
   static async outermost(cleanup: string, args: readonly string[]): Promise<LinuxNamespaceSet> {
     const asUser = !(await mayUnshare([]));

@@ -1,9 +1,11 @@
 /**
- * Keeps the failover readiness current without delaying the cluster's own work.
+ * Maintains the prediction of which resources could fail over, without delaying the cluster's real
+ * work.
  *
- * An assessment takes at least one plan for each active node. The tracker therefore repeats it only
- * if its input has changed, computes it one stage per call, and waits while resources start or
- * stop. The status shows the previous result in the meantime, so a move causes no warning.
+ * A prediction is expensive: it runs the scheduler at least once for each active node. It is
+ * therefore recomputed only if its input has changed, one step per call, and is postponed while
+ * resources start or stop. Meanwhile the status shows the previous prediction, so a move causes no
+ * warning.
  */
 import {
   type ClusterConfig,
@@ -20,8 +22,8 @@ import type { FailoverPredictionInput } from "./hypothetical_states.ts";
 import type { FailoverView, UnitFailover } from "./view.ts";
 
 /**
- * The longest time for which the failover assessment waits for starts and stops to finish, so that
- * one slow operation cannot freeze its result.
+ * The longest time for which the failover prediction is postponed while resources start or stop.
+ * Without this limit, one slow operation could keep the prediction outdated.
  */
 const MAX_POSTPONEMENT: Millis = 5000;
 /**
@@ -79,7 +81,10 @@ export class FailoverTracker {
     return false;
   }
 
-  /** Returns an event if the set of units that cannot fail over has changed for long enough. */
+  /**
+   * Returns an event if the list of resources that cannot fail over differs from the last reported
+   * list. The difference must first have lasted for `REPORT_AFTER`.
+   */
   takeEvent(now: Instant): Event | null {
     if (this.#view === null) return null;
     const exposed = this.#view.units.filter(cannotFailOver);

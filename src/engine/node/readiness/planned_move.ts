@@ -26,9 +26,9 @@ export const needsFreshReadiness = (request: Request): boolean =>
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
 
 /**
- * Returns the reason to refuse a command that would move a running resource to a node that is not
- * ready, or null. It compares the plans without and with the command, so colocated resources count
- * too.
+ * Checks whether a command would move a running resource to a node that is not ready for it.
+ * Returns the reason for refusing the command, or null. It compares the plans with and without the
+ * command, so it also detects moves of colocated resources.
  */
 export function reasonToRefuseMove(
   { kind }: Request,

@@ -95,8 +95,8 @@ export class AttributeDampening {
 }
 
 /**
- * Records an attribute's latest value and restarts its dampening timer. A deletion uses the delay
- * of the deleted value.
+ * Records an attribute's latest value, and restarts its dampening timer if the value changed. A
+ * deleted attribute keeps the delay that it had before.
  */
 function update(
   entry: Entry,

@@ -96,8 +96,8 @@ export function effectiveFailcount(
 }
 
 /**
- * Returns the resource's failure-timeout, or 0 (never expire) if one of the failures blocks the
- * resource (on-fail = "block").
+ * Returns the resource's failure-timeout. If any of the failures has on-fail = "block", returns 0,
+ * which means that the failures never expire.
  */
 function failureTimeout(
   working: WorkingSet,

@@ -55,7 +55,10 @@ import { activeConfigEffect, ProtocolUpgrade } from "./upgrade.ts";
 export interface HeartbeatMemberInit {
   readonly config: ClusterConfig;
   readonly self: NodeName;
-  /** The daemon's generation as hb counts it, which differs from `heartbeatGeneration`. */
+  /**
+   * hb's own generation number for this daemon. The Heartbeat 3 protocol uses a separate number,
+   * `heartbeatGeneration`.
+   */
   readonly generation: number;
   /**
    * The generation that this node sends in Heartbeat messages. It must exceed every generation that
@@ -347,8 +350,8 @@ export class HeartbeatMember {
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
-    // Update the resource groups a second time. The takeover protocol may just have decided on
-    // starts or stops, and they should begin immediately.
+    // Update the resource groups again, so that any start or stop that the takeover protocol has
+    // just requested begins immediately.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);

@@ -19,7 +19,7 @@ const LINKS = [["n1", "n2"], ["n1", "n3"], ["n2", "n3"]] as const;
 for (const [one, other] of LINKS) {
   for (const witness of [false, true]) {
     const what = witness ? "two nodes and a witness n3" : "three nodes";
-    Deno.test(`a cold start of ${what} runs the resource once without a link between ${one} and ${other}`, () => {
+    Deno.test(`a cluster of ${what} starts the resource on exactly one node even if ${one} and ${other} cannot reach each other`, () => {
       const shape = { nodes: 3, groups: ["web: vip"] };
       const node = { n3: ["witness = true"] };
       const rig = new LossyRig(clusterConfig(witness ? { ...shape, node } : shape), 1);
@@ -46,7 +46,7 @@ for (const [one, other] of LINKS) {
 }
 
 for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
-  Deno.test(`${nodes} nodes avoid a split brain if the DC runs the resource and its heartbeats reach only one peer (${ways}-way link failures)`, () => {
+  Deno.test(`with ${nodes} nodes, there is no split brain if the DC is the active node and reaches only one peer (${ways}-way link failures)`, () => {
     const rig = started(nodes);
     const coordinator = rig.leader;
     rig.place("web", coordinator);

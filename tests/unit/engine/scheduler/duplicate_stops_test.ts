@@ -16,8 +16,8 @@ const order = (first: string, then: string): OrderConstraint => ({
 });
 
 /**
- * Returns the actions that begin immediately after a split brain, if n1 keeps all resources and n2
- * also runs those in `duplicates`.
+ * Plans the recovery from a split brain, and returns the actions that can begin immediately. All
+ * resources run on n1 and are to stay there. Those in `duplicates` also run on n2.
  */
 function firstActions(duplicates: string): readonly string[] {
   const input = parseScheduleScenario([

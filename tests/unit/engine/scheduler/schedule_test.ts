@@ -123,8 +123,8 @@ Deno.test("a group member stops only after the later members on its node", () =>
         const index = unit?.members.findIndex((one) => one.id === resource) ?? 0;
         const agent = unit?.members[index]?.agent;
         const isSpared = agent !== undefined && isIpAddressAgent(agent);
-        // Skip the virtual IPs of a group that has members with `overlap = true`. Those members may
-        // briefly keep running after the virtual IP has stopped.
+        // Skip a virtual IP whose group has members with `overlap = true`. It may stop first, while
+        // those members briefly keep running.
         if (unit && isSpared && overlapEnabledMembersOf(unit, input.config).length > 0) continue;
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
@@ -152,9 +152,10 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       // Skip cases with both a split brain and a move, because the unit moves only after its extra
       // copies have stopped.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
-      // Skip extra copies of `overlap` resources in clusters with an unclean node. The scheduler
-      // plans a start for such a copy, which may wait for a node that cannot be fenced, so the
-      // group needs a second plan. The next test checks that those plans converge.
+      // Skip inputs that have both an unclean node and an extra copy of a resource with `overlap =
+      // true`. The scheduler plans a start for such a copy. That start may wait for a node that
+      // cannot be fenced, so one plan is not enough. The next test checks that repeated plans
+      // converge.
       const hasCopies = overlapCopiesIn(input, unitsWithOverlapMembers(input)).length > 0;
       fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = computePlan(input);

@@ -75,7 +75,8 @@ Deno.test("extractToolCalls finds calls through variables, in substitutions and 
 });
 
 Deno.test({
-  name: "the manual lists exactly the calls of the installed agents that hb refuses",
+  name:
+    "the manual's table of unsupported calls lists exactly those tool calls of the installed agents that hb refuses",
   ignore: statOf(`${ROOT}/resource.d/heartbeat`) === null,
   fn: async () => {
     const [calls, documented] = [callsIn(ROOT), documentedCalls()];
