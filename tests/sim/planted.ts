@@ -265,8 +265,9 @@ const COPIED = [
 ];
 
 /**
- * Tries `seeds` seeds from `from` on. Returns the first with which the simulator detects the bug,
- * or null.
+ * Returns the first random seed with which the simulator detects the bug, or null if none does.
+ * @param from the first seed to try.
+ * @param seeds the number of seeds to try.
  */
 export async function findDetectingSeed(
   planted: PlantedBug,

@@ -168,8 +168,9 @@ export class AgentRunner {
   }
 
   /**
-   * Kills the processes that timed-out operations left behind. They were kept in case they were the
-   * service, but the resource has now stopped.
+   * Kills the processes that timed-out agents of this resource left behind. hb had let them run,
+   * because one of them might have been the service. Now that the resource has stopped, they can be
+   * killed.
    */
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];

@@ -78,8 +78,8 @@ export class LastActiveNodes {
       const unconfirmed: NodeName[] = [];
       for (const node of nodes) {
         const report = node.resources?.[id];
-        // A failed probe, or a failure after a manual move, does not show that the resource ran
-        // here.
+        // A failed resource normally counts as active on this node. It does not count if only its
+        // probe failed, or if an administrator may have moved it manually.
         const active = (report?.state === "started" ||
           (report?.state === "failed" && report.lastFailure?.action !== "probe" &&
             !exempt.has(id))) &&

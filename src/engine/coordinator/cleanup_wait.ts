@@ -19,7 +19,7 @@ import { dueCleanups } from "../settings/mod.ts";
 
 export interface CleanupWaitInput {
   readonly settings: Settings;
-  /** The settings in the node's last report. */
+  /** Returns the runtime settings that the node included in its last report. */
   readonly settingsOf: (node: NodeName) => Settings;
 }
 

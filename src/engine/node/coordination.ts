@@ -34,8 +34,8 @@ import type { NodeParts } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
 /**
- * The age, in multiples of `deadtime`, at which every node rejects an order from the DC, even with
- * the worst clock error.
+ * The age at which an action sent by the DC is certain to have expired, in multiples of `deadtime`.
+ * Every node rejects an action of this age, even with the worst clock error.
  */
 const STALE_ORDER_DEADTIMES = 1.5;
 

@@ -183,8 +183,8 @@ function peerResources(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * True if a member has seen a later generation of the node than this node has. Its heartbeats
- * should arrive soon.
+ * True if the node's daemon has restarted, but so far only another member has seen the new
+ * generation. Heartbeats from the restarted daemon should soon reach this node too.
  */
 const hasReturnedElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
   leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
@@ -227,7 +227,8 @@ function stateAfterShutdown(
 }
 
 /**
- * True if the final report of a node that shut down has arrived. That report can no longer change.
+ * True if this node has received the last report that the peer sent before it shut down. No newer
+ * report can follow it.
  */
 const hasFinalReport = (
   name: NodeName,
@@ -304,8 +305,8 @@ const isFollower = (
     : membership.isMutual(name) && followsCoordinator(keepalive, self, coordinating.epoch);
 
 /**
- * Returns whether an absent node's lease has expired, and whether its shutdown is final. Only the
- * DC tracks these two facts. Every other node assumes that both are true as long as it has quorum.
+ * Returns two facts about an absent node: whether its lease has expired, and whether its shutdown
+ * is final. Only the DC tracks them. Any other node treats both as true while it has quorum.
  */
 function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidence {
   const { coordinating, absences, quorum } = leadership;
@@ -427,8 +428,8 @@ function unknown(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * The reason why an unreachable node will be fenced unless it returns soon, or null if it will not
- * be.
+ * Returns the reason for fencing an unreachable node if it does not return soon. Returns null if
+ * the node is not due to be fenced.
  */
 function dueFencing(name: NodeName, { membership, config }: Sources): UncleanReason | null {
   const peer = membership.peer(name);

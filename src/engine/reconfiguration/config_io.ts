@@ -10,7 +10,10 @@ import type {
 
 interface FileChange {
   readonly text: string;
-  /** The task fails unless cluster.toml has one of these hashes. Null allows any file. */
+  /**
+   * The hashes that the existing cluster.toml may have. The change fails if the file has any other
+   * hash. Null disables this check.
+   */
   readonly replaces: readonly string[] | null;
 }
 
@@ -46,7 +49,10 @@ export interface ConfigFileResult {
 }
 
 export type ConfigInput =
-  /** A reload found a valid file. It becomes active now, or after all nodes have loaded it. */
+  /**
+   * The daemon has reloaded cluster.toml and found it valid. The new configuration becomes active
+   * either at once or after all nodes have loaded it.
+   */
   | {
     readonly kind: "reconfigure";
     readonly config: ClusterConfig;

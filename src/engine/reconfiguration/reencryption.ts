@@ -1,6 +1,6 @@
 /**
- * Encrypts the committed revision of cluster.toml again after its key is retired, so that a new
- * node can read it.
+ * Re-encrypts the committed revision of cluster.toml when the key that encrypted it is removed.
+ * Otherwise a new node could not decrypt that revision.
  */
 import { decryptConfigText } from "../../config/mod.ts";
 import { MAX_NAME_LENGTH } from "../../model/mod.ts";
@@ -37,7 +37,8 @@ export class RevisionReencryptor {
     const state = `${entry.id} ${change.heartbeatFields.keys}`;
     if (state === this.#checked) return;
     this.#checked = state;
-    // `contentOf` caches the decrypted revision, so it still works after the key has been retired.
+    // `contentOf` caches the decrypted configuration, so it can return the content even after the
+    // old key has been removed.
     const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
     if (content === null || decryptConfigText(entry.sealed, change.keys).ok) return;
     const renewed = { ...entry, sealed: encryptRevisionContent(content, change.keys) };

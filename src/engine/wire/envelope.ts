@@ -26,8 +26,8 @@ import { RELAY_HEADER_LENGTH } from "./relayed.ts";
 
 export interface VerifiedEnvelope extends Envelope {
   /**
-   * The first 32 bits of the signature, which distinguish two datagrams with the same sequence
-   * number.
+   * The first 32 bits of the datagram's signature. They tell apart two different datagrams that
+   * have the same sequence number.
    */
   readonly mark: number;
 }

@@ -219,8 +219,9 @@ export class CoverageObserver {
   }
 
   /**
-   * Counts daemons that start during joint consensus, or with a cluster.toml whose quorum
-   * configuration differs from the saved one.
+   * Updates the coverage counts when a daemon starts. Two situations are counted:
+   * - The daemon starts during joint consensus.
+   * - The quorum settings in its cluster.toml differ from those that it saved earlier.
    */
   #onStart(name: NodeName): void {
     const { disk: { config: kept }, file } = this.cluster.host(name);

@@ -104,8 +104,9 @@ class Sequence {
   }
 
   /**
-   * Ends the sequence: fails the active node, then repairs all faults. Other absent nodes return
-   * before the failed one, so that the takeover depends only on what they know.
+   * Ends the test sequence by making the active node fail and then repairing all faults. Any other
+   * absent nodes return before the failed node does. They must therefore take over without any
+   * information from the failed node.
    */
   finish(): void {
     const { site, admin } = this;

@@ -33,13 +33,13 @@ function probedSequence() {
   return run;
 }
 
-Deno.test("consecutive starts share one cutoff time for stale services, so a systemd unit that an earlier start activated is adopted", () => {
+Deno.test("consecutive starts share one cutoff time, so hb does not restart a systemd service that an earlier start pulled in", () => {
   const run = probedSequence();
   assertEquals(run(5000, "app", "start", "done"), 5000);
   assertEquals(run(9000, "db", "start", "done"), 5000);
 });
 
-Deno.test("after a long pause or a stop, a start uses a new cutoff time for deciding whether a running service is stale", () => {
+Deno.test("after a long pause or a stop, the next start gets a new cutoff time for restarting services that already run", () => {
   const run = probedSequence();
   run(5000, "app", "start", "done");
   assertEquals(run(60_000, "db", "start", "done"), 60_000);

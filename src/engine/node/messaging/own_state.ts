@@ -28,8 +28,8 @@ export interface PublishedNodeState
 }
 
 /**
- * The fields of a report other than its resources. Each field's value keeps its object identity
- * until its content changes.
+ * The fields of a node's report, except for the resource states. A field keeps referring to the
+ * same object until its content changes.
  */
 export type NonResourceReportFields = Pick<
   NodeReport,
@@ -76,7 +76,10 @@ const MIN_REASON = 20;
 const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));
 
-/** Formats the reasons of blocked units for reports and the status. */
+/**
+ * Converts the reason why each group, clone or resource cannot run into text, for reports and the
+ * status.
+ */
 export const describeBlockedUnits = (
   blocked: readonly { readonly unit: UnitName; readonly reason: Reason }[],
 ): readonly BlockedUnit[] =>

@@ -16,9 +16,10 @@ import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
 import { bansIn, runtimeOverridesIn } from "../../settings/mod.ts";
 
 /**
- * Returns the resources that constraints, bans or a stopped target role keep off the node.
+ * Returns the resources that cannot run on the node, because of a constraint, a ban or the target
+ * role "stopped".
  *
- * @param now seconds since 1970, for rules with dates.
+ * @param now the Unix time in seconds, which date rules are evaluated against.
  */
 export function excludedResources(
   { name: node, attributes }: Pick<ClusterNodeState, "name" | "attributes">,

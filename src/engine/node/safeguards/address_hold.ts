@@ -1,13 +1,13 @@
 /**
- * Delays a takeover from a peer that was never seen, for as long as a virtual IP answers pings.
+ * Delays a takeover while a virtual IP answers pings, if the peer has never sent a heartbeat.
  *
- * In a two-node cluster without fencing, a node assumes after initdead that an unseen peer runs
- * nothing. That is wrong if heartbeats are blocked, or if hb left resources running there in
- * maintenance mode. A reply from a virtual IP that this host does not have refutes the assumption
- * (`node_states.ts`). The lack of a reply proves nothing, so this is a heuristic.
+ * In a two-node cluster without fencing, a node waits `initdead` for its peer and then assumes that
+ * the peer runs nothing. That is wrong if heartbeats are blocked, or if hb left resources running
+ * there in maintenance mode. A ping reply from a virtual IP that this host does not have disproves
+ * the assumption (`node_states.ts`). A missing reply proves nothing, so this is only a heuristic.
  *
- * The delay ends after a number of unanswered pings, not after a timeout, so that a pause of this
- * daemon cannot end it.
+ * The delay ends after several unanswered pings. It has no timeout, because a timeout could expire
+ * while this daemon is paused.
  */
 import type { Membership } from "../../membership/mod.ts";
 import {

@@ -280,7 +280,10 @@ function incompatibleReleaseView(name: NodeName, { inbox, config }: SnapshotSour
   return release === null ? null : { ...release, understood: false };
 }
 
-/** The node's configured votes, and the watchdog, ping and check results that it reports. */
+/**
+ * Returns the status fields for a node's configured votes, and for the watchdog, ping and health
+ * check results in its report.
+ */
 function reportedFields(name: NodeName, sources: SnapshotSources) {
   const { self, config, safeguards, reports } = sources;
   const node = config.nodes.find((each) => each.name === name);
@@ -398,7 +401,10 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
   };
 }
 
-/** Warnings that no other part of the snapshot shows. */
+/**
+ * Returns warning texts for problems that no other field of the status snapshot shows, such as a
+ * failure to save the state.
+ */
 function warningsOf(
   { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,

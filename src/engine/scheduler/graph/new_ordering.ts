@@ -22,9 +22,9 @@ type End =
   };
 
 /**
- * Records that `first` must run before `then`, with `flags` from `ORDERING_FLAGS`. An argument that
- * names a resource and task is resolved after all actions exist, and matches that task on every
- * node. Source: pcmk__new_ordering.
+ * Records that the action `first` must run before the action `then`. `flags` are bits of
+ * `ORDERING_FLAGS`. Instead of an action, either argument may give a resource and a task name.
+ * These are looked up once all actions exist, and match on every node. Source: pcmk__new_ordering.
  */
 export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDERING_FLAGS.none) return;

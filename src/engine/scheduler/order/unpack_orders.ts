@@ -58,8 +58,8 @@ const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSetConstraint)
   symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
 
 /**
- * Returns the `ORDERING_FLAGS` flags for an order constraint of this kind
- * (ordering_flags_for_kind).
+ * Returns the `ORDERING_FLAGS` bits for an optional, serialize or mandatory order constraint.
+ * Source: Pacemaker's ordering_flags_for_kind.
  */
 function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
   switch (kind) {
@@ -240,8 +240,8 @@ function orderBetween(
 }
 
 /**
- * Returns the members of a resource set that are ordered against an adjacent set: only its first or
- * last member if the set is a sequence, and otherwise all members.
+ * Returns the members of a resource set that need an ordering with the neighbouring set. For a
+ * sequential set, this is only the first or the last member. For any other set, it is all members.
  */
 function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
   if (!set.input.orderedByEnds) return set.members;

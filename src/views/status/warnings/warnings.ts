@@ -147,8 +147,9 @@ function missedVote({ arbiter }: Snapshot): string {
 }
 
 /**
- * The warning during startup. It is critical if wait_for_all awaits an absent node, because no
- * resource starts until an administrator acts.
+ * Returns the warning that this node is waiting for its peers after startup. The warning is
+ * critical if wait_for_all is waiting for an absent node, because no resource starts until an
+ * administrator acts.
  */
 function warnOfWait(snapshot: Snapshot): Warning {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
@@ -243,9 +244,9 @@ export function failedStopWarningText(id: string, { node, lastFailure }: Resourc
 }
 
 /**
- * Returns the remedy to append to a "Resource blocked" warning, or an empty string.
- * @param unsureOf the node whose unknown state blocks the resource, or null if the cause is
- * different.
+ * Returns advice to append to a "Resource blocked" warning, or an empty string if there is none.
+ * @param unsureOf the node that blocks the resource because its state is unknown. Null if the
+ * resource is blocked for another reason.
  */
 function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   const node = nodes.find(({ name }) => name === unsureOf);

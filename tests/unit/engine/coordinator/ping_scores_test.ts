@@ -54,7 +54,7 @@ Deno.test("ping scores stay equal if two nodes detect a dead ping node at slight
   assertEquals(numbers(reach), [1, 1]);
 });
 
-Deno.test("the ping score of a node that alone loses its ping nodes drops after deadtime", () => {
+Deno.test("if only one node can no longer reach the ping targets, its ping score drops after deadtime", () => {
   const reach = settled();
   reach.note(N1, { [GATE]: false, [DNS]: false }, instant(3000));
   reach.note(N1, { [DNS]: false, [GATE]: false }, instant(4000));

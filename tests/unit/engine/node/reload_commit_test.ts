@@ -185,7 +185,7 @@ Deno.test("a cluster.toml that is too large to distribute is still loaded, and t
   assertMatch(story.warnings(), /not committed.* too large/);
 });
 
-Deno.test("a cluster-wide configuration change logs no mismatch, but a reload on one node does", () => {
+Deno.test("a cluster-wide change logs no configuration mismatch, but reloading a changed file on only one node logs one", () => {
   const story = new Rollout();
   const { rig } = story;
   const mismatches = () =>

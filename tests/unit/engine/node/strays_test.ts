@@ -1,6 +1,6 @@
 /**
- * Detection of stray copies (services that run outside hb's control), on real engines with scripted
- * host scans.
+ * Tests the detection of services that run outside hb's control. The engines are real, but each
+ * test supplies the list of services and addresses found on a host.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { type NodeName, resourceId, type StrayResource } from "../../../../src/model/mod.ts";

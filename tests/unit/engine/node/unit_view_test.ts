@@ -51,7 +51,7 @@ Deno.test("a node is active for a group if all members are started there and non
   assertEquals(activeNodesFor([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
 });
 
-Deno.test("a node is active for a clone if it runs a complete instance, matched by number in a unique clone", () => {
+Deno.test("a node is active for a cloned group if it runs all members; in a unique clone, their instance numbers must match", () => {
   const both = { vip: {}, nginx: {} };
   assertEquals(activeNodesFor(cloned(), { n1: both, n3: both }), "n1 n3");
   const numbered = { n1: { "vip:0": {}, "nginx:1": {} }, n2: { "vip:2": {}, "nginx:2": {} } };

@@ -172,8 +172,8 @@ function duplicateStartViolations(
 }
 
 /**
- * Checks that a start waits for the fencing of unclean nodes that may run the resource, unless
- * `requires` exempts it.
+ * Checks that a resource does not start until every unclean node that may run it has been fenced. A
+ * resource whose `requires` is "quorum" or "nothing" need not wait.
  */
 function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): readonly string[] {
   if (!ACTIVATIONS.has(action.kind) || isUnderWay(action, input)) return [];

@@ -35,9 +35,9 @@ const RANK = {
 } as const;
 
 /**
- * Returns the rank of each node for each resource, so that nodes with recent failures are used only
- * as a last resort. A resource gets no ranks if a temporary constraint in `locations` pins it to
- * its node.
+ * Ranks the nodes for each resource, so that a node with a recent failure is used only as a last
+ * resort. A resource is left out if a temporary constraint in `locations` keeps it on its current
+ * node.
  */
 export function lastResortRanksOf(
   input: ScheduleInput,
