@@ -260,8 +260,8 @@ export function splitBrainProtectionLines(promises: readonly Guarantee[]): reado
 }
 
 /**
- * Describes the guarantee for each fault: how many nodes run a resource, why, and how to strengthen
- * it.
+ * Returns the lines that describe the split-brain guarantee for each kind of fault. They say how
+ * many nodes may run a resource, why, and how to improve the guarantee.
  */
 const guaranteeLines = (promises: readonly Guarantee[]): readonly string[] => [
   "Number of nodes that run a resource (or a clone instance) during each fault:",

@@ -10,7 +10,10 @@ import {
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 
-/** Parses the output of `hb status --json`. Returns null if the text has a different form. */
+/**
+ * Parses the saved output of `hb status --json`. Returns null if the text is not a valid status
+ * document.
+ */
 export function parseSavedStatus(json: string): StatusDocument | null {
   const document = parseStatusDocument(json);
   return v.is(STATE, document) ? document : null;

@@ -34,8 +34,8 @@ const CONFIG = "config.json";
 /** The file that holds the last cluster.toml that the daemon accepted. It exists only in /run. */
 const ACCEPTED = "cluster.toml";
 /**
- * The longest time to wait until the new generation is on disk, if the previous daemon exited
- * uncleanly. It is short, because the peers are already counting down `deadtime`.
+ * How long a start after an unclean exit waits for the new generation number to reach the disk. The
+ * wait is short, because the peers will declare this node dead after `deadtime`.
  */
 const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */

@@ -10,8 +10,8 @@ export interface SplitBrainCandidate {
   readonly inStandby: boolean;
   readonly resources: Readonly<Record<string, ResourceReport>>;
   /**
-   * The time since the node was last disconnected: all its links were down, or too few nodes
-   * received its heartbeats. Null if it never was.
+   * The time since the node was last disconnected, or null if it never was. A node is disconnected
+   * if all its links are down, or if too few nodes receive its heartbeats.
    */
   readonly cutOffFor: Millis | null;
 }

@@ -183,8 +183,9 @@ function applyMissingResult(
 }
 
 /**
- * Treats a systemd unit that crashes right after its start as a start failure, although a monitor
- * detects the crash.
+ * Turns a monitor failure into a hard failure if a systemd service crashed right after its start.
+ * The crash then has the same effect as a failed start. This applies only with
+ * start-failure-is-fatal.
  */
 function checkCrash(
   record: ResourceRecord,
@@ -216,9 +217,9 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
 };
 
 /**
- * Whether the resource has failed repeatedly and has again exited soon after its start. Any exit
- * counts, including SIGKILL and a clean exit, which `didSystemdUnitCrashAtStart` ignores. The fail
- * count does not include the current failure yet, so the code adds 1.
+ * Whether the resource has failed repeatedly and has again exited soon after its start. Any kind of
+ * exit counts, even SIGKILL or a clean exit. The code adds 1 because the fail count does not
+ * include the current failure yet.
  */
 const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&

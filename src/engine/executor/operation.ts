@@ -46,7 +46,10 @@ export interface Operation {
   readonly attempt?: HealthCheckAttempt;
   /** If set, the service is sent SIGCONT, because it may be frozen and unable to stop. */
   readonly resumesService?: true;
-  /** True if the node is stopping its resources without a DC; see `RequestedAction`. */
+  /**
+   * True if the node runs this operation to stop its resources on its own, without orders from a
+   * DC.
+   */
   readonly isLocal?: true;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
@@ -85,8 +88,8 @@ export type AgentOutcome =
     /** The node attribute that `ocf:hb:check` sets; null deletes it. */
     readonly attribute?: { readonly name: string; readonly value: string | null };
     /**
-     * The result of the health check, if the operation ran one instead of the agent
-     * (`Operation.attempt`).
+     * The result of the health check. Present only if the operation ran a health check instead of
+     * the agent.
      */
     readonly checkResult?: CheckResult;
   }

@@ -37,9 +37,9 @@ interface LocalStopState {
   /** Selects the resources that keep running while this node stops all others. */
   readonly keeps: ResourcePredicate;
   /**
-   * Selects the resources that may keep running while this node still has its lease. Absent if the
-   * node had no lease when it began to stop its resources. The stops have no deadline until the
-   * lease is lost.
+   * Selects the resources that may keep running as long as this node has its lease. Until the lease
+   * is lost, the stops of the other resources have no deadline. Absent if the node already had no
+   * lease when the stops began.
    */
   readonly keepsWithLease?: () => ResourcePredicate;
 }
@@ -121,8 +121,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * Returns to the start-up phase and stops the resources, because this node's knowledge of its
-   * peers is obsolete.
+   * Returns this node to the start-up phase and stops its resources. Call it when the node's
+   * information about its peers is out of date. `why` is the reason for the stops.
    */
   startOver(why: string, now: Instant): readonly Event[] {
     this.#phase = "starting";
@@ -195,8 +195,8 @@ export class NodeLifecycle {
     now: Instant,
   ): readonly Event[] {
     if (this.#localStop !== null || this.mayRun(config, now)) return [];
-    // Do not stop resources yet if the daemon has just started and is still probing. It gets one
-    // round of heartbeats to obtain a lease.
+    // A daemon that has just started and is still probing has no lease yet. Give it half a
+    // heartbeat interval to obtain one before stopping resources.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(units)
@@ -298,9 +298,9 @@ export class NodeLifecycle {
   }
 
   /**
-   * Continues the shutdown. The DC moves the resources away; without a DC, or if the DC cannot,
-   * this node stops them. The node leaves only after every probe has finished, because an unprobed
-   * resource may be running.
+   * Continues this node's shutdown. Normally the DC moves the resources away. If there is no DC, or
+   * the DC makes no progress, this node stops them itself. The shutdown waits for all probes,
+   * because an unprobed resource may be running.
    */
   #handOver(config: ClusterConfig, now: Instant): readonly Event[] {
     const { executor, exemption } = this;

@@ -109,8 +109,8 @@ export class ConfigChangeRequestHandler {
   }
 
   /**
-   * Changes a request's outcome from "unknown" to "committed" once a later Paxos round has
-   * committed its revision.
+   * Marks a configuration change whose outcome was "unknown" as "committed", if a later Paxos round
+   * has committed it.
    */
   settle(): void {
     for (const [id, outcome] of this.outcomes) {

@@ -11,8 +11,8 @@ type Constrained = Pick<ClusterConfig, "colocations" | "orders" | "orderSets">;
 type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "clones" | "defaults">;
 
 /**
- * Returns a function that explains why a unit must stay stopped. That function returns the unit's
- * first direct or indirect dependency that is disabled, or null.
+ * Returns a lookup function that explains why a resource, group or clone must stay stopped. The
+ * lookup returns the first direct or indirect dependency whose target role is "stopped", or null.
  */
 export function disabledDependencyFinder(
   config: Configured,
@@ -104,8 +104,9 @@ const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
 ];
 
 /**
- * Expands a dependency: a group member implies the members before it, and a unit implies all its
- * members.
+ * Returns all names that a dependency on `needed` covers. Depending on a group member means
+ * depending on the members before it too. Depending on a whole group or clone means depending on
+ * all its members.
  */
 function impliedNames(unit: Unit, needed: string): readonly string[] {
   const index = unit.members.findIndex(({ id }) => id as string === needed);

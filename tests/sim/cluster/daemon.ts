@@ -24,7 +24,8 @@ export interface SimulatedDaemon {
   /** The agent operations that the daemon has started, by operation id. */
   readonly agents: Map<number, Operation>;
   /**
-   * The configuration from which the daemon sets up its links and its connection to the arbiter.
+   * The configuration that the daemon currently uses for its links and for its connection to the
+   * arbiter.
    */
   working: ClusterConfig;
   /** The deadline for which the engine's next timer event (`wake`) is queued. */

@@ -28,8 +28,8 @@ export interface SniffedMessage {
 export class MessageSniffer {
   readonly #parts = new Map<string, Uint8Array[]>();
   /**
-   * The full heartbeats that later abbreviated heartbeats may refer to, by sender, generation and
-   * first sequence number.
+   * The full heartbeats seen so far, keyed by sender, generation and first sequence number. They
+   * are needed to decode abbreviated heartbeats, which refer to an earlier full one.
    */
   readonly #fullHeartbeats = new Map<string, FullHeartbeat>();
 

@@ -91,8 +91,8 @@ class FaultGenerator {
   ) {}
 
   /**
-   * Returns a fault of this category. For null, returns a device, host or service fault that cannot
-   * cause a split brain.
+   * Returns a random fault of this category. If `category` is null, returns a fault of a device,
+   * host or service that cannot cause a split brain.
    */
   faultOf(category: FaultCategory | null): Fault | null {
     switch (category) {

@@ -1,8 +1,9 @@
 /**
- * Tests each kind of link as the only link, and as the last working link of several.
+ * Tests each kind of link, both as a cluster's only link and as the last of several links that
+ * still works.
  *
- * The time limits are those of the partition tests. A serial line at 38400 baud carries twenty
- * heartbeats per second.
+ * The time limits are the same as in the network partition tests. A serial line at 38400 baud
+ * carries twenty heartbeats per second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";

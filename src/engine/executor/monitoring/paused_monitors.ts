@@ -24,7 +24,8 @@ export class PausedMonitors {
   }
 
   /**
-   * Whether the resource's monitors are paused, or still wait for the probe that ends the pause.
+   * Whether the resource's monitors are paused. After maintenance ends, they stay paused until the
+   * resource is probed.
    */
   isPaused(record: ResourceRecord): boolean {
     return this.#isPausedNow(record.id) || this.#toProbe.has(record);

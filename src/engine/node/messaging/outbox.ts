@@ -93,9 +93,9 @@ export class Outbox {
    */
   readonly #fullReportEnd = new Map<NodeName, number>();
   /**
-   * True once peers may have verified that this daemon's messages are not replays: it has
-   * acknowledged their messages, or succeeds a verified daemon process. Until then peers discard
-   * its reports, so none are sent.
+   * True once peers may have verified that this daemon's messages are not replays. That requires
+   * this daemon to have acknowledged their messages, or to have replaced a daemon process that they
+   * had verified. Until then no reports are sent, because peers would discard them.
    */
   #mayBeVerified = false;
   /** For each peer, the serial number of the last attribute update that was forwarded to it. */
@@ -317,7 +317,10 @@ export class Outbox {
     ]);
   }
 
-  /** Advances the timers without sending, while this node must not send. */
+  /**
+   * Advances the heartbeat timer without sending anything. Call it while this node is not allowed
+   * to send.
+   */
   skip(interval: Millis, now: Instant): void {
     this.#begunAt = null;
     if (this.isDue(now)) this.#nextHeartbeatAt = later(now, interval);
@@ -406,8 +409,8 @@ export class Outbox {
     if (before !== undefined && since(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
-    // In a large cluster, a second request within a short time suggests a cold start, at which the
-    // reports of all nodes are missing. So broadcast that request to all nodes.
+    // In a large cluster, ask all nodes at once if another report was requested a moment ago. Two
+    // missing reports suggest a cold start, when every node's report is missing.
     const isForAll = lost.length === 0 && this.membership.names.length >= MAX_UNBATCHED_NODES &&
       [...this.#requestedAt.values()].some((at) => since(at, now) < REQUEST_BATCH_WINDOW);
     const asked = isForAll ? this.membership.names : [from];

@@ -1,10 +1,10 @@
 /**
  * Detects strays: services and virtual IPs that run, or would start at boot, outside of hb's
- * control. They are published in this node's report; the planner never reads them.
+ * control. This node lists them in its report, but they never affect a plan.
  *
- * The host scan runs concurrently with the executor, so it can see a systemd unit that hb stops a
- * moment later. A finding is therefore reported only if two consecutive scans have it, and hb did
- * not run the resource at any time between them.
+ * The host is checked for strays periodically, while resource operations may be running. A check
+ * can therefore see a systemd service that hb stops a moment later. So a stray is reported only if
+ * two consecutive checks find it, and hb did not run the resource between them.
  */
 import type { Executor } from "../../executor/mod.ts";
 import {

@@ -86,8 +86,8 @@ function belongsToPlan(action: GraphAction): boolean {
 const PASSIVE = ORDERING_FLAGS.optional | ORDERING_FLAGS.showsFirst | ORDERING_FLAGS.showsThen;
 
 /**
- * Whether `action` waits for the action at the start of `edge`. Permanently disables a utilization
- * or anti-colocation ordering that does not apply.
+ * Whether `action` must wait for the predecessor that `edge` comes from. As a side effect, it
+ * disables the edge if that is a utilization or anti-colocation ordering that does not apply.
  */
 function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
   const { action: input, type } = edge;
@@ -140,8 +140,8 @@ function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolea
 }
 
 /**
- * Breaks the deadlock between two resources that swap nodes by migration, where each would wait for
- * the other to free capacity (pcmk__disable_invalid_orderings).
+ * Breaks the deadlock that occurs if two resources swap nodes by live migration. Each would wait
+ * for the other to free capacity. Source: pcmk__disable_invalid_orderings.
  */
 export function breakUtilizationOrderingCycles(working: WorkingSet): void {
   if (working.input.options.placementStrategy === "default") return;

@@ -111,7 +111,8 @@ export function parseNameValueWords(
   if (!pairs.ok) {
     const fault = pairs.problem;
     if (fault.kind === "repeated") throwPcsError(`'${fault.name}' has two different values`);
-    // Do not print the word after a pair: it may be the second half of an unquoted password.
+    // If the invalid word follows a NAME=VALUE pair, do not print it. It may be the second half of
+    // an unquoted password.
     const where = fault.lastName
       ? `after the value of ${fault.lastName}`
       : `instead of '${words[0]}'`;

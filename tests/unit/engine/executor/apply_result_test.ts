@@ -36,7 +36,7 @@ Deno.test("a monitor that cannot be spawned keeps the state, emits one event and
   assertEquals(stateAndFailcount(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
-Deno.test("a repeated monitor failure emits no second event, even if a monitor between the two failures could not be spawned", () => {
+Deno.test("a repeated monitor failure is not logged again, even if an intervening monitor could not be spawned", () => {
   const rig = ExecutorRig.busy(dummyResource("a", { onFail: { monitor: "ignore" } }));
   rig.tick(10_000).end(ERROR).tick(20_000).end(EXHAUSTED).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);

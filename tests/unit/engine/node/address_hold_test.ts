@@ -128,7 +128,7 @@ Deno.test("an ordinary boot reports no delayed takeover, and a later failover do
   assertEquals(holds(rig), []);
 });
 
-Deno.test("if the surviving node's daemon restarts, it keeps its resources and can restart them, even while a virtual IP answers pings", () => {
+Deno.test("after a daemon restart, the surviving node keeps its resources and can restart them, even while a virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -150,7 +150,7 @@ Deno.test("if the surviving node's daemon restarts, it keeps its resources and c
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("a node that finds a group running without its virtual IP stops that group's service and no other resource, whether or not the address answers pings", () => {
+Deno.test("a node that finds a group running without its virtual IP stops only that group's service, regardless of ping replies", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.external.virtualIpsAnswer = answers;

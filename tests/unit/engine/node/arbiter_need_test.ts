@@ -121,7 +121,7 @@ Deno.test("if two of four nodes survive, the one that reaches the arbiter become
 });
 
 for (const policy of ["freeze", "ignore"]) {
-  Deno.test(`with no_quorum = ${policy}, a node still acquires the vote of an arbiter that returns late`, () => {
+  Deno.test(`with no_quorum = ${policy}, the surviving node acquires the arbiter's vote once the arbiter is reachable again`, () => {
     const cluster = [`no_quorum = "${policy}"`];
     const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER, cluster });
     rig.external.arbiter.isUp = false;

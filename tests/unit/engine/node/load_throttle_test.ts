@@ -49,7 +49,7 @@ Deno.test("late timers that peers may notice are logged at most once a minute, w
   assertEquals(note(throttle, 120, 62_000), [400]);
 });
 
-Deno.test("the longest delay of the engine's timer is remembered for one to two days", () => {
+Deno.test("a node remembers its longest timer delay for one to two days", () => {
   const throttle = new LoadThrottle(2);
   note(throttle, 300, 0);
   note(throttle, 40, 1000);

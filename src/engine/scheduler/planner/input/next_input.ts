@@ -1,7 +1,8 @@
 /**
- * Builds the input for the next plan. hb plans again after every completed action, and halfway
- * through a move another node may score higher than before. The target nodes that the previous plan
- * chose are therefore kept until they are reached or an external change occurs.
+ * Builds the input for the next plan. hb plans again after every completed action. Halfway through
+ * a move, another node may therefore score higher than the move's destination. So each resource
+ * keeps the destination that the previous plan chose, until it arrives or an external change
+ * occurs.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
@@ -44,8 +45,9 @@ export function nextScheduleInput(
   // Restart the detection of planning loops after a plan with nothing to do. Any new action must
   // then have an external cause, such as a date rule.
   const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
-  // Discard the previous plan's target nodes if node attributes have changed, because a newly
-  // started instance may now be the best one to promote.
+  // Forget the destinations that the previous plan chose if that plan had nothing to do, or if node
+  // attributes have changed. After an attribute change, a newly started instance may be the best
+  // one to promote.
   const discardsTargets = wasIdle ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
@@ -101,9 +103,9 @@ function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolea
 }
 
 /**
- * Whether the node's attributes differ, ignoring the promotion scores (`master-db`) of instances
- * that are changing state. Agents set those during their actions, so treating them as external
- * changes would hide scheduling cycles.
+ * Whether the node's attributes have changed. Promotion scores (such as `master-db`) are ignored
+ * for instances that are changing state, because agents set them during their actions. Counting
+ * them as external changes would hide endless planning loops.
  */
 function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (hasSameAttributes(before, now)) return false;
