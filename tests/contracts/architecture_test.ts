@@ -74,8 +74,8 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
     imports.map((to) => [folderOf(path), folderOf(to)])
   )
     .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
-  // Repeatedly remove the imports of folders that import nothing themselves. Only import cycles,
-  // and imports that lead to them, remain.
+  // Repeatedly drop each import whose target folder has no imports left. The remaining imports
+  // either form a cycle or lead to one.
   for (let before = Infinity; links.length < before;) {
     before = links.length;
     links = links.filter(([, to]) => links.some(([from]) => from === to));
@@ -119,8 +119,8 @@ Deno.test("tests that use process-wide state run in their own process", () => {
 
 Deno.test("only the files that escape untrusted text write to the terminal, the log or HTTP responses", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
-    // The demo and its container lab may write to the terminal, because they only forward output
-    // that hb has already escaped.
+    // The code of `hb demo` may also write to the terminal, because it only forwards output that hb
+    // has already escaped.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
       /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
@@ -251,8 +251,8 @@ function exportsOf({ path, code, links }: SourceFile): readonly ImportedName[] {
 }
 
 /**
- * Returns every imported name as `FILE NAME`. Importing a re-export also counts as a use of the
- * original.
+ * Returns the exports that some file imports, each as the string `FILE NAME`. Importing a
+ * re-exported name also counts as a use of the original export.
  */
 function usedExports(): ReadonlySet<string> {
   const linksOf = new Map(typescript.map(({ path, links }) => [path, links]));

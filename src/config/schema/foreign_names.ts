@@ -4,8 +4,9 @@ import { getOwnProperty } from "../../base/mod.ts";
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
 /**
- * hb's equivalent of a Heartbeat, Pacemaker or keepalived key. It is either an hb key, with its
- * table if that is unambiguous, or a phrase that completes "in hb this is …".
+ * The cluster.toml equivalent of a Heartbeat, Pacemaker or keepalived key. A tuple holds hb's key
+ * and, if only one table has that key, the table. A string is a description that completes the hint
+ * "in hb this is …".
  */
 type Equivalent = string | readonly [key: string, table?: string];
 

@@ -34,8 +34,9 @@ interface FenceTraits {
 }
 
 /**
- * The capabilities assumed for a fence agent without meta-data. Passing both `plug` and `port` is
- * safe, because agents ignore unknown options.
+ * The capabilities that hb assumes for a fence agent whose meta-data is unavailable. The target is
+ * passed in both the `plug` and `port` options. That is safe, because agents ignore unknown
+ * options.
  */
 const UNKNOWN_TRAITS: FenceTraits = {
   plug: ["plug", "port"],

@@ -355,8 +355,8 @@ async function start(context: ActionContext): Promise<AgentOutcome> {
 }
 
 /**
- * Reports a successful start although the interface is not ready; the daemon adds the address
- * later. Without a daemon, the start fails.
+ * Handles a start while the network interface is not ready. The start succeeds, and the daemon adds
+ * the address later. If this code runs outside the daemon, the start fails instead.
  */
 function deferStart(
   { resource, vip, address: { name, place } }: ActionContext,
@@ -391,8 +391,9 @@ function probeInBackground({ address, signal }: ActionContext): void {
 }
 
 /**
- * Checks whether another host has the address, and repeats the check if this process was paused
- * meanwhile. The repetition also gives the engine time to cancel the start.
+ * Checks whether another host has the address. If this process was paused during the check, the
+ * result may be outdated, so the check is repeated. That also gives the engine time to cancel the
+ * start.
  */
 async function probeWithoutStall(
   { address, signal }: Pick<ActionContext, "address" | "signal">,

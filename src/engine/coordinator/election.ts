@@ -46,7 +46,7 @@ export type ElectionResult =
   | { readonly kind: "claim"; readonly epoch: Epoch }
   | { readonly kind: "follow"; readonly node: NodeName; readonly epoch: Epoch }
   | { readonly kind: "apart"; readonly because: NoDcReason }
-  /** This node would be DC, but lacks the votes. */
+  /** This node would win the election, but it has too few votes to act as DC. */
   | { readonly kind: "unable" };
 
 /**
@@ -91,9 +91,9 @@ function electIgnoringVotes(view: ElectionInput): ElectionResult {
     const { follower, coordinator } = followerOfUnreachableDc;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
-  // Wait if a peer already follows a DC with a later epoch. That DC's own heartbeat has not arrived
-  // here yet, perhaps because it is relayed. If this node claimed a still higher epoch, the
-  // elections might never end.
+  // Wait if a peer already follows a newer DC. That DC's own heartbeat has not arrived here yet,
+  // perhaps because another node must relay it. If this node tried to become DC now, the nodes
+  // might keep outbidding each other's epochs forever.
   const followerOfLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
@@ -111,11 +111,12 @@ function electIgnoringVotes(view: ElectionInput): ElectionResult {
 }
 
 /**
- * Whether this node should replace a DC that cannot plan. A DC cannot plan if it lacks some nodes'
- * reports or the latest configuration revision. This node must have both.
+ * Returns true if this node should replace a DC that cannot compute plans. To compute them, a node
+ * needs every node's report and the latest configuration revision. This node takes over only if it
+ * has both.
  *
- * Such a DC does not resign on its own, because it could be elected again, and because the other
- * nodes may be unable to plan too.
+ * Such a DC does not resign on its own. It could be elected again, and the other nodes may be
+ * unable to plan too.
  */
 function shouldReplace(dc: NodeName, view: ElectionInput): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;

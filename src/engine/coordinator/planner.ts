@@ -76,8 +76,8 @@ export class Planner {
   /** Whether a plan was postponed until `#nextPlanAt`. */
   #isPostponed = false;
   /**
-   * The time at which to plan again after the scheduler paused actions because of a cycle. `NEVER`
-   * if none are paused.
+   * When to retry the actions that were paused because they kept leading back to an earlier state.
+   * `NEVER` if no actions are paused.
    */
   #retryAt: Instant = NEVER;
 
@@ -89,8 +89,8 @@ export class Planner {
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return later(now, 1);
     const due = this.#isPostponed ? this.#nextPlanAt : this.#retryAt;
-    // Set no timer if the plan is already overdue. The DC is then waiting for nodes to join, and
-    // will plan as soon as they have.
+    // Set no timer if the next plan is already overdue. In that case the DC is waiting for nodes to
+    // join, and it will plan as soon as they have joined.
     return due > now ? due : NEVER;
   }
 

@@ -22,8 +22,8 @@ export function delayActionsForRenamedResources(
     if (node === undefined || !isMember(node)) continue;
     for (const id of renameCandidatesOf(action.resource, definition, definitions)) {
       successors.add(id);
-      // Wait for a probe under the resource's new name, unless the node is shutting down and may
-      // never load that name.
+      // Delay the action until the node has probed the resource under its new name. Do not wait for
+      // a node that is shutting down, because it may never load the configuration with that name.
       const isUnknown = resourceStatusOn(node, { id }).state === "unknown";
       if (isUnknown && node.standing !== "leaving") unprobed.add(action);
     }

@@ -20,7 +20,10 @@ export interface StopStep {
    */
   readonly resource: ResourceId;
   readonly action: "demote" | "stop";
-  /** The steps that must finish first. Their own predecessors must have finished too. */
+  /**
+   * The steps that must finish before this one. The order is transitive: the steps that those wait
+   * for must have finished too.
+   */
   readonly after: readonly StopStep[];
 }
 
@@ -113,8 +116,8 @@ function ordersInSets({ sets, kind, symmetrical }: OrderSetConstraint): readonly
 }
 
 /**
- * Makes the steps `later` wait for the steps `earlier`, unless that would create a cycle in which
- * no resource ever stops.
+ * Orders the steps in `later` after the steps in `earlier`. It does nothing if that would create a
+ * cycle, because the resources in a cycle would never stop.
  */
 function link(earlier: readonly Step[], later: readonly Step[]): void {
   const [last, first] = [earlier.at(-1), later[0]];

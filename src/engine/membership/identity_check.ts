@@ -141,9 +141,12 @@ export class IdentityCheck {
   }
 
   /**
-   * Detects a snapshot rollback or a clone of this host: a peer echoes a message that this
-   * generation has not sent yet, or flags it as cloned. The heartbeat need not be verified, because
-   * even a replay cannot echo a future message.
+   * Detects that this host was rolled back to a snapshot or was cloned. There are two signs:
+   * - A peer acknowledges a message that this daemon has not sent yet.
+   * - A peer flags this daemon as cloned.
+   *
+   * The peer's heartbeat needs no replay check, because even a replayed one cannot acknowledge a
+   * future message.
    */
   detectRollback({ hears }: Heartbeat): void {
     this.#isRolledBack ||= hears.some((each) =>

@@ -52,8 +52,8 @@ export type Effect =
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
   /**
-   * Passes a peer's request for logged events, or its response, to the daemon. The engine does not
-   * read the message.
+   * Passes an event history message from a peer to the daemon. The message either requests this
+   * node's logged events or answers such a request. The engine itself does not read it.
    */
   | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
   | ConfigEffect

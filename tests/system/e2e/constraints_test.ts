@@ -2,8 +2,8 @@
  * Tests constraints in a running cluster with Pacemaker's Dummy agent. The agent's state files show
  * where each resource runs.
  *
- * The deadtime is 1 s, and no other duration is checked. The order of two files that appear in the
- * same sample is unknown, so their times may be equal.
+ * The deadtime is 1 s. The tests check no other duration. They poll the state files, so two files
+ * that appear between two polls get the same time, and their order is unknown.
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";

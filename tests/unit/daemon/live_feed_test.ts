@@ -119,7 +119,7 @@ Deno.test("the status is rendered once for all clients of the status stream, and
     }, "nothing is made any more");
   }));
 
-Deno.test("at the connection limit a status stream is closed to admit a new request, and all streams end when the server closes", () =>
+Deno.test("the server closes one status stream to admit a request at its connection limit, and closes all streams when it stops", () =>
   withFeed(async (fixture) => {
     const listeners = [await Listener.open(fixture.port), await Listener.open(fixture.port)];
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");

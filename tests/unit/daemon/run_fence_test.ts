@@ -52,7 +52,7 @@ case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 const calls = async (dir: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(`${dir}/calls`)).trim().split("\n");
 
-Deno.test("a fence agent gets its options on standard input, and the target in `plug` or `port` if it declares that option", () =>
+Deno.test("a fence agent gets its options on standard input, including the target's plug if the agent supports `plug` or `port`", () =>
   inDirectory(async (dir, host) => {
     for (
       const [parameters, plugs] of [

@@ -41,8 +41,8 @@ export interface HealthCheckHooks {
   /** Begins one run of a health check, and returns its operation id. */
   run(record: ResourceRecord, check: HealthCheck): number;
   /**
-   * Runs the agent's monitor while an operation waits for the check, and returns the monitor's
-   * operation id.
+   * Runs the agent's monitor action, and returns its operation id. This detects a service that
+   * exits while its start or promotion is waiting for the health check.
    */
   monitor(record: ResourceRecord, monitor: MonitorConfig): number;
   cancel(operation: number): void;
@@ -101,8 +101,9 @@ export class HealthChecks {
   }
 
   /**
-   * Delays the result of a successful start, migration or promotion until the health check passes.
-   * Returns false if no delay applies; the caller must then finish the operation itself.
+   * Keeps a successful start, migration or promotion unfinished until the health check passes.
+   * Returns false if the operation needs no health check. The caller must then finish the operation
+   * itself.
    */
   withhold(record: ResourceRecord, done: Operation, end: FinishedOperation, now: Instant): boolean {
     const { action, timeout } = done;
@@ -132,8 +133,8 @@ export class HealthChecks {
   }
 
   /**
-   * Stops waiting for a starting service to pass its health check, and returns the agent's withheld
-   * result. Null if no operation was waiting.
+   * Stops waiting for a starting service to pass its health check. Returns the agent's result for
+   * the operation that was waiting, or null if there was none.
    */
   interrupt(record: ResourceRecord): FinishedOperation | null {
     const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
@@ -270,8 +271,9 @@ export class HealthChecks {
   }
 
   /**
-   * Handles a monitor that ran while a start or promotion waits for the health check. That
-   * operation fails if the service has exited; other monitor failures are tolerated.
+   * Handles the result of a monitor that ran while a start or promotion was waiting for the health
+   * check. If the service has exited, the start or promotion fails. Other monitor failures are
+   * ignored.
    */
   #applyMonitor({ record, startup }: Watch, end: FinishedOperation, now: Instant): void {
     if (startup === null) return;
@@ -311,8 +313,8 @@ export class HealthChecks {
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
     this.#finishWaiting(record, startup, null, end, now);
-    // Finishing the waiting operation may have begun a queued operation, which resets the health
-    // check. Apply the result only if that has not happened.
+    // Finishing the start or promotion may have launched the next queued operation, which resets
+    // the health check. Apply the check's result only if there was no such reset.
     if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 
@@ -362,9 +364,9 @@ export class HealthChecks {
   }
 
   /**
-   * Records the health check's status if it has changed.
-   * @param failure the events of a resource failure that the check caused. They already name the
-   * check, so they are emitted instead of the status event.
+   * Records the health check's status if it has changed, and emits an event for it.
+   * @param failure the events to emit if the check has made the resource fail. They replace the
+   * status event, because they already name the check.
    */
   #report(
     watch: Watch,

@@ -64,8 +64,8 @@ export class RuntimeSettingExpirer {
   }
 
   /**
-   * Returns the next time at which this node must undo a time-limited setting. Settings that are
-   * already overdue are ignored, because the next call of `end` undoes them without a timer.
+   * Returns the next time at which this node must undo a time-limited setting. Overdue settings
+   * need no timer and are ignored: the `end` method undoes them on its next call.
    */
   deadline(now: Instant): Instant {
     return earliest(
@@ -88,8 +88,8 @@ export class RuntimeSettingExpirer {
   }
 
   /**
-   * Returns the time at which this node must undo the time-limited setting, or `NEVER` if another
-   * node is responsible for that.
+   * Returns the time at which this node must undo a time-limited runtime setting. Returns `NEVER`
+   * if another node is responsible for undoing it.
    */
   #localExpiryOf({ by, end: expiresAt, latest }: Expiry): Instant {
     if (by === this.self) return expiresAt;

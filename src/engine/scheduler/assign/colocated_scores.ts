@@ -57,7 +57,8 @@ const MAX_MERGES = 500_000;
 const { fround } = Math;
 
 /**
- * Returns a copy of `scores` plus the scores of `resource` and of the resources colocated with it.
+ * Adds the node scores of `resource`, and of the resources colocated with it, to `scores`. Returns
+ * the sums without modifying `scores`.
  */
 function addColocatedScores(
   a: AssignmentState,
@@ -168,7 +169,10 @@ function addOwnScores(
   return merged;
 }
 
-/** The highest score among the available nodes of each attribute value. */
+/**
+ * Groups the available nodes by the value of a node attribute, and returns the highest score in
+ * each group.
+ */
 function bestScoreByNodeClass(
   a: AssignmentState,
   scores: Int32Array,

@@ -164,7 +164,8 @@ function writeOrder(ranks: readonly Rank[], unit: DraftTable, reporter: Keepaliv
     }
     return;
   }
-  // The least preferred host need not be listed.
+  // Omit the host with the lowest priority from `prefer`, because an unlisted host ranks last
+  // anyway.
   const best = ranks.slice(0, Math.max(1, ranks.length - 1)).map(({ instance }) =>
     instance.host.name
   );
@@ -176,8 +177,9 @@ function writeOrder(ranks: readonly Rank[], unit: DraftTable, reporter: Keepaliv
 }
 
 /**
- * Derives the preferred node from `state MASTER` or `state BACKUP` if the peer's keepalived.conf is
- * missing. With `nopreempt` that is impossible, because both hosts are BACKUP.
+ * Sets the preferred node when the peer's keepalived.conf is missing, based on `state MASTER` or
+ * `state BACKUP`. With `nopreempt`, both hosts are BACKUP, so the preferred node cannot be
+ * determined.
  */
 function writeByState(
   ranks: readonly Rank[],

@@ -32,7 +32,12 @@ const CHECKER_ONLY =
 const SHARED =
   /^(notification_email|smtp_(?!alert_vrrp)|(router_id|script_user|enable_script_security|umask)$)/;
 
-/** @param units the resources and groups that contain the virtual IPs. */
+/**
+ * Converts keepalived's `virtual_server` blocks to a configuration file and a systemd unit for
+ * keepalived's checker-only mode.
+ *
+ * @param units the names of the resources and groups that contain the virtual IPs.
+ */
 export function writeVirtualServers(
   hosts: readonly KeepalivedHost[],
   units: readonly string[],

@@ -103,7 +103,7 @@ class ExecutorHarness {
 
 const ipmi = device("ipmi");
 
-Deno.test("a repeated fence order causes one call, and the report shows its start time and result", () => {
+Deno.test("a repeated fence request calls the device only once, and the fencing history shows the call's start time and result", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.now = 5000;
   harness.order(1);

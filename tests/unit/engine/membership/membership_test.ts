@@ -112,7 +112,7 @@ Deno.test("a peer that announces its shutdown is offline immediately, and stays 
   assertEquals(node.membership.off(N2), false);
 });
 
-Deno.test("a peer counts as connected in both directions only if it acknowledges a recent message of this node's current generation", () => {
+Deno.test("a connection counts as two-way only if the peer acknowledges a recent message from this run of the daemon", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, keepalive([]));

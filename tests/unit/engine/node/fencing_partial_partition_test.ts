@@ -16,8 +16,8 @@ const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
 ];
 
 /**
- * Returns a five-node cluster in which n2 runs the group and is partitioned from n1 and n4, one of
- * which becomes the DC.
+ * Returns a five-node cluster in which n2 runs the resources but cannot reach n1 or n4. Either n1
+ * or n4 becomes the DC.
  */
 function partlyPartitioned(requireQuorum: boolean): Rig {
   const rig = Rig.settled({

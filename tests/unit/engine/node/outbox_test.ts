@@ -148,8 +148,8 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
     for (const name of rig.names) rig.start(name);
-    // Time the move so that it begins between two heartbeats, and its disk write ends during the
-    // first stop.
+    // Start the move between two heartbeats. Delay n1's disk, so that saving the move request
+    // finishes during the first stop.
     rig.run(3100);
     rig.host(N1).disk.busyUntil = later(rig.now, 1.5);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);

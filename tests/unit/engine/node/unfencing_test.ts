@@ -26,7 +26,8 @@ function start(nodes: number, more = [DISK], cluster: string[] = [], seed = 1): 
   const unfenced = new Set<string>();
   const boot = (name: NodeName) => `${name} ${rig.host(name).boots}`;
   rig.onEffect = (name, effect) => {
-    // A real daemon takes its generation from the clock, so it exceeds all earlier ones.
+    // Store the generation immediately, so that a restarted daemon always gets a higher one. A real
+    // daemon achieves that by taking its generation from the clock.
     if (effect.kind === "persist") rig.host(name).disk.generation = effect.state.generation;
     if (effect.kind === "report" && effect.event.kind === "unfenced") unfenced.add(boot(name));
     if (effect.kind === "runFence" && effect.operation.device.unfencing) {
@@ -150,7 +151,7 @@ Deno.test("a restarted daemon keeps its storage access and its resources", () =>
   assertEquals([writers(rig), stops(rig, N1), warnings(rig, N1)], [[N1], 0, "[]"]);
 });
 
-Deno.test("a missing reservation key does not confirm fencing if the disk has lost all reservations", () => {
+Deno.test("a node does not count as fenced just because its SCSI key is missing, if the disk has lost all keys", () => {
   const rig = settled(2);
   rig.external.disk.keys.clear();
   rig.pause(N1);

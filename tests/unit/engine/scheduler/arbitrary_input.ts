@@ -196,8 +196,8 @@ export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInpu
   );
 
 /**
- * Clusters in which each unit is either stopped or complete on one node, and no two nodes have
- * equal scores.
+ * Generates scheduler inputs for healthy clusters. Each group or resource is either stopped, or
+ * fully running on one node. No two nodes have equal scores.
  */
 export const arbitraryHealthyInput: fc.Arbitrary<ScheduleInput> = arbitraryScheduleInput(true)
   .chain((input) =>

@@ -1,8 +1,10 @@
 /**
- * Delays actions until a health check resource (`ocf:hb:check`) has its first result. The check
- * sets its node attribute only when its start completes. A location rule would read the missing
- * attribute as a success or a failure, and move a resource to a broken node or off a healthy one.
- * The check's start timeout bounds the wait.
+ * Delays actions until a health check resource (`ocf:hb:check`) has its first result.
+ *
+ * The check stores its result in a node attribute, but only when its start completes. Until then, a
+ * location rule would treat the missing attribute as a success or a failure. That could move a
+ * resource to a broken node, or off a healthy one. The wait ends at the latest when the check's
+ * start times out.
  */
 import {
   attributeNameOfCheckAgent,
@@ -64,8 +66,8 @@ export function actionsAwaitingHealthChecks(
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
         isActivation(action)
-          // A resource's first placement waits for the checks on all nodes. Otherwise the node with
-          // the fastest check would get it.
+          // A resource that has not run anywhere yet waits for the health checks on all nodes.
+          // Without this wait, it would start on the node whose check finishes first.
           ? node === action.node ||
             (isSingle && onlyPossibleNodeOf(action.resource, input) === undefined)
           : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
