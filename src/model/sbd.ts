@@ -8,7 +8,7 @@ import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
 import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "./schema.ts";
 
-/** A node's check of its own sbd daemon against one fence device. */
+/** The result of a node's check that its sbd daemon watches the disks of one fence device. */
 export const SBD_REPORT_SCHEMA = v.object({
   device: nameSchema<FenceDeviceName>(),
   /**

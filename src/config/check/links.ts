@@ -159,8 +159,8 @@ function checkSocket(
   const port = link.port === null ? checking.draft.cluster?.udpport : link.port;
   if (port === undefined) return;
   const path = ["link", index];
-  // The loop below checks each node's interface, and first, under the empty node name, the link's
-  // default interface.
+  // Check the link's default interface first (the empty node name stands for it), and then each
+  // node's interface.
   const nodes = nodeNames(checking);
   const fallback = link.interface ?? getOwnProperty(link.interfaces ?? {}, nodes[0] ?? "");
   for (const node of ["", ...nodes]) {

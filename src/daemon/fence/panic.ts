@@ -28,7 +28,8 @@ export interface HostPowerControl {
 export type SysrqKey = "b" | "o";
 
 /**
- * Self-fences this host, and returns only if it is still running. `complain` receives each failure.
+ * Self-fences this host, and returns only if the host is still running. `logError` receives each
+ * failure.
  */
 export function selfFenceHost(
   action: PanicAction,

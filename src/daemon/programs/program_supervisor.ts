@@ -22,7 +22,8 @@ export class ProgramSupervisor {
   }
 
   /**
-   * Starts the programs, after killing all that an earlier daemon left running, configured or not.
+   * Kills all programs that an earlier daemon left running, even those that are no longer
+   * configured. Then starts the configured programs.
    */
   start(runs: readonly SupervisedProgramConfig[]): void {
     try {

@@ -265,9 +265,10 @@ export class ArbiterLease {
   }
 
   /**
-   * Chooses the next request to the arbiter. If the store names this node as owner but `#own` is
-   * null, an earlier daemon process acquired the vote or a response was lost. The vote is then
-   * acquired again, which changes the revision, so that a delayed release has no effect.
+   * Chooses the next request to the arbiter. The store may name this node as owner although this
+   * process has no record of acquiring the vote: an earlier process acquired it, or a response was
+   * lost. The node then acquires it again. That changes the revision, so that a delayed release has
+   * no effect.
    */
   #next(now: Instant): ArbiterRequest {
     const id = ++this.#requests;
@@ -306,9 +307,9 @@ export class ArbiterLease {
   }
 
   /**
-   * The earliest time at which this node may acquire the vote. The lease may have expired just
-   * before this node saw that, so the node waits a whole `ttl` from then. This makes an early
-   * expiry in the store harmless (lock-delay in Chubby and Consul).
+   * The earliest time at which this node may acquire the arbiter's vote. After it sees that another
+   * node's lease has expired, it waits a whole `ttl`. That makes an early expiry in the store
+   * harmless (lock-delay in Chubby and Consul).
    */
   #replaceableAt(): Instant {
     if (this.#seen === null) return NEVER;

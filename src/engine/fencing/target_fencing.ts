@@ -71,8 +71,8 @@ export class TargetFencing {
   }
 
   /**
-   * The delay before a round. Different delays decide the race between two nodes that fence each
-   * other.
+   * The delay before a fencing round. If two nodes fence each other, the one with the shorter delay
+   * wins.
    */
   #delay(fencing: FencingConfig): Millis {
     const { action, delay, byOperator } = this.#need;

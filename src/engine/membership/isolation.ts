@@ -12,7 +12,7 @@
  *                                   no reply: isolated      leases expire     a reply: takeover
  *
  * A heartbeat with `isolated` guarantees that its sender claims no quorum alone for one deadtime.
- * An echo guarantees the same, so the peer treats that heartbeat as a lease (`lease.ts`) and keeps
+ * So does an acknowledgement, so the peer treats that heartbeat as a lease (`lease.ts`) and keeps
  * its resources. The peer never infers isolation: without the flag, as from an older version, it
  * stops them.
  *
@@ -130,7 +130,7 @@ export class IsolationDetector {
     this.startedAt = now;
   }
 
-  /** Returns true once for each extra ping to send. */
+  /** Returns true if an extra ping to the ping nodes is due, and marks it as sent. */
   takePing(): boolean {
     const isDue = this.#isPingDue;
     this.#isPingDue = false;

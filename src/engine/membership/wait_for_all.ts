@@ -19,8 +19,8 @@ export class WaitForAll {
   }
 
   /**
-   * Ends the wait once this node exchanges heartbeats with all peers, or with a DC that has quorum,
-   * whose members have already waited.
+   * Ends the wait once this node exchanges heartbeats with all peers. A DC that has quorum is
+   * enough too, because its partition has already completed the wait.
    */
   settle(isEnabled: boolean, peers: ReadonlyMap<NodeName, Peer>): void {
     if (this.#isOver) return;

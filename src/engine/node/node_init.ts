@@ -31,10 +31,7 @@ export interface NodeInit extends ResumedConfig {
   readonly earlyHeartbeatAt?: Instant;
   /** The state that the previous daemon process saved, or null. */
   readonly saved: SavedState | null;
-  /**
-   * The lease that the previous daemon process in this boot saved with its last `lease` effect, or
-   * null.
-   */
+  /** The lease that the previous daemon process last saved since the host booted, or null. */
   readonly lease: InheritedLease | null;
   /** The kernel's boot id. */
   readonly boot: string;

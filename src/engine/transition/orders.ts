@@ -17,13 +17,13 @@ import type { DispatchedAction } from "../wire/mod.ts";
 interface InFlightAction {
   readonly node: NodeName;
   readonly order: DispatchedAction;
-  /** Whether the node has received the order, so that it need not be resent. */
+  /** Whether the node has received the action, so that it need not be resent. */
   acknowledged: boolean;
-  /** When the order was last sent. Null if it has not been sent yet. */
+  /** When the action was last sent. Null if it has not been sent yet. */
   sentAt: Instant | null;
 }
 
-/** The maximum number of outstanding orders, in the cluster and on each node. */
+/** The maximum number of dispatched but unfinished actions, in the cluster and on each node. */
 export interface ActionLimits {
   readonly cluster: number;
   readonly node: number;
@@ -80,7 +80,7 @@ export class InFlightActions {
     return [...this.#inFlight.values()].filter((entry) => entry.node === node).length;
   }
 
-  /** Reads a node's report, and ends the orders that are complete or superseded. */
+  /** Reads a node's report, and stops tracking the actions that are complete or superseded. */
   confirm(node: NodeName, resources: NodeReport["resources"]): void {
     for (const [key, entry] of this.#inFlight) {
       if (entry.node !== node) continue;
@@ -101,12 +101,15 @@ export class InFlightActions {
     }
   }
 
-  /** Ends all orders of a node that is gone and will execute none of them. */
+  /**
+   * Stops tracking all actions dispatched to a node, because it is gone and will execute none of
+   * them.
+   */
   drop(node: NodeName): void {
     for (const [key, entry] of this.#inFlight) if (entry.node === node) this.#end(key);
   }
 
-  /** Records that the node's unacknowledged orders were just sent. */
+  /** Records that the node's unacknowledged actions were just sent. */
   noteSent(node: NodeName, now: Instant): void {
     for (const entry of this.#inFlight.values()) {
       if (entry.node === node && !entry.acknowledged) entry.sentAt = now;
@@ -127,13 +130,13 @@ export class InFlightActions {
     if (this.#inFlight.delete(key)) this.#finished += 1;
   }
 
-  /** The node's outstanding orders, by resource. */
+  /** The unfinished actions that were dispatched to the node, by resource. */
   underWay(node: NodeName): ReadonlyMap<ResourceId, DispatchedActionName> {
     const entry = [...this.#inFlight.values()].filter((each) => each.node === node);
     return new Map(entry.map(({ order }) => [order.resource, order.action]));
   }
 
-  /** The orders that the node has not acknowledged, which must be sent or resent. */
+  /** The dispatched actions that the node has not acknowledged, which must be sent or resent. */
   unacknowledged(node: NodeName): readonly DispatchedAction[] {
     return [...this.#inFlight.values()]
       .filter((each) => each.node === node && !each.acknowledged)

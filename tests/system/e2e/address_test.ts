@@ -24,7 +24,7 @@ const has = async (node: LabNode, address: string): Promise<boolean> =>
 
 for (const address of [SERVICE_ADDRESS, IPV6]) {
   scenario(
-    `with conflict = "refuse", the virtual IP ${address} does not start until another host has released it`,
+    `with conflict = refuse, the virtual IP ${address} does not start until another host releases it`,
     {
       nodes: 3,
       cluster: { nodes: ["n1", "n2"], groups: [{ name: GROUP_NAME, address, conflict: "refuse" }] },

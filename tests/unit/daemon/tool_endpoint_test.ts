@@ -27,7 +27,7 @@ async function attributedCallers(
   return askers;
 }
 
-Deno.test("an agent's tool call is not attributed to an operator, and only root counts as an agent", async () => {
+Deno.test("a tool call from a resource agent is not attributed to an operator, but only if the caller is root", async () => {
   const root = { by: "root (uid 0)", uid: 0 };
   const alice = { by: "alice (uid 1001)", uid: 1001 };
   assertEquals(await attributedCallers(root, "db"), [UNKNOWN_CALLER]);

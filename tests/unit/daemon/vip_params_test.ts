@@ -50,7 +50,7 @@ Deno.test("a virtual IP's interface is found even if the virtual IP is the only 
   assertEquals(findVipInterface(vip("10.1.2.99"), host(["eth1", "10.1.2.99/24"]))?.name, "eth1");
 });
 
-Deno.test("the prefix length is the configured one, else the subnet's, else 32", () => {
+Deno.test("a virtual IP without a configured prefix length uses that of the interface's matching subnet, or else 32", () => {
   const [eth0] = host(["eth0", "10.0.0.1/20"]).values();
   const added = (address: string) => {
     const { prefix, broadcast } = newVipEntry(vip(address), eth0!);

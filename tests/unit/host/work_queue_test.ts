@@ -45,7 +45,7 @@ Deno.test("a promise chain cannot extend the work queue's 10 ms time slice", asy
 });
 
 for (const stalls of ["a task", "the engine's step"]) {
-  Deno.test(`the engine can cancel a queued start after a stall in ${stalls}`, async () => {
+  Deno.test(`the engine can cancel a queued start after the process stalls during ${stalls}`, async () => {
     const fixture = new Fixture();
     const lease = new AbortController();
     fixture.queue.beforeSlice = () => {

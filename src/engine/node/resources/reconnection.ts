@@ -1,8 +1,9 @@
 /**
- * Clears the failed starts that a missing virtual IP explains.
+ * Clears start failures that were caused by a missing virtual IP.
  *
- * The start of a virtual IP succeeds while its interface has no carrier, and the address is added
- * later. A service that binds to the address then fails to start, and is banned from the node.
+ * If its interface has no carrier, a virtual IP's start succeeds, but the address is only added
+ * later. Meanwhile, a service that binds to the address fails to start, and is banned from the
+ * node.
  */
 import type { Executor } from "../../executor/mod.ts";
 import { carrierAttributeName, type ClusterConfig } from "../../../model/mod.ts";

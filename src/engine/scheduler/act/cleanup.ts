@@ -24,8 +24,8 @@ export function scheduleCleanup(
 ): void {
   if (resource.failed || node.unclean || !node.online) return;
   newAction(working, { resource, node, task: "delete", optional });
-  // If the history deletion is required, it only needs ordering between the stop and the start. If
-  // it is optional, a required stop makes it required, and it then makes the start required.
+  // The order is stop, history deletion, start. If the deletion is optional, the orderings also
+  // propagate: a required stop makes the deletion required, which makes the start required.
   const flags = optional ? ORDERING_FLAGS.impliesThen : ORDERING_FLAGS.optional;
   newOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
   newOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);

@@ -26,7 +26,10 @@ export interface WorkingSet {
   readonly fencingPossible: boolean;
   /** Whether this partition has quorum. Without it, no-quorum-policy applies. */
   readonly quorum: boolean;
-  /** Whether to record the named components of scores, and `scoreLines`. */
+  /**
+   * Whether to record each score's components (such as stickiness or a constraint) and to fill
+   * `scoreLines`.
+   */
   readonly collectScores: boolean;
   /**
    * The node scores in the output format and order of `crm_simulate -s`. Empty unless

@@ -30,8 +30,8 @@ export function findResourceByHistoryName(
 }
 
 /**
- * Finds instance 0 of an anonymous clone. Histories use the cloned primitive's id, and older ones
- * add a number.
+ * Finds instance 0 of an anonymous clone. An operation history names the cloned primitive, with an
+ * instance number only in older histories.
  */
 function zeroth(working: WorkingSet, recorded: string) {
   const instance = working.byId.get(`${stripInstanceSuffix(recorded)}:0`);
@@ -58,7 +58,8 @@ function instanceOn(
     if (places.length > 0) {
       if (places[0] !== node) continue;
       if (member.runningOn.length > 0) {
-        // The clone has a second history on this node, left from when it was globally unique.
+        // This is a second operation history for the clone on this node. It dates from when the
+        // clone was globally unique.
         mayBeFree = false;
         continue;
       }
@@ -74,8 +75,8 @@ function instanceOn(
 }
 
 /**
- * Whether this clone instance would be wasted on an offline or unclean node, because a healthy node
- * could otherwise start it.
+ * Whether assigning this history to the instance would tie the instance to an offline or unclean
+ * node, although a healthy node could start it.
  */
 function isWasted(
   working: WorkingSet,

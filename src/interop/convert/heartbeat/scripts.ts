@@ -30,8 +30,8 @@ export interface HaresourcesScript {
   /** True if the agent is a script on the host, which may be missing on a new host. */
   readonly isOnHost: boolean;
   /**
-   * True for a service, as opposed to a helper such as a file system, mail or delay. A group is
-   * named after its service.
+   * True for an application service, as opposed to a supporting resource such as Filesystem, MailTo
+   * or Delay. The converted group is named after its service.
    */
   readonly isService: boolean;
 }

@@ -69,7 +69,7 @@ export function buildCrmMonView(
   { snapshot: whole, madeAt }: StatusDocument,
   filter: CrmMonFilter = {},
 ): CrmMonView {
-  // Clear the `blocked` flag while there is no DC. hb sets it in that case too, but in Pacemaker
+  // hb also marks units as blocked while there is no DC. Clear that flag, because in Pacemaker
   // "blocked" implies a failure.
   const snapshot = whole.coordinator !== null
     ? whole

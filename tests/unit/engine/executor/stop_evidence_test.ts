@@ -15,7 +15,7 @@ for (const status of [2, 5]) {
   const unavailable = exited(status);
   const failedStop = (): ExecutorRig => ExecutorRig.busy(A).order("a", "stop").end(unavailable);
 
-  Deno.test(`exit status ${status} means stopped on a node that never ran the resource`, () => {
+  Deno.test(`on a node that never ran the resource, the agent's exit status ${status} counts as stopped`, () => {
     const rig = new ExecutorRig([A]).tick().end(unavailable);
     assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", INFINITY]);
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");
@@ -28,17 +28,17 @@ for (const status of [2, 5]) {
     assertEquals(cleanedUp(rig).end(NOT_RUNNING).state("a"), "stopped");
   });
 
-  Deno.test(`a cleanup unblocks a removed resource whose stop exits ${status}`, () => {
+  Deno.test(`a cleanup unblocks a removed resource whose stop exits with status ${status}`, () => {
     assertEquals(cleanedUp(failedStop().configure()).end(unavailable).executor.active(), []);
   });
 
-  Deno.test(`a cleanup unblocks a resource whose start and stop exit ${status}`, () => {
+  Deno.test(`a cleanup unblocks a resource whose start and stop both exit with status ${status}`, () => {
     const rig = ExecutorRig.idle(A).order("a", "start").end(unavailable);
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopFailed");
     assertEquals(cleanedUp(rig).end(unavailable).state("a"), "stopped");
   });
 
-  Deno.test(`a probe that exits ${status} after a daemon restart does not prove a stop`, () => {
+  Deno.test(`after a daemon restart, a probe that exits with status ${status} does not count as proof that the resource has stopped`, () => {
     for (const before of [ExecutorRig.busy(A), ExecutorRig.idle(A).order("a", "start")]) {
       const rig = new ExecutorRig([A], before.executor.saved());
       assertEquals(rig.tick().end(unavailable).state("a"), "failed");
@@ -46,7 +46,7 @@ for (const status of [2, 5]) {
   });
 }
 
-Deno.test("a start whose agent could not be executed fails a running resource or a virtual IP instead of marking it stopped", () => {
+Deno.test("if a start cannot execute the agent, a running resource or a virtual IP counts as failed, not as stopped", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
   const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));

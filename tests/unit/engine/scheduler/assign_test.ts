@@ -137,7 +137,7 @@ Deno.test("a node is banned at migration-threshold until the failures expire", (
   assertEquals(at(3, 1_000_000 - 61), ["a n2"]);
 });
 
-Deno.test("utilization places a resource on a node with capacity for its mandatory colocations too", () => {
+Deno.test("utilization-based placement picks a node that also has capacity for the resources that must be colocated", () => {
   const nodes = [
     aNode("n1", { utilization: new Map([["cpu", 2]]) }),
     aNode("n2", { utilization: new Map([["cpu", 4]]) }),

@@ -38,7 +38,7 @@ const planThrough = (
   states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
     .at(-1) as Transition;
 
-Deno.test("a scheduling cycle pauses in the state with the most running resources, and its message suggests hb cleanup", () => {
+Deno.test("if plans repeat in a loop, planning pauses in the state with the most running resources and suggests hb cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);
@@ -46,7 +46,7 @@ Deno.test("a scheduling cycle pauses in the state with the most running resource
   assertMatch(reasonText(blocked[0]!.reason), /^scheduling cycle: .* 30s\..*hb cleanup web$/);
 });
 
-Deno.test("a scheduling cycle is detected even if a node's report is briefly missing", () => {
+Deno.test("a loop of repeating plans is detected even if a node's report is briefly missing", () => {
   assert(isPausedByCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
@@ -60,7 +60,7 @@ Deno.test("the planner does not pause if a state repeats because of a lost node,
   }
 });
 
-Deno.test("the pause after a scheduling cycle doubles with each retry, and an external change resets it", () => {
+Deno.test("the pause after a planning loop doubles with each retry, and an external change resets it", () => {
   const planner = new Planner();
   let now = instant(0);
   planThrough([WHOLE], planner);

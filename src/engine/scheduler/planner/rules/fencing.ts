@@ -37,9 +37,12 @@ export interface FencingRules {
 }
 
 /**
- * With `requires = "fencing"` a start waits for all unclean nodes, and with `quorum` or `nothing`
- * for none (Pacemaker Explained, `requires`). By default it waits only for unclean nodes that may
- * be running the resource, except that clone instances wait for all.
+ * Returns the rules that decide which fencing a resource's start waits for (Pacemaker Explained,
+ * `requires`):
+ * - With `requires = "fencing"`, it waits for all unclean nodes.
+ * - With `quorum` or `nothing`, it waits for none.
+ * - By default, it waits for the unclean nodes that may be running the resource. Clone instances
+ *   wait for all.
  */
 export function fencingRulesFor(input: ScheduleInput): FencingRules {
   const { config, wishes, nodes } = input;
@@ -95,7 +98,7 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
     ? "stop"
     : config.noQuorum;
 
-/** The block reason for a resource that may be running on an unclean node. */
+/** Returns the reason why a resource is blocked if it may be running on an unclean node. */
 export const uncleanNodeBlockReason = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
