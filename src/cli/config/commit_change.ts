@@ -21,8 +21,8 @@ type Outcome =
     readonly online: readonly NodeName[];
     readonly offline: readonly NodeName[];
     /**
-     * In a two-node cluster, the unreachable peer, if it may still be running with a quorum of its
-     * own. Otherwise null.
+     * The peer in a two-node cluster, if it is unreachable and may still be running with its own
+     * quorum. Null in all other cases.
      */
     readonly rival: NodeName | null;
     /** An offline node that still has the cluster's earlier two-node configuration, if any. */

@@ -64,8 +64,8 @@ export const banCommand: Command = {
     const cannot = (why: string): ExitCode =>
       printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
     // Check that the local daemon supports bans, because an older daemon would reject the request
-    // without an explanation. Only the local node is checked, because an older daemon does not
-    // report which features its peers support.
+    // without an explanation. The peers are not checked, because an older daemon does not report
+    // their features.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = explainBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);

@@ -102,8 +102,8 @@ function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
 }
 
 /**
- * Maps each constraint key that names resources to the keys that give those resources' role or
- * action.
+ * Maps each constraint key that names a resource to the keys that set that resource's role or
+ * action. For example, `with_role` belongs to `with`.
  */
 const QUALIFIERS: Readonly<Record<string, readonly string[]>> = {
   resource: ["role"],

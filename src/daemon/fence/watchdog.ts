@@ -22,8 +22,8 @@ export interface WatchdogEvents {
 }
 
 /**
- * The delay before retrying a device that could not be armed. Each attempt briefly starts its
- * timer.
+ * The delay before hb tries again to arm a watchdog device after a failure. Each attempt briefly
+ * starts the device's timer.
  */
 const RETRY_AFTER: Millis = 10_000;
 

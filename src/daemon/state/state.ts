@@ -213,7 +213,10 @@ export class StateStore {
     return await written === null ? next : null;
   }
 
-  /** Unlocks the directory after a failed start, without waiting for the disk. */
+  /**
+   * Releases the lock on the state directory if the daemon fails to start. It does not wait for
+   * pending writes.
+   */
   abandon(): void {
     this.unlock();
   }

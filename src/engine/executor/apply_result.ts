@@ -337,9 +337,8 @@ function applyStart(record: ResourceRecord, result: Result): void {
     record.startedAt = now;
     return scheduleMonitors(record, now);
   }
-  // If the agent could not be executed, nothing has changed on the host. The exception is the
-  // built-in virtual IP agent, which may have added some addresses before it ran out of file
-  // descriptors.
+  // If the agent could not be executed, nothing has changed on the host. The built-in virtual IP
+  // agent is an exception. It may have added some addresses before it ran out of file descriptors.
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);

@@ -45,7 +45,7 @@ export function shouldCancelRunningAction(
   }
 }
 
-/** Whether the action applies the currently configured definition to the resource. */
+/** Whether the resource runs with its currently configured definition after this action. */
 export const appliesNewDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 

@@ -214,8 +214,9 @@ export class NodeLifecycle {
   }
 
   /**
-   * Selects the resources that keep running without quorum under `no_quorum = "demote"`: those that
-   * need no lease, and healthy unpromoted instances of promotable clones.
+   * Selects the resources that keep running without quorum under `no_quorum = "demote"`. These are
+   * the healthy unpromoted instances of promotable clones. Resources that may always run without a
+   * lease, such as unmanaged ones, are included.
    */
   #keptWhenDemoting(units: readonly Unit[]): ResourcePredicate {
     const promotable = new Set(

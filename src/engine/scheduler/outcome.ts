@@ -1,8 +1,8 @@
 /**
  * Simulates the successful execution of a plan, to produce the input of the next plan.
  *
- * Resource states change only as agent results would change them. A request to another part of the
- * cluster, such as a shutdown or a cleanup, changes nothing, because no result confirms it.
+ * Only actions that run a resource agent change resource states. Other actions, such as a node
+ * shutdown or a cleanup, have no agent result and change nothing.
  */
 import { isTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
@@ -133,8 +133,8 @@ function outcomeOf(
       // A real node records a reload as a start in its operation history.
       return { ...recovered(fact), role: "started", definition: "same" };
     case "cancel": {
-      // Imitate crm_simulate, which treats any successful history entry, even a cancel, as proof
-      // that the resource is active. A real node would not draw that conclusion.
+      // A cancelled monitor marks the resource as active. This imitates crm_simulate, which treats
+      // any successful history entry as proof of activity. A real node would not do so.
       const role = roleRank(fact.role) < roleRank("started") ? activeRole(resource) : fact.role;
       const recurring = fact.recurring.filter((one) => one.interval !== interval);
       return { ...fact, role, recurring };

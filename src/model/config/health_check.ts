@@ -65,7 +65,7 @@ export type CheckResult =
     readonly isTemporary?: true;
   }
   | {
-    /** The check could not be run properly, so it proves nothing about the service. */
+    /** The health check itself could not run properly, so the state of the service is unknown. */
     readonly verdict: "unknown";
     /** `exhausted`: this host is overloaded. `setup`: a program, user or CA file is unusable. */
     readonly cause: "exhausted" | "setup" | "dns" | "cancelled";

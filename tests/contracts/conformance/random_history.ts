@@ -61,7 +61,8 @@ function instancesOf(
     }));
   if (resource.name !== "clone") return [named("")];
   const count = Math.min(Number(options.get("clone-max") ?? nodes), nodes);
-  // Old Pacemaker versions numbered all instances in the history, and did not migrate clones.
+  // Sometimes imitate old Pacemaker versions, which put instance numbers in the history of every
+  // clone. Skip clones with allow-migrate, because those versions did not migrate clones.
   const old = random.chance(0.05) && options.get("allow-migrate") !== "true";
   const numbered = old || options.get("globally-unique") === "true";
   return Array.from({ length: count }, (_, at) => named(numbered ? `:${at}` : ""));

@@ -1,6 +1,7 @@
 /**
- * Simulates the checks by which a node verifies that it could start each resource. The checks run
- * only after a test calls `enable` or injects an `unready` fault, which makes one fail.
+ * Simulates readiness checks, with which a node verifies that it could start each resource. They
+ * are off until a test calls `enable` or injects an `unready` fault. That fault makes one check
+ * fail.
  */
 import type { Millis, NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";

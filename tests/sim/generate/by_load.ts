@@ -80,8 +80,8 @@ export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
 }
 
 /**
- * The workloads that are also run with two versions of hb, chosen because they restart daemons and
- * break links.
+ * The simulator workloads that are also run on a cluster with two different hb versions. They were
+ * chosen because they restart daemons and break links.
  */
 const BETWEEN_VERSIONS = ["world", "lasting", "replays", "astray", "wipes", "harsh"] as const;
 

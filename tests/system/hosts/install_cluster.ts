@@ -1,4 +1,4 @@
-/** The README's installation steps on booted hosts. */
+/** Installs hb on booted test hosts by following the steps in the README. */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 

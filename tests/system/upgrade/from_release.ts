@@ -294,8 +294,8 @@ fromRelease(
     for (const executable of [NEW, OLD]) {
       await admin.replace(executable, n2);
       await assertKept();
-      // Change the settings on both nodes, because each hb version must accept the other version's
-      // acknowledgement of a change.
+      // Run the commands on both nodes, which now run different hb versions. This tests that each
+      // version accepts the other's acknowledgement of a change.
       for (const host of [n1, n2]) {
         await host.shell(`hb clear ${GROUP_NAME} && hb ban ${GROUP_NAME} n2`);
         await host.shell("hb maintenance off && hb maintenance on");

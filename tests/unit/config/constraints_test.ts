@@ -120,7 +120,7 @@ Deno.test("a colocation's score defaults to INFINITY", () => {
   ]);
 });
 
-Deno.test("an order constraint's then_action defaults to start, even after a promote if the second resource is not promotable", () => {
+Deno.test("then_action defaults to start, even if the first action is promote and the second resource is not promotable", () => {
   const { orders } = read(`
 [[order]]
 first = "a"

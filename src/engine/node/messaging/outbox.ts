@@ -45,9 +45,10 @@ import {
 const REQUEST_INTERVAL_FRACTION = 0.25;
 
 /**
- * The largest cluster in which a changed heartbeat is sent immediately. In a larger cluster,
- * changes are batched for one millisecond per additional node. This matters at a cold start: a node
- * discovers all peers within milliseconds, and each discovery changes its heartbeat.
+ * The largest cluster size at which a node sends a heartbeat as soon as the heartbeat's content
+ * changes. In a larger cluster, it collects changes for one millisecond per additional node. This
+ * matters at a cold start, when a node discovers all peers within milliseconds and each discovery
+ * changes the content.
  */
 const MAX_UNBATCHED_NODES = 8;
 
@@ -129,7 +130,10 @@ export class Outbox {
     return this.#nextHeartbeatAt;
   }
 
-  /** When a report that is waiting for an operation's result must be sent. */
+  /**
+   * The latest time at which a delayed report must be sent. A report is delayed briefly so that it
+   * can include the results of operations that have just begun.
+   */
   get reportDeadline(): Instant {
     if (this.#begunAt === null) return NEVER;
     const changes = this.executor.version - (this.#lastReport?.executor ?? 0);
@@ -159,8 +163,8 @@ export class Outbox {
     const isDue = this.#shouldSendHeartbeat(message, now);
     this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
-    // Peers verify this daemon by the acknowledgements in its heartbeat. The heartbeat is sent
-    // after the reports above, so peers can accept only later reports.
+    // Peers accept this daemon's reports only after one of its heartbeats has acknowledged their
+    // messages. The heartbeat is sent after the reports above, so update the flag only now.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,

@@ -31,7 +31,10 @@ export function addUtilizationOrderings(working: WorkingSet, resource: Primitive
   }
 }
 
-/** The pseudo action that completes when all stops on the node have freed their capacity. */
+/**
+ * Returns the node's `load_stopped` pseudo action. It completes once all resources that stop on the
+ * node have freed their capacity.
+ */
 function loadStopped(working: WorkingSet, node: SchedulerNode): GraphAction {
   const action = findOrCreatePseudoAction(working, `load_stopped_${node.name}`);
   if (action.node === null) {

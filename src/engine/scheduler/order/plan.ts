@@ -112,8 +112,8 @@ function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
 }
 
 /**
- * Whether a utilization ordering applies. For a migration, the capacity is needed on the target
- * node.
+ * Whether `action` must wait for a `load_stopped` action, which marks that a node's capacity has
+ * been freed. A live migration waits for the one on its target node.
  */
 function loadOrderingApplies(action: GraphAction, { node, optional }: GraphAction): boolean {
   if (action.resource !== null && action.task === "migrate_to") {

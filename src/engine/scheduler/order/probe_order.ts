@@ -33,8 +33,8 @@ const isUndoing = ({ task, pseudo, resource }: GraphAction): boolean =>
   (task === "stop" || task === "demote") && !pseudo && resource?.kind === "primitive";
 
 /**
- * Starting `resource` may restart the resources that depend on it. This orders their stops after
- * the probes of `resource`, which may find it already running. Source:
+ * Orders the probes of `resource` before the stops of the resources that depend on it. Starting
+ * `resource` may restart those dependents, but a probe may show that it is already running. Source:
  * add_restart_orderings_for_probe.
  */
 function orderBeforeRestarts(

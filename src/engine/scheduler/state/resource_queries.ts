@@ -55,9 +55,11 @@ export const isBlocked = (resource: Resource): boolean =>
   resource.blocked || (resource.kind !== "primitive" && resource.children.some(isBlocked));
 
 /**
- * The resource's current node, or null if it is inactive. If it is active on several nodes, this is
- * the source of a partial migration, else the first clean online node if the resource does not
- * require fencing, else the first node. Source: pe__find_active_on.
+ * Returns the resource's current node, or null if it is inactive. If it is active on several nodes,
+ * the first applicable choice is returned (source: pe__find_active_on):
+ * - the source node of an unfinished live migration;
+ * - the first clean online node, if the resource does not require fencing;
+ * - the first node.
  */
 export function currentNodeOf(resource: Resource): SchedulerNode | null {
   const { runningOn } = resource;

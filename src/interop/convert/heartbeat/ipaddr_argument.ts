@@ -17,8 +17,8 @@ export interface IpaddrArgument {
   readonly prefix: number | null;
   readonly interface: string | null;
   /**
-   * An error message if Heartbeat reads the fields in a way that the administrator cannot have
-   * intended.
+   * An error message if Heartbeat would interpret the IPaddr argument differently from what the
+   * administrator must have meant. Otherwise null.
    */
   readonly mistake: string | null;
   /**

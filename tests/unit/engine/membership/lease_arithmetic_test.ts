@@ -28,8 +28,8 @@ type TakeoverRule = (one: AbsentNodeTracker, name: NodeName, of: Membership) => 
 const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 
 /**
- * A deliberately unsafe takeover rule: take over once no member's last heartbeat lists the node as
- * alive, however old those heartbeats are.
+ * A deliberately unsafe takeover rule. A node may be taken over once no member's latest heartbeat
+ * lists it as alive. The rule ignores how old those heartbeats are.
  */
 const unsafeRule: TakeoverRule = (_, name, of) =>
   of.off(name) && !of.names.some((other) => {
@@ -55,8 +55,8 @@ interface Phase {
   readonly sleeper: number;
   readonly sleeps: number;
   /**
-   * The fault injected into the node `sleeper`: a suspend, a crash or a clean shutdown. The node
-   * returns afterwards.
+   * The fault that is injected into the node `sleeper`: a suspend ("stands"), a crash ("killed") or
+   * a clean shutdown ("leaves"). The node returns afterwards.
    */
   readonly how: "stands" | "killed" | "leaves";
   readonly lend: number;
@@ -103,8 +103,9 @@ const happen: Record<
 };
 
 /**
- * Runs a random scenario and describes its first unsafe moment: a node could take over from another
- * node that still runs resources. Returns null if there is no such moment.
+ * Runs a random scenario and describes the first moment at which a takeover would be unsafe. A
+ * takeover is unsafe if the other node still runs resources. Returns null if there is no such
+ * moment.
  */
 function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;

@@ -59,7 +59,7 @@ function takesOver(rig: Rig, within: number): void {
   assertEquals(running(rig, N2), ALL);
 }
 
-Deno.test("a node that was offline when maintenance mode began starts nothing when it boots alone, and joins when its peer returns", () => {
+Deno.test("a node that missed the start of maintenance mode boots alone without starting resources, and later rejoins its peer", () => {
   const rig = pair();
   rig.crash(N2);
   rig.run(2 * DEADTIME);
@@ -183,7 +183,7 @@ Deno.test("if two nodes boot with blocked heartbeats, only the first one starts 
   assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
 });
 
-Deno.test("two nodes that boot at the same instant do not wait for each other", () => {
+Deno.test("if two nodes boot at the same instant with blocked heartbeats, at least one starts the resources", () => {
   const rig = new Rig(clusterConfig(SHAPE));
   rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);

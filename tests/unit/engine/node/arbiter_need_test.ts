@@ -1,4 +1,6 @@
-/** Which node requests the arbiter's vote, when it does so, and when it releases the vote. */
+/**
+ * Tests which node requests the arbiter's vote, when it requests the vote, and when it releases it.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

@@ -93,7 +93,7 @@ Deno.test("a dispatched action is not acknowledged by a result for another actio
   assertEquals(unacknowledgedSerials(orders), [2]);
 });
 
-Deno.test("a dispatched action is no longer in flight once the node reports a later action, or one from a later epoch, for the same resource", () => {
+Deno.test("the DC stops waiting for an action once the node reports a newer action for the same resource", () => {
   const [later, newer] = [new InFlightActions(EPOCH), new InFlightActions(EPOCH)];
   begun(later, "start vip on n1");
   later.confirm(N1, report(9, false));

@@ -1,9 +1,10 @@
 /**
- * The DC's record of the node on which each resource was last active or was last ordered to start.
+ * The DC's record of each resource's last active node. An order to start a resource on a node also
+ * makes that node the last active one.
  *
- * Only `mayResourceRunOn` relies on it for safety; all other uses are placement preferences. The
- * record is discarded when the DC's epoch ends, so a new DC waits for every node whose state is
- * unknown.
+ * Only `mayResourceRunOn` relies on the record for safety. All other uses are placement
+ * preferences. The record is discarded when the DC's epoch ends. A new DC therefore waits for every
+ * node whose state is unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { PlannedAction } from "../../transition_plan.ts";

@@ -63,8 +63,9 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
   textOf(one.attributes) === textOf(other?.attributes);
 
 /**
- * Returns the target nodes that a plan passes on to the next plan. A unit that is temporarily
- * blocked and would run nowhere gets no new target.
+ * Returns the destination nodes that a plan has chosen for its resources, so that the next plan
+ * keeps them. No new destination is recorded for a resource that is temporarily blocked and would
+ * run nowhere.
  */
 function targetsAfter(
   { input, transition: { actions, blocked } }: PreviousPlan,
