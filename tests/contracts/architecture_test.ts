@@ -117,7 +117,7 @@ Deno.test("tests that use process-wide state run in their own process", () => {
   assertEquals(paths(unprotected), []);
 });
 
-Deno.test("only the files that escape untrusted text write to the terminal, the log or HTTP responses", () => {
+Deno.test("output to the terminal, the log and HTTP clients is written only by files that escape untrusted text", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
     // The code of `hb demo` may also write to the terminal, because it only forwards output that hb
     // has already escaped.

@@ -56,8 +56,8 @@ const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView
     units.find((unit) => unit.resources.some(({ id }) => id === name as ResourceId));
 
 /**
- * Returns the nodes on which the unit is at least partly active, or promoted if it is a promotable
- * clone.
+ * Returns the nodes that run at least one of the resources in `unit`. For a promotable clone, it
+ * returns the nodes with a promoted instance instead.
  */
 const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
   unit.clone?.promotable ? promotedNodesOf(unit, snapshot) : partlyActiveNodesOf(unit, snapshot);
@@ -101,8 +101,9 @@ function judgeMove(
     hasLeft ||= holder !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
       lastFailureBeside(unit, from) > failedBefore;
-    // The move is still in progress if the unit is also active on a second node: with `overlap =
-    // true`, a resource starts on the new node before it stops on the old one.
+    // If the resource is also active on a second node, the move is still in progress. This happens
+    // with `overlap = true`, where the resource starts on the new node before it stops on the old
+    // one.
     const isPrepared = places.some((node) => node !== holder);
     if (isTried && holder !== null && !isPrepared) {
       const came = holder !== from

@@ -28,8 +28,10 @@ import type { HeartbeatTimes } from "./times.ts";
 type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
 
 /**
- * @param nodes all nodes of the cluster, which are the default for a device's `nodes` and `from`
- * keys.
+ * Builds the fencing configuration from the [fencing] and [[fence]] tables.
+ *
+ * @param nodes all nodes of the cluster. They are the default for a fence device's `nodes` and
+ * `from` keys.
  */
 export function buildFencing(
   draft: WithoutInvalidValues<FencingDraft>,

@@ -23,7 +23,8 @@ import { type TomlTree, truncateForMessage } from "../toml/tree.ts";
 import { objectNameReader, unitReferenceReader } from "./cluster_values.ts";
 
 /**
- * A constraint's reference to a resource: `db`, or `db:promoted` with a role or action in `word`.
+ * A constraint's reference to a resource, such as `db` or `db:promoted`. The field `word` holds the
+ * role or action after the colon, or null if there is none.
  */
 export interface ConstraintTarget<Word extends string> {
   readonly name: string;

@@ -19,8 +19,8 @@ import {
 export function redactToml(text: string, agents: AgentDescriptions): string {
   const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
-  // A resource may get its agent from a template, so treat a parameter as secret in every table if
-  // any agent declares it private.
+  // If any agent declares a parameter private, treat that parameter name as secret in every table.
+  // A table does not always name its agent, because a resource may inherit it from a template.
   const privateNames = privateParamNames(agents);
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {

@@ -134,16 +134,17 @@ export function buildFenceAgentCall(
 }
 
 /**
- * True for a fence agent's own timeout parameters. Like Pacemaker, hb passes `disable_timeout` so
- * that only the device's `timeout` applies, unless the user has set one of these parameters.
+ * Returns true for a parameter that sets one of a fence agent's internal timeouts. If the user sets
+ * none of them, hb passes `disable_timeout`, as Pacemaker does. Only the device's `timeout` then
+ * applies.
  */
 const isTimeoutParam = (name: string): boolean =>
   /^(disable|power|shell|login)[_-]timeout$/.test(name);
 
 /**
- * Returns a node's SCSI reservation key for fence_scsi, which would otherwise query Corosync. The
- * formula must never change: a peer that registered a different key would appear to be fenced
- * already.
+ * Computes a node's SCSI reservation key, so that fence_scsi need not query Corosync for it. The
+ * formula must never change. A peer that registered its key under an older formula would seem to
+ * have no key, and so to be fenced already.
  */
 const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;

@@ -62,7 +62,10 @@ const TRIGGER = "/proc/sysrq-trigger";
  */
 const COMMAND_WITHIN: Millis = 300_000;
 
-/** The real calls, which do reset this host. Only the daemon may use them; tests use fakes. */
+/**
+ * The implementation of `HostPowerControl` that really resets or powers off this host. Only the
+ * daemon may use it; tests use fakes.
+ */
 export const realHostPower = (host: FenceAgentHostConfig): HostPowerControl => ({
   sysrq: (key) => {
     try {

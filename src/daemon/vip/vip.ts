@@ -124,8 +124,8 @@ export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): v
 const batch = new AddressBatch(vipRepairs, hostAddressTracker);
 
 /**
- * Adds the addresses of a starting or stopping resource to a batch, so that one system call can add
- * or remove many addresses. The caller must then run `runVipAction` through the work queue.
+ * Adds the addresses of a starting or stopping resource to a batch. One system call can then add or
+ * remove many addresses. Afterwards, the caller must queue `runVipAction` to run the action itself.
  */
 export function queueVipAddressChanges(
   { action, resource, isLocal }: Operation,
@@ -284,7 +284,9 @@ async function act(action: AgentAction, context: ActionContext): Promise<AgentOu
   }
 }
 
-/** The result if there is no interface for the address. */
+/**
+ * Returns the result of a virtual IP action if this host has no network interface for the address.
+ */
 function outcomeWithoutInterface(action: AgentAction, vip: VipParams): Exited {
   const why = explainMissingInterface(vip);
   switch (action) {
@@ -459,8 +461,9 @@ const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
 ];
 
 /**
- * Implements `source = true`. Returns any problems, which do not fail the resource because the
- * address still works.
+ * If the virtual IP has `source = true`, makes it the source address of the interface's default
+ * route. Returns any error messages. They do not fail the resource, because the address itself
+ * still works.
  */
 function setSourceAddress(
   { isSource, address }: VipParams,

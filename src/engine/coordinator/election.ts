@@ -77,8 +77,8 @@ function electIgnoringVotes(view: ElectionInput): ElectionResult {
   ).sort((one, other) => compareEpochs(other.epoch, one.epoch));
   const [best] = claims;
   if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
-    // Take over from a DC that lacks quorum if this node has the arbiter's vote, because that vote
-    // counts only if its owner is DC.
+    // If the current DC lacks quorum and this node holds the arbiter's vote, this node takes over
+    // as DC. The arbiter's vote counts towards quorum only while the DC holds it.
     if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
     if (shouldReplace(best.name, view)) return claim(view);
     return { kind: "follow", node: best.name, epoch: best.epoch };

@@ -115,8 +115,8 @@ interface RunningOperation {
   readonly operation: Operation;
   cancelled: boolean;
   /**
-   * True if a process exited while the operation was running. The operation's result may then be
-   * outdated, so a monitor must follow.
+   * True if one of the service's processes exited during this operation. The operation's result may
+   * then be outdated, so a monitor must run afterwards.
    */
   needsRecheck: boolean;
   /**
@@ -265,8 +265,8 @@ export function noteStopped(record: ResourceRecord): void {
 }
 
 /**
- * Marks the resource as migrated to another node. It keeps `runningAs`, because the cleanup stop on
- * this node needs that definition.
+ * Marks the resource as migrated to another node. The configuration with which it ran (`runningAs`)
+ * is kept, because this node still needs it for the stop that follows a migration.
  */
 export function noteMigratedAway(record: ResourceRecord): void {
   record.state = "stopped";

@@ -39,9 +39,9 @@ type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "order
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
 /**
- * A demote step and a stop step for each resource, sorted so that every step follows its
- * predecessors. The caller skips the demotion of a resource that is not promoted, and stops virtual
- * IPs immediately.
+ * Returns a demote step and a stop step for each resource, in an order in which they can run. The
+ * caller skips the demote step of a resource that is not promoted. It also stops virtual IPs
+ * immediately, regardless of this order.
  */
 export function localStopOrder(config: Configured): readonly StopStep[] {
   const named = stepsByName(config);

@@ -45,7 +45,10 @@ export class IdentityCheck {
    */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;
-  /** When another host with this node's name last sent a current heartbeat. Null if none has. */
+  /**
+   * When this node last received a heartbeat from another host that uses the same node name.
+   * Replayed heartbeats do not count. Null if none has arrived.
+   */
   #duplicateAt: Instant | null = null;
 
   constructor(private readonly self: NodeName, private generation: number) {}
@@ -64,10 +67,10 @@ export class IdentityCheck {
   }
 
   /**
-   * Accepts a peer's new generation if its message is proved not to be a replay. While another
-   * generation of the peer is alive, the new one is accepted only if it names that generation as
-   * its predecessor.
-   * @param maxAge how recently this node must have sent the message that the peer acknowledges.
+   * Decides whether to trust a message from a peer's new generation. The message must prove that it
+   * is not a replay. If another generation of that peer is still alive, the new one must also name
+   * it as its predecessor.
+   * @param maxAge the maximum age of this node's message that the peer acknowledges.
    */
   check(
     received: ReceivedDatagram,
@@ -105,7 +108,10 @@ export class IdentityCheck {
     return echoedSentAt !== null && echoedSentAt >= earliest && this.isFresh(message, maxAge, now);
   }
 
-  /** Whether the heartbeat echoes a message that this node sent within `maxAge`. */
+  /**
+   * Returns true if the heartbeat acknowledges a message that this node sent at most `maxAge` ms
+   * ago.
+   */
   isFresh(message: Heartbeat, maxAge: Millis, now: Instant): boolean {
     const echoedSentAt = this.echoedSentAtOf(message);
     return echoedSentAt !== null && since(echoedSentAt, now) <= maxAge;
@@ -164,8 +170,8 @@ export class IdentityCheck {
   }
 
   /**
-   * Returns the acknowledgements that this node sends to unverified peer generations. A generation
-   * is unverified while its messages could still be replays.
+   * Returns the acknowledgements to send to peer daemons that this node does not trust yet. A
+   * daemon is trusted only once it has proved that its messages are not replayed.
    */
   unverifiedEchoes(): readonly PeerEcho[] {
     return this.#unverified.echoes();

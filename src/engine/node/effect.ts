@@ -78,8 +78,10 @@ export type Effect =
     readonly warning?: string;
   }
   /**
-   * Exits the daemon. Code 0 means that all resources were handed over, and 1 that a stop failed.
-   * With "again", the process restarts immediately and its new engine adopts the running resources.
+   * Exits the daemon. `code` is one of:
+   * - 0: all resources were handed over.
+   * - 1: a resource failed to stop.
+   * - "again": the daemon restarts immediately, and adopts the running resources.
    */
   | { readonly kind: "exit"; readonly code: ExitCode };
 

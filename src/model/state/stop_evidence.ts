@@ -23,7 +23,10 @@ export type StopEvidence =
    */
   | "assumed";
 
-/** The evidence that a node which no longer sends reports has stopped its resources. */
+/**
+ * Evidence that an absent node has stopped its resources. A node is absent if it no longer sends
+ * reports.
+ */
 export interface AbsentNodeEvidence {
   readonly evidence: StopEvidence;
   /**

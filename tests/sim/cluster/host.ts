@@ -43,7 +43,10 @@ export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
 /** The contents of /run, which survive a daemon restart but not a reboot. */
 interface Runtime {
   lease: InheritedLease | null;
-  /** The daemon's latest saved state. It is written to /run before it reaches the disk. */
+  /**
+   * The latest copy of the daemon's persistent state. The daemon writes this copy to /run before
+   * the state reaches the disk.
+   */
   saved: SavedState | null;
 }
 

@@ -45,8 +45,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
   const files = drawFiles(random, base, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
-  // Disable packet loss if deadtime is short relative to keepalive. The lease may then last only
-  // about three keepalives, so two lost heartbeats would legitimately make it expire.
+  // Disable packet loss if deadtime is less than eight keepalive intervals. The lease may then last
+  // only about three intervals, so two lost heartbeats would be enough to end it.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
   const spec: RunSpec = {
@@ -55,8 +55,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
     config: { ...base, deadtime: longest("deadtime"), initdead: longest("initdead") },
     files,
     networkConditions: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
-    // Keep stops fast: three consecutive stops must fit into a quarter of the shortest deadtime,
-    // even if a busy host makes each four times slower.
+    // Keep stops fast. Three consecutive stops must fit into a quarter of the shortest deadtime.
+    // This must hold even if a busy host makes each stop four times slower.
     agentProfile: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
     hardware: {
       rates: {},
@@ -88,9 +88,9 @@ function drawFiles(
 }
 
 /**
- * Returns true if a cluster can change directly from the configuration `file` to `last`. For that,
- * `last` must keep the cluster name "sim", and must keep nodes that have a majority of the votes in
- * `file`.
+ * Returns true if a cluster can change directly from the configuration `file` to the configuration
+ * `last`. The cluster name must stay "sim". The nodes that remain must hold a majority of the old
+ * votes.
  */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
   const votes = file.nodes.filter(({ name }) => hasNode(last, name))

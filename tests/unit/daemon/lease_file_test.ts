@@ -1,6 +1,6 @@
 /**
- * Tests the lease file in /run, which a daemon leaves for its successor. The successor may be
- * another version.
+ * Tests the file in /run through which a daemon passes its lease to the next daemon process. That
+ * process may be another version of hb.
  */
 import { assertEquals } from "@std/assert";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";

@@ -3,7 +3,7 @@ import { detectWatchdogResetOncePerBoot } from "../../../src/daemon/fence/watchd
 import { type Event, nodeName } from "../../../src/model/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
-Deno.test("a reboot by the watchdog is reported once per boot, and is the first step in the latest incident's timeline", async () => {
+Deno.test("a watchdog reset is reported only once per boot, and appears first in the incident's timeline", async () => {
   const runtime = await Deno.makeTempDir();
   const sysfs = `${runtime}/sysfs`;
   const bootWith = (status: number): Event | null => {

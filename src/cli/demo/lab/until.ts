@@ -8,8 +8,10 @@ export const pause = (millis: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, millis));
 
 /**
- * Calls `check` every `every` ms, and returns its first result that is neither null nor false.
- * @throws {LabProblem} after `bound` ms. The message includes `what` and the output of `found`.
+ * Polls `check` until it returns something other than null or false, and returns that value. The
+ * polling interval is `every` ms.
+ * @throws {LabProblem} after `bound` ms. The message names the awaited condition (`what`), and adds
+ * the diagnostic text that `found` returns.
  */
 export async function until<Answer>(
   what: string,

@@ -49,8 +49,9 @@ export class ManualChangeDetector {
   /** Maps each node in maintenance mode to the reported state of its resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
   /**
-   * Caches of hashes and of outdated resource states, cleared when the configuration, the settings
-   * or a relevant report changes.
+   * `#digests` caches hashes, and `#outdated` caches the resources with an outdated state in each
+   * report. Both are cleared when the configuration, the runtime settings or a relevant report
+   * changes.
    */
   #digests = new Map<string, string>();
   #outdated = new WeakMap<NodeReport, readonly ResourceId[]>();

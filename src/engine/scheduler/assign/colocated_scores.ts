@@ -69,8 +69,8 @@ function addColocatedScores(
   if (a.merging[resource.index] === 1) return scores;
   a.merging[resource.index] = 1;
   a.merges += 1;
-  // The extra `copyNodeScores` mirrors Pacemaker, whose tie-breaking node order depends on how
-  // often the score table was copied.
+  // For a group, copy the scores once more, as Pacemaker does. Pacemaker breaks ties by the order
+  // of the nodes in its score table, and that order depends on how often the table was copied.
   const merged = isNonemptyGroup(resource)
     ? addColocatedScores(a, firstOf(resource), copyNodeScores(a, scores), merging)
     : addOwnScores(a, resource, scores, merging);

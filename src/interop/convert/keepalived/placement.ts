@@ -103,8 +103,8 @@ export function writeNodePreferences(
 }
 
 /**
- * Reports invalid `state` values. In a sync group, also reports that `state` and `priority` are
- * unused in all instances but the first.
+ * Adds invalid `state` values to the conversion report. In a sync group, only the first instance's
+ * `state` and `priority` are converted, so those of the other instances are reported as unused.
  */
 function reportUnusedPriorities(
   { routers }: VrrpUnit,

@@ -19,8 +19,8 @@ export interface CheckPlacementEffect {
    */
   readonly otherwise?: string;
   /**
-   * The score to add, or null to ban the node. "attribute" means that the check's node attribute
-   * holds the score.
+   * The score that the location rule adds. Null bans the node. The value "attribute" takes the
+   * score from the node attribute that the check sets.
    */
   readonly score: number | "attribute" | null;
   /** The hosts that use the check, or null for all hosts. */
@@ -95,10 +95,11 @@ function rangesOf(
 const MAX_COMBINED = 4;
 
 /**
- * Writes location rules that imitate keepalived's limits of 1 to 254 on a priority; without them, a
- * negative total would ban the node in hb. Each combination of check results that exceeds a limit
- * gets a correcting rule. If the combinations cannot be enumerated, one offset keeps all totals
- * positive.
+ * Writes location rules that imitate how keepalived clamps a priority to the range 1 to 254.
+ * Without them, check weights could add up to a negative score, which bans the node in hb.
+ *
+ * Each combination of check results that leaves the range gets a rule that corrects the score. If
+ * the combinations cannot be enumerated, a single offset keeps all scores positive.
  */
 export function writePriorityLimitRules(
   resource: string,

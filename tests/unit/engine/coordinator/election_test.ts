@@ -103,7 +103,7 @@ Deno.test("a node follows a peer that claims an epoch, even while it is starting
   );
 });
 
-Deno.test("a node follows the DC with the highest epoch, and the DC with the later generation if two epochs are equal", () => {
+Deno.test("a node follows the DC with the highest epoch, and breaks a tie in favour of the later generation", () => {
   const peers = [peer(N2, leads(epoch(3))), peer(N3, leads(epoch(4, N3)))];
   assertEquals(decided({ peers }), "follow n3 in 4");
   const tied = [peer(N2, leads(epoch(3, N2, 2))), peer(N3, leads(epoch(3, N3, 1)))];

@@ -200,7 +200,7 @@ Deno.test("a node's lease still expires while the node is paused, although the p
   assertEquals(node.membership.hasQuorumLease(instant(5001)), false);
 });
 
-Deno.test("after a long pause of this node, it forgets all peers and waits a whole initdead for them", () => {
+Deno.test("after a long pause, a node forgets its peers and declares them dead only after the startup timeout (initdead)", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.resetAfterPause(instant(9000));

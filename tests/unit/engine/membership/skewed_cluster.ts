@@ -61,7 +61,10 @@ interface SimulatedNode {
   lastKeepaliveAt: Instant;
   nextAt: Instant;
   expected: Instant;
-  /** The real time until which the node is suspended or down. */
+  /**
+   * The node is suspended or down until this time. It is the simulation's time, not that of the
+   * node's skewed clock.
+   */
   sleepsUntil: number;
   /** Whether the node has run resources without a break since `begin`. */
   holds: boolean;
@@ -242,7 +245,10 @@ export class SkewedCluster {
     if (!one.membership.hasQuorumLease(now)) one.holds = false;
   }
 
-  /** The peers that could follow this node as DC. */
+  /**
+   * Returns the peers that would be members if this node were the DC. Such a peer has a two-way
+   * connection to this node and has granted it a lease.
+   */
   #members({ membership, ...one }: SimulatedNode): readonly NodeName[] {
     const now = this.#now(one);
     return membership.names.filter((name) =>

@@ -74,7 +74,7 @@ function failStops(rig: Rig, name: NodeName): void {
 }
 
 for (const nodes of [2, 3]) {
-  Deno.test(`a storage-fenced node among ${nodes} nodes is unfenced only after the partition ends`, () => {
+  Deno.test(`in a cluster of ${nodes} nodes, a node that was cut off from storage regains access only after the partition ends`, () => {
     const rig = settled(nodes, [N2_WINS]);
     isolate(rig, N1);
     rig.run(15_000);
@@ -170,7 +170,7 @@ Deno.test("with storage fencing, a failed stop blocks the resource unless a fenc
   }
 });
 
-Deno.test("a node that is rebooted by a fencing level with storage and power devices does not get its reservation key back", () => {
+Deno.test("rebooting a node with both a storage and a power fence device does not restore its SCSI reservation key", () => {
   const rig = settled(2, [DISK, POWER]);
   isolate(rig, N2);
   rig.pause(N2);
