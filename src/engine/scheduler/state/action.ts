@@ -37,8 +37,8 @@ export class GraphAction {
   dangling = false;
   /**
    * True if the action is included in the plan even if it is optional (Pacemaker:
-   * pe_action_print_always). An example is a group's start pseudo action if one of its members must
-   * start.
+   * pe_action_print_always). An example is the pseudo action that precedes the required starts of a
+   * group's members.
    */
   shown = false;
   /** The cluster condition that the action requires. */
