@@ -56,7 +56,10 @@ const hb = (keepalive: string, deadtime: string, everywhere: boolean): Contender
 
 const serve = (node: LabNode): Promise<string> => node.shell(`/etc/init.d/${node.service} start`);
 
-/** keepalived starts no service, so nginx runs on both. */
+/**
+ * Returns the keepalived setup for the benchmark. nginx runs on both nodes, because keepalived does
+ * not start services.
+ */
 const keepalived = (interval: number): Contender => ({
   name: `keepalived, every ${interval * 1000} ms, nginx on both`,
   needs: "keepalived",

@@ -33,8 +33,8 @@ export function encryptConfigText(text: string, [key]: ClusterKeys): string {
 }
 
 /**
- * Decrypts the text with any of the keys. On failure it returns a reason, which the caller appends
- * to its own message.
+ * Decrypts a cluster.toml, trying each key in turn. On failure it returns the reason, worded to be
+ * appended to the caller's error message.
  */
 export function decryptConfigText(sealed: string, keys: ClusterKeys): Result<string, string> {
   const bytes = Buffer.from(sealed, "base64url");

@@ -141,9 +141,9 @@ export function applyOperationResult(
 }
 
 /**
- * Returns the reason why a probe or monitor produced no result, or null if it produced one. A
- * running resource does not fail just because its agent can no longer be executed. If the resource
- * was never started here, a missing agent is a result: "not installed".
+ * Returns the reason why a probe or monitor could not determine the resource's state, or null if it
+ * could. An agent that cannot be executed does not make a running resource fail. For a resource
+ * that was never started on this node, however, a missing agent means "not installed".
  */
 function missingResultReason(
   { startedAt }: ResourceRecord,
@@ -160,8 +160,8 @@ function missingResultReason(
 }
 
 /**
- * Handles a probe or monitor that produced no result. The resource keeps running, and the event is
- * emitted only the first time.
+ * Handles a probe or monitor that could not determine the resource's state. The resource keeps
+ * running, and the problem is logged only the first time.
  */
 function applyMissingResult(
   record: ResourceRecord,

@@ -9,8 +9,8 @@ export interface RequestedAction {
   /** Additional `CRM_meta` variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
   /**
-   * True if the node is stopping its resources without a DC. Another node might then take over
-   * without waiting for this action.
+   * True if the action is part of this node stopping its resources without orders from a DC.
+   * Another node may then take over before the action has finished.
    */
   readonly isLocal?: true;
 }
@@ -50,8 +50,8 @@ export const appliesNewDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
 /**
- * Whether the action's `CRM_meta` variables are stored for later operations, so that a reload gets
- * the same clone variables as the start.
+ * Whether the action's `CRM_meta` variables must be stored for later operations. They are stored so
+ * that a reload receives the same clone variables as the start did.
  */
 export const storesMetaVariables = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";

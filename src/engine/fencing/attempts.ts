@@ -1,7 +1,7 @@
 /**
- * The history of this node's fence device calls, for its report. A repeated failure replaces the
- * identical earlier one, because a device that is broken overnight is called a thousand times.
- * Beyond the size limit, the oldest calls are dropped.
+ * Keeps the history of this node's fence device calls, which the node reports to the DC. A repeated
+ * failure replaces the identical earlier entry, because a broken device may be called a thousand
+ * times overnight. If the history is full, the oldest calls are dropped.
  */
 import {
   compareEpochs,

@@ -52,8 +52,8 @@ export class NodeLifecycle {
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
   /**
-   * The time at which this node began to wait, during a shutdown, for its peers to acknowledge the
-   * resources that it leaves running. Null if it is not waiting.
+   * When this node began to wait for its peers during a shutdown, or null if it is not waiting. The
+   * peers must acknowledge which resources the node leaves running.
    */
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
@@ -324,8 +324,9 @@ export class NodeLifecycle {
   }
 
   /**
-   * Completes the shutdown once the other nodes have acknowledged which resources keep running
-   * here. Stops those resources if no acknowledgement arrives within `deadtime`.
+   * Completes the shutdown once the peers have acknowledged the list of resources that this node
+   * leaves running. If they do not acknowledge it within `deadtime`, this node stops those
+   * resources.
    */
   #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
     this.exemption.updateForShutdown(config);

@@ -49,8 +49,8 @@ export interface ConfigChangeRequest {
 export interface ConfigChangeOutcome extends Omit<PaxosRoundResult, "state"> {
   readonly state: PaxosRoundResult["state"] | "pending";
   /**
-   * The proposed revision of cluster.toml, without its encrypted content. Null if it was never
-   * proposed.
+   * The proposed revision of cluster.toml, without its encrypted text. Null if the request ended
+   * before a revision was proposed.
    */
   readonly entry: Omit<RevisionEntry, "sealed"> | null;
 }
@@ -194,8 +194,8 @@ export class ConfigChangeRequestHandler {
   ): NewRevisionContent {
     const hash = hashOfText(text);
     // `expects` lists the hashes of the cluster.toml files that a node may overwrite with the new
-    // text. If this node has already loaded the new text, the list includes this node's earlier
-    // files, so that nodes that still have one can catch up.
+    // text. If this node has already loaded the new text, add the hashes of its earlier files. A
+    // peer that still has one of those files can then catch up.
     const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];
     return { text, expects: force ? null : expects, withoutQuorum, forceChecks };
   }

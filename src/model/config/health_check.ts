@@ -42,7 +42,10 @@ export type CheckResult =
     readonly verdict: "passed";
     readonly cause: null;
     readonly detail: string;
-    /** Present for an HTTPS check once hb has read the server's certificate. */
+    /**
+     * The validity period of the server's certificate. Present only for an HTTPS check, once hb has
+     * read the certificate.
+     */
     readonly certificate?: CertificateValidity;
   }
   | {

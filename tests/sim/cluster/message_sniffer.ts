@@ -19,8 +19,8 @@ import { TEST_KEYS } from "./cluster.ts";
 export interface SniffedMessage {
   readonly from: NodeName;
   /**
-   * The decoded message. Null if it still lacks fragments, or if it is an abbreviated heartbeat
-   * that refers to a full heartbeat that was not seen.
+   * The decoded message. Null if some of its fragments have not arrived yet. Also null for an
+   * abbreviated heartbeat if the full heartbeat that it refers to was not seen.
    */
   readonly message: Message | null;
 }

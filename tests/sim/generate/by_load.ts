@@ -92,8 +92,8 @@ function inTwoVersions(seed: number): RunSpec {
 }
 
 /**
- * Generates a run of the `world` workload in which most groups and ungrouped resources may run on
- * two nodes while they move.
+ * Generates a variant of the simulator workload `world`. In it, most groups and standalone
+ * resources may run on both the old and the new node during a move.
  */
 function withOverlapping(seed: number): RunSpec {
   const spec = generateWorldRun(seed);

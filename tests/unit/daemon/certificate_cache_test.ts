@@ -1,4 +1,4 @@
-/** Reading the validity period of a real TLS server's certificate. */
+/** Tests that `CertificateCache` reads the validity period of a real TLS server's certificate. */
 import { assertEquals } from "@std/assert";
 import { CertificateCache } from "../../../src/daemon/checks/probe/certificate_cache.ts";
 import { libc } from "../../../src/host/system/libc.ts";

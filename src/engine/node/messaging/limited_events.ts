@@ -16,7 +16,10 @@ import { type DecodeError, haveCommonProtocolLevel, type RejectReason } from "..
 
 const LOG_INTERVAL: Millis = 60_000;
 
-/** Advice for the rejections that a mismatched cluster.toml or keys file would explain. */
+/**
+ * The warning text for each reason to reject a datagram that suggests different cluster.toml or
+ * keys files on the nodes.
+ */
 const DIFFERENT_FILES = {
   unknownKey: "are signed with an unknown key. Use the same keys file",
   badSignature: "have an invalid signature. Use the same keys file",

@@ -396,8 +396,8 @@ export class Outbox {
   }
 
   /**
-   * Handles a heartbeat that advertises a report version that this node lacks. Requests the report
-   * unless it may still be in flight.
+   * Call this when a peer's heartbeat shows that this node lacks the peer's latest report. Requests
+   * that report, unless it may still be in transit.
    */
   noteMissingReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const missedAt = this.#missedAt.get(from) ?? now;
@@ -479,10 +479,10 @@ export class Outbox {
    */
   #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
     const recipient = to === null ? null : this.#generationOf(to);
-    // An abbreviated heartbeat refers to the last full heartbeat, so a peer that missed the full
-    // one must be able to request it. That fails if this node has shut down, because it then
-    // answers no requests. It also fails for an unverified peer, such as a second host with a
-    // node's name, which cannot make requests.
+    // Decide whether the heartbeat may be abbreviated. An abbreviated heartbeat refers to the last
+    // full one, so every peer must be able to request the full one. A node that has shut down
+    // answers no such requests. A peer that has not passed the replay check, such as a second host
+    // with the same node name, cannot make them.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
       this.membership.areAllMutual && this.membership.identity.unverifiedEchoes().length === 0;
     const datagrams = this.codec.write({ to: recipient, at: Math.round(now), message }, mayRefer);

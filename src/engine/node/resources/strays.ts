@@ -48,8 +48,8 @@ export class StrayResourceTracker {
 
   noteScan(findings: readonly StrayResource[], now: Instant): readonly Event[] {
     const suspects = this.#unexplained(findings);
-    // While a start is running, report no new service as running outside hb's control. systemd may
-    // start other hb-managed units as dependencies of that start, before hb starts them itself.
+    // Report no new strays while a resource is starting. systemd may start the services of other
+    // resources as dependencies, before hb starts them itself.
     const isStarting = suspects.length > 0 &&
       Object.values(this.executor.changesSince(0, now).resources)
         .some(({ busy }) => busy === "start");
@@ -77,8 +77,8 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Returns the services and addresses found on this host that are outside hb's control. Two
-   * resources may share a systemd unit, so a running unit is expected if either resource runs here.
+   * Filters the services and addresses found on this host down to the strays. Two resources may
+   * share a systemd service. That service is no stray if either resource runs on this node.
    */
   #unexplained(findings: readonly StrayResource[]): readonly StrayResource[] {
     if (findings.length === 0) return findings;

@@ -31,10 +31,11 @@ export function addNodeCapacity(capacity: Map<string, number>, used: Amounts): v
 }
 
 /**
- * Bans the nodes that lack the capacity for the resource together with all resources that must run
- * with it, and returns null. If no node has that much capacity, it bans only the nodes that cannot
- * hold the resource alone, and returns the node with the most free capacity. Source:
- * pcmk__ban_insufficient_capacity.
+ * Bans the resource from nodes with too little capacity. Source: pcmk__ban_insufficient_capacity.
+ *
+ * Normally a node must fit the resource and all resources colocated with it, and the result is
+ * null. If no node fits them all, a node needs to fit only the resource itself. The result is then
+ * the node with the most free capacity.
  */
 export function banInsufficientCapacity(
   a: AssignmentState,

@@ -89,9 +89,9 @@ function undoing({ task }: GraphAction, resource: Primitive): readonly GraphActi
 }
 
 /**
- * Returns the outgoing edges to the actions that become required if `action` does. For a group or
- * clone these include its children's actions; for an interleaved clone, only those of the instance
- * on the same node as `probed`.
+ * Returns the outgoing edges of `action` whose target actions become required if `action` is
+ * required. For a group or clone, these include the edges to its children's actions. For an
+ * interleaved clone, only the instance on the same node as `probed` counts.
  */
 function followers(
   working: WorkingSet,
@@ -116,8 +116,8 @@ function followers(
 }
 
 /**
- * Makes the actions that are ordered after a resource's stop also wait for its probes, which may
- * show that the stop is needed. Source: add_probe_orderings_for_stops.
+ * If an action is ordered after a resource's stop, orders it after that resource's probes too. A
+ * probe may show that the stop is needed. Source: add_probe_orderings_for_stops.
  */
 function orderBeforeFollowers(
   ordering: Ordering,
@@ -147,8 +147,9 @@ function followersOf(ordering: Ordering): readonly GraphAction[] {
 }
 
 /**
- * Whether `then` must wait for the probe. A node's unfencing precedes its own probes, and its
- * shutdown waits only for its own probes.
+ * Whether the action `then` must wait for the probe. Unfencing a node does not wait for probes on
+ * that node, because it must precede them. A node's shutdown does not wait for probes on other
+ * nodes.
  */
 function isNeededBefore(probe: GraphAction, then: GraphAction): boolean {
   const elsewhere = probe.node !== null && then.node !== null && probe.node !== then.node;

@@ -103,9 +103,9 @@ function resourceSourceOf(
 }
 
 /**
- * Converts the lines of haresources, unless a CIB is among the input files. Heartbeat ignores
- * haresources if ha.cf sets `crm on`. Without a CIB the lines are converted even then, because they
- * are the only source of resources.
+ * Converts the lines of haresources. If ha.cf sets `crm on`, Heartbeat ignores those lines and uses
+ * the CIB. They are then skipped if a CIB is among the input files. Without a CIB they are
+ * converted anyway, as the only source of resources.
  */
 function convertLines(
   lines: readonly HaresourcesLine[],

@@ -13,8 +13,8 @@ import {
 } from "./constraint_context.ts";
 
 /**
- * A resource that a location constraint applies to. `by` is the element that supplies its role and
- * score: the constraint itself or a resource set.
+ * A resource that a location constraint applies to. `by` is the XML element that gives the
+ * resource's role and score. That is either the constraint itself or a resource set in it.
  */
 interface Target {
   readonly named: ConvertedObject;

@@ -115,7 +115,7 @@ Deno.test("a node that boots alone takes over after initdead if no virtual IP an
   assertEquals(holds(rig), []);
 });
 
-Deno.test("an ordinary boot reports no delayed takeover, and a later failover does not wait for pings", () => {
+Deno.test("a node that reaches its peer soon after booting does not delay a later failover to ping the virtual IP", () => {
   const rig = pair();
   rig.crash(N2);
   blockHeartbeats(rig);

@@ -1,4 +1,7 @@
-/** A report of many datagrams arrives over a link that loses some of them. */
+/**
+ * Tests that a node's report arrives even if it spans many datagrams and the link loses some of
+ * them.
+ */
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";

@@ -69,7 +69,7 @@ Deno.test("a cleanup starts the rest of a group without stopping its running mem
   }
 });
 
-Deno.test("a node that never receives a cleanup does not block the group", () => {
+Deno.test("a group starts completely on another node if its active node never learns of a cleanup", () => {
   const rig = NODES.values().map(failedEverywhere)
     .find((each) => each.activeNodesOf("fs")[0] !== each.leader);
   assert(rig !== undefined, "the DC is always the active node");

@@ -82,7 +82,7 @@ Deno.test("a dispatched action is resent until the node acknowledges it, and end
   assertEquals(unacknowledgedSerials(orders), [2], "the next has a serial of its own");
 });
 
-Deno.test("a dispatched action is not acknowledged by a result for another action, epoch or node", () => {
+Deno.test("the DC does not treat a result for another action, epoch or node as the acknowledgement of an action", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));
@@ -103,7 +103,7 @@ Deno.test("the DC stops waiting for an action once the node reports a newer acti
   assertEquals([...newer.underWay(N1)], []);
 });
 
-Deno.test("dropping a node ends the actions dispatched to it, and keeps those of other nodes", () => {
+Deno.test("the DC can forget the pending actions of one node, and keeps those of other nodes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);

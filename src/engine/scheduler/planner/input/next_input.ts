@@ -42,8 +42,8 @@ export function nextScheduleInput(
   }
   const { input, transition } = last;
   const wasIdle = isIdlePlan(transition);
-  // Restart the detection of planning loops after a plan with nothing to do. Any new action must
-  // then have an external cause, such as a date rule.
+  // Reset the detection of endless planning loops if the previous plan had nothing to do. A new
+  // action after such a plan must have an external cause, such as a date rule.
   const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
   // Forget the destinations that the previous plan chose if that plan had nothing to do, or if node
   // attributes have changed. After an attribute change, a newly started instance may be the best
@@ -130,9 +130,9 @@ const isGone = ({ standing }: ClusterNodeState): boolean =>
 type Reports = Readonly<Record<string, ResourceReport>>;
 
 /**
- * Whether the resource reports differ in a way that no plan has caused. That is the case if a
- * failure has occurred, has been cleared or is due for a retry. It is also the case if a resource's
- * state has changed to or from unknown.
+ * Whether a node's resource states have changed in a way that no plan caused. Such changes are:
+ * - a failure that has occurred, has been cleared, or is due for a retry;
+ * - a state that has changed to or from unknown.
  */
 const hasUnplannedChange = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {
