@@ -192,8 +192,8 @@ function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly str
 const TIMES: readonly string[] = ["keepalive", "warntime", "deadtime", "initdead", "failbackDelay"];
 
 /**
- * Labels for the fields of `ClusterConfig` that are not named after their table. With an empty
- * label, only the changed keys are printed.
+ * The label that a list of changes shows for a `ClusterConfig` field, where it differs from the
+ * field's name. An empty label means that the changed keys are shown without a prefix.
  */
 const TABLES: Readonly<Record<string, string>> = {
   heartbeat: "[compat]",

@@ -86,8 +86,8 @@ export function nameOfNeededManualFenceDevice(node: string, text: string): strin
 }
 
 /**
- * Adds a manual fence device for the node at level 9, the last. All devices of a level must
- * succeed, so it must not share a level with devices that are added later.
+ * Adds a manual fence device for the node at the last fencing level, 9. This keeps it apart from
+ * devices that are added later. In a shared level, all devices would have to succeed.
  */
 export const addManualFencing = (name: string, node: string): ConfigEdit =>
   insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });

@@ -57,7 +57,10 @@ export class AbsentNodeTracker {
   readonly #lostContactSince = new Map<NodeName, Map<NodeName, Instant>>();
   /** For each unreachable node, its latest generation that any member knows of. */
   readonly #latestGenerations = new Map<NodeName, number>();
-  /** When a member first reported a later generation of the node. */
+  /**
+   * For each unreachable node, the time at which a member first reported that the node's daemon had
+   * restarted.
+   */
   readonly #returnedAt = new Map<NodeName, Instant>();
 
   /** The DC creates one instance for each epoch. */

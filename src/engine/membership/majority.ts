@@ -43,15 +43,16 @@ export type MajorityLeaseConfig =
   & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
   & {
     /**
-     * The quorum configurations that each require a majority (Raft: joint consensus). The first is
-     * the active one. If absent, the other fields of this object define the only one.
+     * The sets of voters in which this node needs a majority, as in Raft's joint consensus. The
+     * first is that of the active configuration. If this field is absent, the other fields define
+     * the only set.
      */
     readonly quorumConfigs?: readonly QuorumConfig[];
   };
 
 interface VoteTable extends QuorumConfig {
   readonly votesOf: ReadonlyMap<string, number>;
-  /** Whether the arbiter that this node uses has a vote in this quorum configuration. */
+  /** True if this set of voters includes the arbiter that this node currently uses. */
   readonly hasArbiterVote: boolean;
 }
 type VoteTables = readonly [VoteTable, ...VoteTable[]];
@@ -128,8 +129,8 @@ export class MajorityLease {
   }
 
   /**
-   * Stops counting the arbiter's vote, because the configuration now names another arbiter. This
-   * includes a vote that a peer shares or that the previous daemon process acquired.
+   * Stops counting the old arbiter's vote after the configuration has changed the arbiter. The vote
+   * is dropped whether this daemon, its predecessor or a peer acquired it.
    */
   #loseArbiter(): void {
     this.#loans.clear();
@@ -149,9 +150,10 @@ export class MajorityLease {
   }
 
   /**
-   * Updates the state that depends on the peers: the `wait_for_all` wait, the arbiter's vote that a
-   * peer shares with this node, and the votes cast under `--override-quorum`. Call it whenever a
-   * peer's state has changed.
+   * Call this whenever a peer's state has changed. It updates:
+   * - the nodes that `wait_for_all` is still waiting for;
+   * - the arbiter's vote, if a peer holds it and shares it with this node;
+   * - the votes that are cast for absent nodes after `--override-quorum`.
    */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
@@ -240,9 +242,9 @@ export class MajorityLease {
   }
 
   /**
-   * Records which peers hold the arbiter's vote and share it with this node. The sharing survives a
-   * restart of the peer's daemon, because the new process does not release the vote early. It ends
-   * if the peer withdraws it or declares this node dead.
+   * Records which peers hold the arbiter's vote and let this node count it too. This permission
+   * ends if the peer withdraws it or declares this node dead. It survives a restart of the peer's
+   * daemon, because the new process does not release the vote early.
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
@@ -278,8 +280,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the start of a peer's grace period. After its heartbeats begin, a peer has this period
-   * to acknowledge this node. A restart of this node's daemon does not begin a new period.
+   * Returns the start of the grace period in which a newly heard peer must acknowledge this node's
+   * heartbeats. A restart of this node's daemon does not restart the period.
    */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
@@ -297,10 +299,11 @@ export class MajorityLease {
   }
 
   /**
-   * Whether this daemon may treat the peer of a two-node cluster as failed if it sends no
-   * heartbeat, as the previous daemon process would have done. That applies if the peer's
-   * heartbeats were already late before the restart. It also applies if the peer had acknowledged a
-   * message within `deadtime` before the restart.
+   * Applies to a two-node cluster after this daemon has restarted. Returns true if a silent peer
+   * may be treated as failed, as the previous daemon process would have done. One of these must
+   * hold:
+   * - The peer's heartbeats were already late before the restart.
+   * - The peer acknowledged a message within `deadtime` before the restart.
    */
   #inheritsFailure(name: NodeName): boolean {
     const granted = this.#inherited?.peers[name];
@@ -366,8 +369,9 @@ export class MajorityLease {
   }
 
   /**
-   * Counts the votes of this node and `members`. While the configuration is changing, it counts
-   * under the old and the new one, and returns the count that is further from a majority.
+   * Counts the votes of this node and `members`. During a configuration change, the votes are
+   * counted under both the old and the new configuration. The count that is further from a majority
+   * is returned.
    * @param hasArbiter whether the arbiter's vote counts.
    */
   votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): VoteCount {
@@ -553,9 +557,9 @@ function voteTablesOf(
 const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(node) ?? 0;
 
 /**
- * Whether the peer's vote counts under this quorum configuration. The vote also counts before the
- * peer's first heartbeat, so that a lease inherited from this node's previous daemon process stays
- * valid.
+ * Returns true if the peer's vote is valid for this set of voters. A peer that has sent no
+ * heartbeat yet counts as valid. This preserves the lease that the peer granted before this daemon
+ * restarted.
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
   isVoteValidForQuorumConfig(

@@ -20,8 +20,8 @@ import type { Peer } from "./peer.ts";
 interface ProxyVote {
   readonly proxy: NodeName;
   /**
-   * When the absent node's vote stops counting. On the node that casts the vote in its place, this
-   * is `NEVER` until the absent node returns.
+   * The time at which the vote cast for the absent node expires. On the node that casts it, the
+   * value is `NEVER` while the absent node stays away.
    */
   readonly until: Instant;
 }

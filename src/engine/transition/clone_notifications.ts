@@ -25,8 +25,8 @@ interface PendingPostNotification {
 interface SentPreNotification {
   readonly notice: PlannedAction;
   /**
-   * The operations that this pre-notification announced and that have since begun. Repeating one of
-   * them requires a new notification.
+   * The operations that have started since this pre-notification announced them. If one of them
+   * runs again, it needs a new notification.
    */
   readonly operations: PlannedAction[];
 }
@@ -161,8 +161,8 @@ const isPostNotification = ({ kind, meta }: PlannedAction): boolean =>
 const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
 
 /**
- * Whether the result of the operation is still unknown: it is running, its node is unreachable, or
- * that node has returned and not yet probed the resource.
+ * Returns true if the operation's result is not known yet. This is so while the operation runs,
+ * while its node is unreachable, and until a returning node has probed the resource.
  */
 function isOpen(
   { resource, node }: PlannedAction,

@@ -1,5 +1,6 @@
 /**
- * Finds the active and the enabled systemd units of resources, and the units that activate them.
+ * Finds the resources' systemd units that are active or enabled. It also checks the socket, timer
+ * and path units that can start them.
  */
 import { parseSystemdUnitProperties } from "../../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";

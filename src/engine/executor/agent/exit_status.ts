@@ -187,8 +187,8 @@ export function reinterpretStopFromStatusCall(
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }
-  // A script that aborts before it reads its argument prints the same error for `stop` and
-  // `status`. Its exit status then does not prove that the service is stopped.
+  // Identical errors from `stop` and `status` suggest that the script aborts before it reads its
+  // argument. The exit status of `status` then does not prove that the service is stopped.
   const aborts = status.status === stop.status && status.output === stop.output &&
     stop.output !== "";
   const printsStopped = /not\s+running|stopped/i.test(status.output);

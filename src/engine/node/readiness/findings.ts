@@ -37,10 +37,9 @@ interface Provider {
 }
 
 /**
- * Sorts readiness problems into failed and inconclusive. A problem is inconclusive if an inactive
- * resource, such as an unmounted file system, could explain it.
- *
- * @param active the resources that ran on this node throughout the verification.
+ * Classifies each problem that a readiness check found as failed or inconclusive. A problem is
+ * inconclusive if a stopped resource could have caused it, such as an unmounted file system.
+ * @param active the resources that ran on this node during the whole check.
  */
 export function classifyReadinessFindings(
   findings: readonly ReadinessFinding[],

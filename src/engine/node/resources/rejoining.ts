@@ -8,8 +8,8 @@ import { type NodeEntriesDependencies, wouldNoticeAbsentNodeReturn } from "../no
 
 export class RejoiningNodes {
   /**
-   * Maps each rejoined node to the generation in which it rejoined. A node is added once enough
-   * nodes have saved its return to disk, and may then run resources again.
+   * The returned nodes that may run resources again, each with its generation. A node is added once
+   * enough nodes have recorded its return on disk.
    */
   readonly #rejoined = new Map<NodeName, number>();
   #waiting: readonly NodeName[] = [];

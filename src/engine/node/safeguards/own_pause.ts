@@ -19,7 +19,7 @@ type PeerKnowledge = Pick<
 >;
 
 interface WakeContext extends PeerKnowledge {
-  /** The engine's deadline, by which it should have been woken. */
+  /** The time at which the engine's timer should have fired. */
   readonly expected: Instant;
   readonly lastKeepaliveAt: Instant;
   readonly config: ClusterConfig;

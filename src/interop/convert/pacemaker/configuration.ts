@@ -45,8 +45,8 @@ export class CibConversionTracker {
   readonly #ids = new Set<SourceStatement>();
   readonly #needless = new Map<string, SourceStatement[]>();
   /**
-   * The attributes found to be unnecessary in hb, as a set. They are reported together when the
-   * conversion ends.
+   * The CIB attributes that hb does not need. They are reported together at the end of the
+   * conversion.
    */
   readonly #waiting = new Set<SourceStatement>();
 
@@ -109,9 +109,9 @@ export class CibConversionTracker {
   }
 
   /**
-   * Sets a key in the generated cluster.toml, and quotes the CIB settings in `sources` in the key's
-   * comment. A setting is left out if its text is already contained in another quote from the same
-   * input line.
+   * Sets a key in the generated cluster.toml. The key's comment quotes the CIB settings (`sources`)
+   * that it was converted from. A setting is not quoted if another quote from the same input line
+   * already contains it.
    */
   setBy(
     table: DraftTable,
@@ -141,8 +141,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Reports a remark for the administrator on the attributes of an element and its descendants.
-   * Attributes that are already converted or reported are skipped.
+   * Adds a remark for the administrator about the XML attributes of an element and its descendants.
+   * Attributes that are already converted or have a remark are skipped.
    */
   report(fate: ConversionRemark["fate"], element: Element, text: string): void {
     this.reportStatements(

@@ -23,8 +23,8 @@ import { nullIfDefault, nvpairSet } from "./elements.ts";
 import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
 /**
- * The context of an element: its enclosing groups and clones (innermost first), and the meta
- * attributes that it inherits.
+ * The settings that determine how a resource is written as a CIB element. They include its
+ * enclosing groups and clones (innermost first) and its inherited meta attributes.
  */
 interface Context {
   readonly autoFailback: boolean;

@@ -84,15 +84,18 @@ interface Case {
 const CASES: readonly Case[] = [
   { name: "the cluster has two healthy nodes", make: cluster },
   { name: "the cluster has two nodes and fencing", make: () => cluster({ more: [FENCING] }) },
-  { name: "the cluster has two nodes and an arbiter", make: () => cluster({ more: [ARBITER] }) },
+  {
+    name: "failover succeeds in a two-node cluster with an arbiter",
+    make: () => cluster({ more: [ARBITER] }),
+  },
   { name: "a promotable clone has a running standby instance", make: database },
   {
-    name: "one of two standby nodes has failed a start",
+    name: "failover succeeds if a resource failed to start on only one of two standby nodes",
     make: () => cluster({ nodes: 3 }),
     fault: (rig) => failStartOn(rig, n2),
   },
   {
-    name: "the only standby has failed a start",
+    name: "failover is impossible if a resource failed to start on the only standby node",
     make: () => cluster({ cluster: ["retry_failed = false"] }),
     fault: (rig) => failStartOn(rig, n2),
     warning:
@@ -111,7 +114,7 @@ const CASES: readonly Case[] = [
     warning: /hb maintenance off n2/,
   },
   {
-    name: "the peer has shut down cleanly",
+    name: "failover is impossible if the only other node has shut down cleanly",
     make: cluster,
     fault: (rig) => rig.sendInput(n2, { kind: "leave" }),
     warning: /because n2 is offline; .*systemctl status hb/,

@@ -93,8 +93,9 @@ export class TransactionRig {
   }
 
   /**
-   * Isolates the node `isolated` as soon as another node has saved the accepted revision, before it
-   * is committed.
+   * Cuts the node `isolated` off from the network in the middle of a configuration change. The cut
+   * happens when another node has accepted and saved the change, but before the change is
+   * committed.
    */
   isolateOnAccept(isolated: NodeName): void {
     this.rig.afterStep = () => {

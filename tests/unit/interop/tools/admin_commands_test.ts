@@ -234,7 +234,7 @@ Deno.test("no tool fails silently on unknown or missing arguments", async () => 
   }
 });
 
-Deno.test("the force options of crm and crm_resource are passed to hb, to override its check that another node is ready", async () => {
+Deno.test("crm and crm_resource pass their force option to hb, which allows a move to a node that is not ready", async () => {
   await check([
     ["crm -F resource move vip", "hb move vip --force"],
     ["crm resource ban vip n1 force", "hb ban vip n1 --force"],
@@ -246,8 +246,8 @@ Deno.test("the force options of crm and crm_resource are passed to hb, to overri
     const answers = [
       await summarize(`${command} -f`, current),
       await summarize(command, current),
-      // This call uses a status without readiness data, which indicates an older daemon. Such a
-      // daemon would reject the `force` field, so it must not be sent.
+      // This call simulates an older daemon, whose status has no readiness data. Such a daemon
+      // would reject the `force` field, so the command must omit it.
       await summarize(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);

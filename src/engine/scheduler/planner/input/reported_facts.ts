@@ -63,7 +63,7 @@ const uncleanText = ({ unclean }: ClusterNodeState): string =>
 
 const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
 
-/** The cluster-wide lookups needed to convert one node's reports. */
+/** The cluster-wide data that is needed to convert a node's report into scheduler input. */
 export interface ReportConversionContext {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
   readonly limitOf: InstanceLimitLookup;
