@@ -83,8 +83,8 @@ export const digestOfEncryptedText = (sealed: string): string =>
   createHash("sha256").update(sealed).digest("hex").slice(0, 16);
 
 /**
- * Returns a hash that identifies a text across key rotations. It is unkeyed, so it must be kept as
- * secret as the text.
+ * Returns a hash of a configuration's text. The hash uses no key, so it stays the same when the
+ * cluster's keys are rotated. For the same reason, it must be kept as secret as the text.
  */
 export const hashOfText = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -147,7 +147,10 @@ export class StateStore {
   #toCopy: SavedState | null = null;
   #printed: { readonly state: SavedState; readonly text: string } | null = null;
 
-  /** @param isSaved true if this generation, or a greater one, is already on disk. */
+  /**
+   * @param isSaved true if the generation file on disk already holds `generation` or a greater
+   * number.
+   */
   constructor(
     private readonly directory: string,
     private readonly generation: number,
@@ -175,7 +178,10 @@ export class StateStore {
     return this.#last = done;
   }
 
-  /** Like `save`, but for the active configuration, and without coalescing. */
+  /**
+   * Saves the active configuration in the background. Resolves to null once it is on disk, or to
+   * the error. Every call is written, even if a newer one is already waiting.
+   */
   saveConfig(text: string): Promise<string | null> {
     return this.#last = this.#last.then(() => this.#keep(CONFIG, text));
   }
@@ -188,7 +194,10 @@ export class StateStore {
     this.#lastCopy = this.#lastCopy.then(() => this.#copy(ACCEPTED, text));
   }
 
-  /** Writes the generation. Must be the first write; later ones wait for it. */
+  /**
+   * Writes this daemon's generation number to disk. Call it before any other write; the later
+   * writes wait for it.
+   */
   reserveGeneration(): Promise<string | null> {
     return this.#last = this.#saveGeneration();
   }
@@ -200,9 +209,9 @@ export class StateStore {
   }
 
   /**
-   * Reserves the next generation number on disk, so that the next daemon can send a heartbeat
-   * without writing to the disk first. If that daemon does not learn of the reservation, it takes a
-   * greater number. Returns null if the write fails.
+   * Reserves the next generation number on disk. The next daemon process can then send a heartbeat
+   * without writing to the disk first. If that process does not learn of the reservation, it uses a
+   * greater number. Returns the reserved number, or null on failure.
    */
   async reserveNextGeneration(): Promise<number | null> {
     const next = this.generation + 1;

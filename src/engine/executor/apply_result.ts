@@ -296,8 +296,9 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       return [{ kind: "adopted", resource: record.id }];
     case "stopped":
       noteStopped(record);
-      // A hard failure of a probe means that the software is not installed on this node. Count the
-      // failure now, so that the resource is not moved here later only to fail.
+      // If the probe finds the resource stopped but reports a hard error, its software is not
+      // installed on this node. Count a failure now, so that the resource is not moved here later
+      // only to fail.
       if (isHardFailure(meaning)) recordFailure(record, entry, true, now);
       return [];
     case "failed":
@@ -364,9 +365,9 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
 /**
  * Applies the result of a demotion.
  *
- * After a failed demotion, the resource counts as demoted unless `on_fail` is "block". This makes a
- * stop the next action, instead of endless further demotions. A successful demotion clears an
- * earlier failed state only if `on_fail` is "demote" for that failure.
+ * After a failed demotion, the resource counts as demoted unless `on_fail` is "block". The next
+ * action is then a stop, so the demotion is not retried forever. If the resource had failed
+ * earlier, a successful demotion recovers it only if that failure has `on_fail = "demote"`.
  */
 function applyDemote(record: ResourceRecord, result: Result): void {
   const { meaning, entry, ended: { now } } = result;

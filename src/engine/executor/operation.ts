@@ -38,8 +38,8 @@ export interface Operation {
   /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
   /**
-   * For a start: a systemd service that has been active since before this CLOCK_MONOTONIC time is
-   * restarted, because it may have an outdated configuration.
+   * A CLOCK_MONOTONIC time, used only by a start. If the systemd service was already active before
+   * this time, it is restarted. It may be running with an outdated configuration.
    */
   readonly staleBefore?: Millis;
   /** If set, this health check runs instead of the agent. */

@@ -22,8 +22,8 @@ const MAX_SERIALS = 1000;
 export class FenceAttemptHistory {
   #all: readonly FenceAttempt[];
   /**
-   * The ID of the latest fence order. The next field has the serial numbers of all orders received
-   * in that order's epoch.
+   * The ID of the latest fencing order that this node has received. `#serials` has the serial
+   * numbers of the orders from the same epoch.
    */
   #latest: OrderId | null = null;
   readonly #serials = new Set<number>();

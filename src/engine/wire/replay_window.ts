@@ -3,7 +3,10 @@
  * sliding window of RFC 4303, section 3.4.3.
  */
 export class ReplayWindow {
-  /** The window covers the longest message, so that any lost fragment can be retransmitted. */
+  /**
+   * The number of sequence numbers in the window. It covers all fragments of the longest message,
+   * so that any retransmitted fragment is still accepted.
+   */
   static readonly SIZE = 16_384;
   /** The number of recent datagrams whose signature prefix is kept, to detect a cloned host. */
   static readonly MARKED = 1024;

@@ -170,7 +170,7 @@ function formatOf(options: Options): Format | null {
   return getOwnProperty(FORMATS, optionValue(options, "output as") ?? "text") ?? null;
 }
 
-/** Returns true if `hb status` has an equivalent for every given option. */
+/** Returns true if `hb status` has an equivalent for each of the given crm_mon options. */
 const isPlain = (options: Options): boolean =>
   !["no headers", "include", "exclude", "node", "resource", "bans"].some((each) =>
     hasOption(options, each)

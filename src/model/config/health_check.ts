@@ -64,7 +64,7 @@ export type CheckResult =
       | "tls"
       | "exit";
     readonly detail: string;
-    /** HTTP status 503: the service itself reports that it is not ready yet. */
+    /** Set if the HTTP status was 503, by which the service says that it is not ready yet. */
     readonly isTemporary?: true;
   }
   | {

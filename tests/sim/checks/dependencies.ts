@@ -7,8 +7,8 @@ export interface LinkedResources {
   /** The resource, and every resource, group and clone that a chain of constraints links to it. */
   readonly tied: ReadonlySet<string>;
   /**
-   * True if only stickiness determines the resource's node, so that no change of scores or of other
-   * nodes can justify moving it.
+   * True if stickiness alone determines the resource's node. No change of scores or of other nodes
+   * can then justify a move.
    */
   readonly isPinned: boolean;
 }

@@ -70,8 +70,8 @@ export const IDEAL_HARDWARE: HardwareProfile = {
 
 export const TEST_KEYS: ClusterKeys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
 /**
- * Returns a separate random stream for one daemon generation, so that it does not shift the
- * simulator's other random values.
+ * Returns a separate random number generator for one run of a node's daemon. The daemon's use of it
+ * does not change the simulator's other random values.
  */
 export const randomForGeneration = (name: NodeName, generation: number): Random =>
   new Random(generation * 1009 + Number(name.slice(1)));
@@ -87,8 +87,8 @@ export function startDaemon(
   { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
 ): SimulatedDaemon {
   const now = clock.at(moment);
-  // Capture the saved state now, because `recreate` must later rebuild the engine as it was at
-  // startup, without this daemon's own writes.
+  // Capture the saved state now. `recreate` may run later, and must not see what this daemon has
+  // saved since its start.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
   const recreate = () =>
     new Node({

@@ -34,8 +34,9 @@ const CATEGORY_PROBABILITY: Readonly<Record<FaultCategory, number>> = {
 };
 
 /**
- * Maps each fault category to the faults for which the configuration must guarantee that no split
- * brain occurs. Most runs inject a category only if their configuration gives all these guarantees.
+ * Maps each fault category to the split-brain guarantees that a configuration needs to survive it.
+ * Most simulation runs inject faults of a category only if their configuration has all of these
+ * guarantees.
  */
 const REQUIRED_GUARANTEES: Readonly<Record<FaultCategory, readonly PromisedFault[]>> = {
   crashes: ["crash"],
@@ -70,8 +71,8 @@ export function generateFaultSchedule(
     const fault = draw.faultOf(trouble);
     if (fault !== null) scheduled.push({ at, fault });
   }
-  // Sometimes add a time-limited standby or maintenance. Its random values are drawn last, so that
-  // it does not change the other faults that existing seeds generate.
+  // Sometimes add a time-limited standby or maintenance request. Draw its random values last, so
+  // that existing seeds still generate the same other faults.
   if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));

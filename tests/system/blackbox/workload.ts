@@ -12,8 +12,9 @@ export const DEADTIME = 4000;
 const AGENTS = "/usr/lib/ocf/resource.d/test";
 
 /**
- * Unlike ocf:heartbeat:Filesystem, this agent neither retries an unmount nor kills processes, so a
- * stop in the wrong order fails.
+ * Returns the script of a resource agent that mounts the test disk. Unlike
+ * ocf:heartbeat:Filesystem, it neither retries an unmount nor kills processes. The unmount
+ * therefore fails if resources stop in the wrong order.
  */
 const diskAgent = ({ monitorSeconds }: ClusterShape): string =>
   `#!/bin/sh

@@ -63,7 +63,10 @@ async function showMixedVersions(hosts: readonly BootedHost[], expected: boolean
   }
 }
 
-/** The administrator's actions. Each one ends with a check that the cluster has kept its state. */
+/**
+ * Performs an administrator's actions in the upgrade tests. After each action, it checks that the
+ * cluster has kept its state.
+ */
 class Administrator {
   readonly ledger = new ChangeLedger();
 

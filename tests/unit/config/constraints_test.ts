@@ -214,7 +214,7 @@ Deno.test("generated constraint names differ from each other and from the names 
   ]);
 });
 
-Deno.test("opposing constraints are accepted if they apply to different roles, conflict only through a clone, or are optional", () => {
+Deno.test("constraints that seem to contradict each other are accepted if they differ in role, involve a clone, or are optional", () => {
   const { colocations } = read(`
 [[colocation]]
 resource = "web"

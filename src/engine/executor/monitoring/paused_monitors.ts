@@ -40,8 +40,8 @@ export class PausedMonitors {
   }
 
   /**
-   * Records that a resource whose monitors have resumed no longer needs a probe, because one has
-   * begun, or a start or stop has established its state.
+   * Records that the resource no longer needs a probe after maintenance. Call it when a probe
+   * begins, or when a start or stop has established the resource's state.
    */
   noteProbe(record: ResourceRecord): void {
     this.#toProbe.delete(record);

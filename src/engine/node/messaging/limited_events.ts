@@ -67,7 +67,10 @@ export class RejectedDatagramLog {
     return shouldLog ? [{ kind: "junk", junk, link, count: count - logged }] : [];
   }
 
-  /** Warnings that may explain an offline node, based on the datagrams rejected within `maxAge`. */
+  /**
+   * Returns warnings about the datagrams that were rejected within the last `maxAge`. Such
+   * rejections may explain why a node appears offline.
+   */
   rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
     return [...this.#byReason].flatMap(([junk, { at, link }]) => {
       const found = getOwnProperty<string>(DIFFERENT_FILES, junk);

@@ -59,9 +59,9 @@ const MAX_UNBATCHED_NODES = 8;
  */
 const RESULT_WITHIN: Millis = 5;
 /**
- * How long a report waits for operation results, per changed resource. The total wait is at least
- * `RESULT_WITHIN`. The wait grows because many concurrent operations take longer, and sending a
- * large report would delay them.
+ * How long a report is delayed for each changed resource, so that it can include the results of
+ * running operations. The total delay is at least `RESULT_WITHIN`. It grows because many concurrent
+ * operations take longer, and sending a large report would slow them down.
  */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
@@ -174,10 +174,10 @@ export class Outbox {
   }
 
   /**
-   * Broadcasts the changes since the last report, if there are any.
+   * Broadcasts the changes to this node's report since it was last sent, if there are any.
    *
-   * @param heartbeatFollows if true, the report must not wait, because the heartbeat advertises its
-   * version.
+   * @param heartbeatFollows true if a heartbeat is sent next. The report must then not be delayed,
+   * because the heartbeat announces the report's version.
    */
   #reportChanges(
     ownState: PublishedNodeState,
@@ -313,7 +313,7 @@ export class Outbox {
     return this.send(message, null, now);
   }
 
-  /** Repeats the full report and a heartbeat, in case datagrams are lost. */
+  /** Broadcasts the full report and a heartbeat `times` times, in case some datagrams are lost. */
   repeat(ownState: PublishedNodeState, times: number, now: Instant): readonly Effect[] {
     return Array.from({ length: times }).flatMap(() => [
       ...this.sendFullReport(ownState, null, now),
@@ -387,8 +387,8 @@ export class Outbox {
   }
 
   /**
-   * Requests a heartbeat from every peer, and makes this node send its own at the end of the
-   * current `Node.step`.
+   * Asks every peer to send a heartbeat. This node sends its own heartbeat too, once it has
+   * processed the current input.
    */
   exchangeHeartbeats(now: Instant): readonly Effect[] {
     this.#lastHeartbeatKey = null;
@@ -500,8 +500,8 @@ export class Outbox {
   }
 
   /**
-   * Returns `to` if that node receives directly from this one. Otherwise returns null, so that the
-   * message is broadcast and relayed.
+   * Returns the node `to` if it receives this node's datagrams directly. Otherwise returns null,
+   * which means that the message is broadcast so that other nodes can relay it.
    */
   #directRecipient(to: NodeName | null): NodeName | null {
     return to !== null && this.membership.isReceivedDirectlyBy(to) ? to : null;

@@ -25,10 +25,7 @@ import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 const MAX_REPORTED = 16;
 
 export class StrayResourceTracker {
-  /**
-   * The services and addresses that the last periodic check of this host found, but that hb does
-   * not run here.
-   */
+  /** The possible strays that the last periodic check of this host found. */
   #suspects: readonly StrayResource[] = [];
   readonly #reported = new Map<NodeName, readonly StrayResource[]>();
 

@@ -33,7 +33,9 @@ const STATIC = "hb does not manage static addresses, routes or rules; move " +
 const SWITCHES = /^(vrrp_)?(smtp_alert(_vrrp)?|strict_mode|notify_priority_changes)$/;
 const DURATIONS = /_(delay|interval|extra_if)$/;
 
-/** True if the value turns the feature off, so that nothing is lost without it. */
+/**
+ * True if the directive's value turns its feature off. Omitting such a directive changes nothing.
+ */
 export const isDirectiveTurnedOff = ({ keyword, args }: KeepalivedEntry): boolean =>
   SWITCHES.test(keyword)
     ? /^(off|false|no)$/.test(args.join(" "))

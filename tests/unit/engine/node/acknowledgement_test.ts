@@ -74,7 +74,7 @@ Deno.test("putting the local node in standby succeeds with a warning if no quoru
   assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
 });
 
-Deno.test("an isolated node stops its resources despite maintenance mode if no peer has saved that setting", () => {
+Deno.test("an isolated node in maintenance mode stops its resources if no peer has saved the maintenance setting", () => {
   const rig = RecordRig.of({ nodes: 3 });
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
   rig.command(n1, MAINTENANCE);

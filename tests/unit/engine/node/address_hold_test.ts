@@ -172,7 +172,7 @@ Deno.test("a node that finds a group running without its virtual IP stops only t
   }
 });
 
-Deno.test("if two nodes boot with blocked heartbeats, only the first one starts the resources", () => {
+Deno.test("if two nodes boot one after the other and cannot exchange heartbeats, only the first starts the resources", () => {
   const rig = new Rig(clusterConfig(SHAPE));
   rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);

@@ -81,7 +81,7 @@ Deno.test("the incident summary states no downtime for an overlapping move, or b
   ]);
 });
 
-Deno.test("the incident summary lists a node's events as missing if its history is truncated within the incident", async () => {
+Deno.test("the incident summary says that a node's events are missing if its event history was cut off during the incident", async () => {
   const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
   const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
   assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);

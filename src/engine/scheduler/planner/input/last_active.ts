@@ -20,9 +20,9 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
   members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
 
 /**
- * Whether the resource may be running on `node`, whose state is unknown. If this DC knows where the
- * resource was last active, no other node can have started it since. The loss of contact with any
- * other node therefore delays no restart or move.
+ * Whether the resource may be running on `node`, a node whose state is unknown. If this DC knows
+ * the resource's last active node, the resource can only be running there. Losing contact with any
+ * other node therefore does not delay a restart or move.
  */
 export const mayResourceRunOn = (
   id: ResourceId,

@@ -91,7 +91,7 @@ const textOf = (value: unknown): string => JSON.stringify(value);
 
 /**
  * Whether a node's state has changed in a way that hb's own actions cannot explain. A brief change
- * to the node state "pending" does not count, because the node reports its state afterwards.
+ * to the state "pending" is ignored, because the node then reports its real state.
  */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
