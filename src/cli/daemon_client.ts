@@ -25,8 +25,8 @@ export interface CommandFailure<Text extends TextLines = string> {
   /** The message, in the form "Cannot …: …", with a remedy if there is one. */
   readonly text: Text;
   /**
-   * True if no daemon listens on the socket. `code` cannot show this, because a permission error
-   * has the same exit status.
+   * True if no daemon listens on the control socket. The exit status in `code` is not enough to
+   * tell, because it is the same for a permission error.
    */
   readonly isStopped?: boolean;
 }

@@ -26,8 +26,8 @@ export const hasCallableFenceAgent = ({ agent }: { readonly agent: FenceAgentRef
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
- * If no fencing action is pending and no device has been called after this time, the request has
- * failed.
+ * How long `hb fence` waits for fencing to begin. If fencing is neither pending nor started after
+ * this time, the command fails.
  */
 const DISPATCH_TIMEOUT: Millis = 3000;
 

@@ -294,8 +294,9 @@ const commonResources = (
   });
 
 /**
- * Returns which of `agent` and `params` differ, ignoring the order of parameters.
- * `ConfigDigests.ofResource` covers the same keys.
+ * Returns the names of the resource keys that differ: "agent", "params", both or neither. The order
+ * of parameters is ignored. The resource digest (`ConfigDigests.ofResource`) is based on the same
+ * two keys.
  */
 export const changedDefinitionKeys = (
   one: ResourceConfig,

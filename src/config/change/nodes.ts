@@ -118,8 +118,9 @@ export function removeNode(name: string): ConfigEdit {
           ]),
     ),
     editTables("location", ({ node }, path) => node === name ? unsetTomlValue(path) : ok),
-    // If the removed node is the only one in `nodes` or `from`, do not just unset that key: a table
-    // without it applies to all nodes.
+    // A fence device without a `nodes` or `from` key applies to all nodes, so these keys must not
+    // become unset. If the removed node is the device's only target, remove the device. If it is
+    // the only node that may use the device, refuse the change.
     editTables("fence", (device, path) => {
       if (isAlone(device.nodes)) return unsetTomlValue(path);
       return isAlone(device.from)
@@ -146,8 +147,8 @@ export function removeNode(name: string): ConfigEdit {
 }
 
 /**
- * Sets `interface` explicitly so that the link keeps its name. A link without that key is named
- * after the first node's interface.
+ * Keeps the link's name unchanged when a node is removed, by setting the link's `interface` key.
+ * Without that key, a link is named after the interface of the first node.
  */
 const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => {
   const first = isTable(link.interfaces)

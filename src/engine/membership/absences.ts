@@ -211,8 +211,8 @@ export class AbsentNodeTracker {
   }
 
   /**
-   * Whether this node and the members that recently confirmed their loss of contact with the
-   * unreachable node have half of all votes.
+   * Returns true if at least half of all votes confirm that contact with the unreachable node is
+   * lost. The votes are this node's, plus those of the members with a recent confirmation.
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;

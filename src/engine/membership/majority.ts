@@ -70,8 +70,8 @@ export interface MajorityLeaseOptions {
   readonly isolation: IsolationDetector;
   readonly override: QuorumOverride;
   /**
-   * The leases that the previous daemon process on this node saved. Null if there are none or they
-   * are unknown.
+   * The leases that this node's daemon saved before it restarted. Null if no saved leases are
+   * available.
    */
   readonly left: InheritedLease | null;
   readonly leaseFraction: number;
@@ -113,8 +113,8 @@ export class MajorityLease {
     this.#quorumConfigs = voteTablesOf(config);
     this.#startedAt = now;
     override.begin(inherited?.proxyFor ?? []);
-    // Skip `wait_for_all` if the previous daemon process still had quorum, because that process had
-    // already completed the wait.
+    // Skip `wait_for_all` if this node still had quorum when its daemon restarted. The previous
+    // daemon process had then already completed the wait.
     this.#waiting = new WaitForAll(
       inherited !== null && (now <= this.#majorityOf(inherited) || override.nodes.length > 0 ||
         Object.keys(inherited.peers).some((name) => this.#inheritsFailure(name as NodeName))),
@@ -167,8 +167,8 @@ export class MajorityLease {
   }
 
   /**
-   * Ends an administrator's `--override-quorum` once this node no longer needs the extra votes for
-   * a majority of leases.
+   * Ends the effect of `--override-quorum` once this node has a majority without the votes that it
+   * casts for absent nodes.
    */
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
@@ -181,8 +181,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the time until which the peer's vote counts for this node. That is normally the end of
-   * the peer's lease. It can be later if another node casts the peer's vote after
+   * Returns the time until which this node may count the peer's vote. Normally this is the end of
+   * the lease that the peer granted. It can be later if another node votes for the peer after
    * `--override-quorum`.
    */
   #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
@@ -192,8 +192,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the unreachable nodes whose votes this node or one of `members` casts. A node casts
-   * such votes after an administrator has used `--override-quorum`.
+   * Returns the unreachable nodes for which this node or one of `members` votes as a proxy. An
+   * administrator enables proxy votes with `--override-quorum`.
    */
   proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
     return [...this.#peers].filter(([name, peer]) => {

@@ -49,7 +49,7 @@ export class QuorumOverride {
     for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);
   }
 
-  /** The nodes whose votes this node casts. */
+  /** The absent nodes for which this node votes after `--override-quorum`. */
   get nodes(): readonly NodeName[] {
     return [...this.#votes].filter(([, { until }]) => until === NEVER).map(([node]) => node);
   }

@@ -37,8 +37,8 @@ export function buildRevisionProposal(
     { ...content, ...ancestryOf(replica, loaded) },
     change.keys,
   );
-  // The replicated settings will hold the encrypted revision twice: as the proposal and as the
-  // accepted value.
+  // Check the size limit of the replicated settings. They will contain the encrypted cluster.toml
+  // twice: as the Paxos proposal and as the accepted value.
   if (jsonBytes(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(PROPOSAL_REGISTER, now);
   return {

@@ -124,8 +124,8 @@ const PROT_READ = 1;
 const MAP_SHARED = 1;
 
 /**
- * Maps the shell into this process, so that it is locked in memory too. If that fails, it is read
- * on demand.
+ * Maps /bin/sh into this process, so that its pages can be locked in memory with the daemon's. A
+ * failure is ignored: the kernel then reads the shell from disk when needed.
  */
 function mapShell(): void {
   const file = libc().open(cString(SHELL), O_CLOEXEC, 0);

@@ -1,4 +1,7 @@
-/** Runs one seed: a safety phase with faults, then a liveness phase without. */
+/**
+ * Runs the simulation for one random seed. It first injects faults and checks safety, then stops
+ * the faults and checks that the cluster recovers.
+ */
 import { InvariantChecker } from "../checks/invariants.ts";
 import { checkRecovery } from "../checks/recovery.ts";
 import type { Millis } from "../../../src/model/mod.ts";

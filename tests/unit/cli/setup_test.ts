@@ -90,7 +90,7 @@ Deno.test("hb setup adapts the generated configuration and its steps to the serv
   for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
 });
 
-Deno.test("the timers that hb setup writes detect faults within 2 s and keep the split-brain guarantees of the default timers", () => {
+Deno.test("hb setup's timers detect a fault within 2 s, with the same split-brain guarantees as the defaults", () => {
   const members = [1, 2, 3].map((number): SetupNode => ({
     name: `node${number}`,
     interface: "eth0",

@@ -176,8 +176,9 @@ export const needsStatusCheckAfterStop = (
   outcome.kind === "exited" && interpretOutcome(agent, action, outcome).verdict === "failed";
 
 /**
- * Turns a failed stop into "not running" if the following `status` call clearly reports a stopped
- * service. A usage message proves nothing, because it means that the script has no `status` action.
+ * Reinterprets an init script's failed stop, using a `status` call that ran after it. If `status`
+ * clearly shows a stopped service, the result becomes "not running". A usage message does not
+ * count, because it means that the script has no `status` action.
  */
 export function reinterpretStopFromStatusCall(
   agent: AgentRef,

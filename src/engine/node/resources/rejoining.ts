@@ -1,7 +1,7 @@
 /**
- * Keeps resources off a node that has rejoined, until enough nodes have saved its return to disk.
- * Their disks may still record the node as shut down or fenced. After a power loss they would trust
- * those obsolete records, and would not fence the node although it runs resources.
+ * Keeps resources off a returning node until enough nodes have recorded its return on disk. Until
+ * then, their saved state may say that the node is shut down or fenced. After a power loss they
+ * would trust that state, and would not fence the node even if it ran resources.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
 import { type NodeEntriesDependencies, wouldNoticeAbsentNodeReturn } from "../node_entries.ts";

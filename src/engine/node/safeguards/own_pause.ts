@@ -12,7 +12,10 @@ import {
 } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 
-/** The components whose knowledge of the peers is reset after a long pause. */
+/**
+ * The engine components that must forget what they know about the peers after a long pause of the
+ * daemon.
+ */
 type PeerKnowledge = Pick<
   NodeParts,
   "entries" | "membership" | "safeguards" | "reports" | "lifecycle"

@@ -53,8 +53,8 @@ function scoresOf(
     );
     if (!isMeant) continue;
     const score = ruleScore(working, where.score, node);
-    // For an `or` rule, Pacemaker adds the node's initial score, so an offline node stays at
-    // -INFINITY.
+    // As in Pacemaker, an `or` rule adds the node's initial score to the rule's score. An offline
+    // node therefore stays at -INFINITY.
     const own = where.rule.kind === "any" ? initialNodeScore(node) : 0;
     scores.set(node.index, addScores(own, score));
   }
@@ -121,8 +121,8 @@ export function applyLocations(working: WorkingSet): void {
 }
 
 /**
- * Adds a location constraint's scores to a resource and its children. `scored` is false for group
- * members after the first, which get a score of 0 because they follow the first member.
+ * Adds a location constraint's scores to a resource and its children. If `scored` is false, a score
+ * of 0 is used instead. This applies to a group's later members, which follow its first member.
  */
 function applyLocation(
   working: WorkingSet,

@@ -150,8 +150,8 @@ function notePending(resource: Primitive, task: string, node: SchedulerNode): vo
 }
 
 /**
- * Applies the next role that a failure on this node forces on the resource, or clears it if a later
- * operation has succeeded.
+ * Sets the resource's next role to the one that a failure on this node requires. If a later
+ * operation has succeeded, resets the next role to unknown.
  */
 function noteNextRole(resource: Primitive, fact: ResourceStateOnNode): void {
   if (fact.nextRoleCleared) {
@@ -227,7 +227,8 @@ function applyResourceState(
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
-    // A stopped clone instance gives up the instance number under which its history was recorded.
+    // This clone instance is stopped, so forget the numbered name (such as `db:1`) under which its
+    // history was recorded.
     resource.recordedAs = null;
   } else {
     for (const action of resource.actions) {

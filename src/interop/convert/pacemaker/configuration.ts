@@ -176,8 +176,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Reports the CIB settings that hb does not need, at the end of the conversion. There is only one
-   * remark per reason, so that they do not bury the important remarks.
+   * At the end of the conversion, reports the CIB settings that hb does not need. Settings with the
+   * same reason share one remark, so that the important remarks stay visible.
    */
   reportNeedless(): void {
     const ids = [...this.#ids].filter((one) => this.isUnhandled(one));
@@ -190,8 +190,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Reports each CIB setting that hb does not need in its own remark, whereas `reportNeedless`
-   * groups them. Element ids are not reported.
+   * Reports the CIB settings that hb does not need, with a separate remark for each. Element ids
+   * are not reported. `reportNeedless` is the alternative that groups the remarks.
    */
   listNeedless(): void {
     const { account } = this.task;

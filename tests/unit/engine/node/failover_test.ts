@@ -83,7 +83,10 @@ interface Case {
 
 const CASES: readonly Case[] = [
   { name: "the cluster has two healthy nodes", make: cluster },
-  { name: "the cluster has two nodes and fencing", make: () => cluster({ more: [FENCING] }) },
+  {
+    name: "failover succeeds in a two-node cluster with fencing",
+    make: () => cluster({ more: [FENCING] }),
+  },
   {
     name: "failover succeeds in a two-node cluster with an arbiter",
     make: () => cluster({ more: [ARBITER] }),
@@ -152,7 +155,7 @@ const CASES: readonly Case[] = [
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
   },
   {
-    name: "in a two-node cluster, only the active node reaches the ping node",
+    name: "failover is impossible if only the active node of two can reach the ping node",
     make: () => cluster({ more: [PING] }),
     fault: (rig) => void rig.external.unreachablePings.add("10.0.0.1<n2"),
     warning: /the remaining node reaches no ping node/,
@@ -177,7 +180,8 @@ const CASES: readonly Case[] = [
       /WARN: [^;]* (db and vip|vip and db) would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
   },
   {
-    name: "the only standby instance has a promotion score of -INFINITY",
+    name:
+      "failover is impossible if the only unpromoted instance has a promotion score of -INFINITY",
     make: database,
     fault: (rig) => setAttribute(rig, n2, "master-pg", "-INFINITY"),
     warning:

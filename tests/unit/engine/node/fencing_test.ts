@@ -135,7 +135,7 @@ Deno.test("hb fence confirm replaces fencing, but is refused for a node that sen
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("a fence confirmation that was given without quorum is lost when the daemon that received it restarts", () => {
+Deno.test("without quorum, hb fence confirm is forgotten when the daemon that received it restarts", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   rig.crash(N1);

@@ -57,7 +57,7 @@ function converted(kind: string, definition: string, onB = definition) {
 
 const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more} }`;
 
-Deno.test("a node without a check result loses the virtual IP to a node whose check passed", () => {
+Deno.test("the virtual IP stays on a node whose check passed while the preferred node has no check result", () => {
   for (const weight of ["", "weight 20", "weight -20"]) {
     const { activeAfter, remarks } = converted("script", script(weight));
     assertEquals([activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks], [

@@ -88,8 +88,8 @@ export function reportedResourceStatesOf(
       // An orphaned resource matters only while it is active or migrating.
       if (config === undefined && !active && migration === null) return [];
       const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-      // An unprobed resource counts as started if another member of its group is active here, and
-      // otherwise as absent.
+      // A resource that has not been probed yet is assumed to be started if another member of its
+      // group is active on this node. If not, it is left out of the scheduler's input.
       const isUnknown = report.state === "unknown" && pending !== "start";
       if (isUnknown && !isGroupOn(id, node)) return [];
       return [{

@@ -54,8 +54,9 @@ export function appendToPlanHistory(
   plan: Transition,
   input: ScheduleInput,
 ): PlanHistory {
-  // Ignore actions that wait for a running operation, because this plan does not dispatch them.
-  // They may have been dispatched earlier, before the cycle detection history began.
+  // Collect the actions that can explain a state change. Skip those that wait for a running
+  // operation, because this plan does not send them. They may have been sent before cycle detection
+  // began to record states.
   const planned = new Map(
     [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
       .map((action) => [action.id, action]),
@@ -68,8 +69,8 @@ export function appendToPlanHistory(
         true
     );
   });
-  // Detect a node that has rejoined in a different state, for example online after it was shutting
-  // down.
+  // Detect a node whose state differs from the recorded one, such as a node that was shutting down
+  // and is now online again.
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isNodePending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
