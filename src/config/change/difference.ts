@@ -169,8 +169,8 @@ const CONSTRAINTS = {
 } as const;
 
 /**
- * Prepares a constraint for comparison. The fields of a location constraint's `where` move to the
- * top level, as they are in the [[location]] table.
+ * Flattens a constraint so that it can be compared key by key. For a location constraint, the
+ * fields of `where` become top-level keys, as in the [[location]] table.
  */
 const constraintKeys = (
   { id, where, ...rest }: { readonly id: string; readonly where?: object },

@@ -35,7 +35,7 @@ export interface AbsenceEvidence {
    * quorum and must stop its resources.
    */
   readonly isLeaseExpired: boolean;
-  /** The node shut down cleanly, and no later generation of it can have started a resource. */
+  /** True if the node shut down cleanly, and cannot have restarted and started a resource since. */
   readonly isShutdownFinal: boolean;
 }
 
@@ -79,7 +79,8 @@ export class AbsentNodeTracker {
   }
 
   /**
-   * Updates the evidence from the members' latest heartbeats.
+   * Uses the members' latest heartbeats to update the evidence that unreachable nodes have stopped
+   * their resources.
    * @param members the other members that count towards this node's majority.
    * @param isMajority whether this node has a majority.
    */
@@ -145,7 +146,10 @@ export class AbsentNodeTracker {
       liveEchoFor(heartbeat, name) === undefined;
   }
 
-  /** How long the node has been known to be absent. Null if it may still run resources. */
+  /**
+   * Returns how long the node's lease has been known to be expired. Returns null if the node may
+   * still run resources.
+   */
   absentFor(name: NodeName, now: Instant): Millis | null {
     const start = this.#absentSince(name);
     return start === null ? null : since(start, now);

@@ -314,9 +314,9 @@ export class MajorityLease {
   }
 
   /**
-   * Whether the peer of a two-node cluster appears to have failed around the time of this daemon's
-   * restart, and has sent nothing since. Any heartbeat from the peer's last known generation makes
-   * this false, even over a one-way link.
+   * Returns true if the peer in a two-node cluster seems to have failed while this daemon was
+   * restarting. The peer must have been silent ever since. A single heartbeat from its last known
+   * generation makes the result false, even over a one-way link.
    */
   #hasJustFailed(name: NodeName): boolean {
     return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
@@ -333,7 +333,9 @@ export class MajorityLease {
     return { ...Object.fromEntries(inherited), ...lastMessageFromEachPeer(this.#peers) };
   }
 
-  /** True if no peer is running, as far as this daemon process or the previous one knows. */
+  /**
+   * True if every peer is known to be off. Knowledge from before this daemon's restart counts too.
+   */
   get isAlone(): boolean {
     const arePairs = this.#quorumConfigs.every(isTwoNodeCluster);
     return [...this.#peers].every(([name, peer]) =>
@@ -351,8 +353,8 @@ export class MajorityLease {
   }
 
   /**
-   * The end of the lease that this peer granted to the previous daemon process. It is capped at one
-   * lease duration from this process's start, whatever the lease file contains.
+   * Returns the end of the lease that this peer granted before this daemon restarted. The result is
+   * at most one lease duration after the restart, even if the saved lease file says otherwise.
    */
   #inheritedLeaseEnd(name: NodeName): Instant {
     const inherited = this.#inherited?.peers[name] ?? this.#startedAt;
@@ -414,8 +416,8 @@ export class MajorityLease {
   }
 
   /**
-   * The fraction of all votes that these nodes have. While the configuration is changing, it is the
-   * smaller of their fractions under the old and the new one.
+   * Returns the fraction of all votes that these nodes have. During a configuration change, it is
+   * computed for both the old and the new configuration, and the smaller value is returned.
    */
   shareOf(nodes: readonly NodeName[]): number {
     if (this.waitsFor.length > 0) return 0;
@@ -492,7 +494,7 @@ export class MajorityLease {
     return nodes.flatMap(({ name }) => this.#peers.get(name) ?? []);
   }
 
-  /** The time until which this node has leases for more than half of all votes. */
+  /** Returns the time until which the voters that granted this node a lease form a majority. */
   #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
       .map(([name, peer]): VoteGrant => ({

@@ -67,8 +67,8 @@ export class QuorumOverride {
     for (const node of this.nodes) {
       const peer = this.peers.get(node);
       if (peer === undefined) this.#votes.delete(node);
-      // The absent node has returned. Keep casting its vote for one more lease period, because the
-      // node's own vote counts only after a heartbeat round trip.
+      // The absent node has returned, but its own vote counts only after a heartbeat round trip.
+      // Keep voting for it for one more lease period to bridge that time.
       else if (peer.kind === "alive") {
         this.#votes.set(node, { proxy: this.self, until: later(peer.aliveSince, lease) });
       }
@@ -85,8 +85,8 @@ export class QuorumOverride {
   }
 
   /**
-   * Returns an event if the list of nodes whose votes this node casts has changed since the last
-   * call.
+   * Returns a `quorumOverride` event if the set of absent nodes for which this node votes has
+   * changed since the last call.
    */
   drain(): readonly Event[] {
     const { nodes } = this;

@@ -22,8 +22,8 @@ type Ancestry = Pick<RevisionContent, "ancestors" | "completeFrom" | "reloaded">
 export type NewRevisionContent = Omit<RevisionContent, keyof Ancestry>;
 
 /**
- * Builds a revision to propose and its Paxos ballot. Returns null if the revision would exceed the
- * size limit of the replicated runtime settings.
+ * Builds a Paxos proposal for a new version of cluster.toml, with its ballot. Returns null if the
+ * proposal would make the replicated runtime settings exceed their size limit.
  */
 export function buildRevisionProposal(
   replica: TransactionReplica,

@@ -75,8 +75,8 @@ export class CloneNotifications {
   }
 
   /**
-   * Records the dispatched actions. Pass the plan as the scheduler produced it, before `prepare`
-   * changed its notifications.
+   * Records which actions the DC has just sent, in order to track their notifications. The second
+   * argument must be the scheduler's original plan, not the one that `prepare` returned.
    */
   begin(begun: readonly PlannedAction[], { actions }: Transition): void {
     const byId = new Map(actions.map((action) => [action.id, action]));

@@ -9,8 +9,8 @@ import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**
- * Returns the callers that the control handler sees when `asker` runs attrd_updater for the
- * resource `instance`.
+ * Simulates the user `asker` running attrd_updater on behalf of the resource `instance`. Returns
+ * the users to whom the daemon attributes the resulting requests.
  */
 async function attributedCallers(
   asker: HttpCaller,

@@ -20,18 +20,18 @@ const MAX_OUTPUT = 4 * 1024 * 1024;
 
 export class SystemdUnitScanner {
   /**
-   * The socket, timer and path units that activate the resources' units, as of the last scan.
-   * Remembering them lets the next scan call systemctl only once.
+   * The systemd socket, timer and path units that can start the resources' services. They are
+   * cached from the last query, so that the next query needs only one systemctl call.
    */
   #triggers: readonly string[] = [];
 
   constructor(private readonly runTool: RunTool) {}
 
   /**
-   * Returns the resources' systemd units, and the units that activate them, that are active or
-   * enabled.
-   * @param resources all resources of the cluster, because a socket or timer unit may be a resource
-   * itself.
+   * Returns the active or enabled systemd units that belong to resources. This includes the socket,
+   * timer and path units that can start them.
+   * @param resources all resources of the cluster. All are needed, because a socket or timer unit
+   * may itself be a resource.
    */
   async scan(
     resources: readonly ResourceConfig[],

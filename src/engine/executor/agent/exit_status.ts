@@ -149,8 +149,8 @@ function judgeCheck(
 }
 
 /**
- * Returns the actual and the expected OCF exit status of a failed operation, for any class of
- * agent.
+ * Returns two OCF exit statuses for a failed operation: the actual one (`rc`) and the expected one
+ * (`targetRc`). Results of other agent classes are converted to OCF statuses.
  */
 export function ocfStatusesOf(
   { resource: { agent }, action }: Operation,
@@ -199,7 +199,10 @@ export function reinterpretStopFromStatusCall(
   return isStopped ? { ...stop, status: NOT_RUNNING } : stop;
 }
 
-/** Interprets a probe or monitor whose result has been mapped to the OCF exit status `like`. */
+/**
+ * Interprets the result of a probe or monitor. `status` is the agent's own exit status, and `like`
+ * is the equivalent OCF exit status.
+ */
 function judgeStatus(
   action: "probe" | "monitor",
   like: number,
@@ -228,9 +231,10 @@ function judgeStatus(
 }
 
 /**
- * Whether the exit status means that the agent cannot work on this node, and has not checked the
- * service. As in Pacemaker (pcmk_is_masked_probe), such a probe counts as "stopped".
- * `stop_evidence.ts` has the exceptions.
+ * Returns true for the exit statuses "invalid parameter" and "not installed". They mean that the
+ * agent cannot work on this node and did not check the service. As in Pacemaker
+ * (pcmk_is_masked_probe), a probe with such a status counts as "stopped". See `stop_evidence.ts`
+ * for exceptions.
  */
 export const isAgentUnavailable = (status: number | null): boolean =>
   status === INVALID_PARAMETER || status === NOT_INSTALLED;

@@ -21,11 +21,10 @@ export class RejoiningNodes {
   }
 
   /**
-   * Updates the list of returned nodes that must not run resources yet.
-   *
+   * Updates which nodes have returned to the cluster but must not run resources yet.
    * @param generation this node's generation.
-   * @param unsavedReturns the returned nodes that this node's disk still records as shut down or
-   * fenced.
+   * @param unsavedReturns the nodes that are back, but that this node's saved state still lists as
+   * shut down or fenced.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
     if (!isFencingEnabled(config.fencing)) return void (this.#waiting = []);
@@ -50,8 +49,8 @@ export class RejoiningNodes {
       if (outdated.length > 0 && wouldNoticeAbsentNodeReturn([...outdated, ...absent], config)) {
         return node;
       }
-      // Remember the node as rejoined only if this node has quorum. Without quorum, unreachable
-      // nodes may still record it as shut down or fenced on their disks.
+      // Record the node's return as complete only while this node has quorum. Without quorum, the
+      // unreachable nodes may still have it saved as shut down or fenced.
       if (leadership.quorum.held) this.#rejoined.set(node, current);
       return [];
     });

@@ -29,8 +29,8 @@ export function clearActionFlag(
 }
 
 /**
- * Clears a flag of `action`. `because` is the action that caused the change. It is recorded as the
- * reason if it belongs to another resource.
+ * Clears a flag of `action`, and records why. The parameter `because` is the action that caused the
+ * change. No reason is recorded if both actions belong to the same resource.
  */
 export function clearActionFlagWithReason(
   action: GraphAction,

@@ -87,9 +87,8 @@ function noteRecurring(
 }
 
 /**
- * Stores the resource's state on a node, merged with any state already stored for that node. A
- * clone instance can have two operation histories there, under its current and an earlier instance
- * number.
+ * Stores the resource's state on a node. If a state is already stored for that node, the two are
+ * merged. This happens if a clone instance has operation histories under two instance numbers.
  */
 function noteFact(resource: Primitive, fact: ResourceStateOnNode, node: SchedulerNode): void {
   const known = resource.facts.get(node.index);
@@ -202,8 +201,8 @@ function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: stri
 }
 
 /**
- * The resource to which a ban applies: the whole clone for an anonymous instance, and otherwise the
- * primitive.
+ * Returns the resource to ban when this primitive must be banned. For an instance of an anonymous
+ * clone, that is the whole clone. For any other primitive, it is the primitive itself.
  */
 function banTargetOf(resource: Primitive) {
   const top = topLevelResourceOf(resource);
@@ -243,8 +242,8 @@ function applyResourceState(
 }
 
 /**
- * Fences an offline node on which the resource appears to be active, because only fencing proves
- * that it has stopped.
+ * Schedules fencing of an offline node on which the resource was last seen active. Only fencing can
+ * prove that the resource has stopped there.
  */
 function noteUnreachable(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   if (roleRank(resource.role) <= roleRank("stopped") || node.online || node.maintenance) return;

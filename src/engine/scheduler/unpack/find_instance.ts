@@ -14,8 +14,8 @@ import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addCloneInstance } from "./resources.ts";
 
 /**
- * Finds the resource or clone instance that a name in a node's operation history refers to. Returns
- * null if no such resource is configured.
+ * Finds the configured resource or clone instance for a resource name in a node's operation
+ * history. Returns null if there is none.
  */
 export function findResourceByHistoryName(
   working: WorkingSet,

@@ -130,8 +130,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Marks the named attributes of an element and its descendants as converted, because the
-   * generated cluster.toml has the same meaning without a key for them.
+   * Marks the named attributes of an element and its descendants as converted, without writing any
+   * key. Use it for settings whose effect the generated cluster.toml already has.
    */
   markImplied(element: Element, ...names: readonly string[]): void {
     for (const part of [element, ...descendantsOf(element)]) {

@@ -1,4 +1,7 @@
-/** Bans in the status: notices, warnings and crm_mon's list of negative location constraints. */
+/**
+ * Shows resource bans in the cluster status: as notices, as warnings, and in crm_mon's list of
+ * negative location constraints.
+ */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   banAppliesToNode,
@@ -30,8 +33,8 @@ export const bansByNode = (
   );
 
 /**
- * Chooses the node from which to ban a unit if the command names no node: the unit's only active
- * node, or else its only promoted node.
+ * Chooses the node for a ban command that names none. It is the only node on which the resource,
+ * group or clone is active. If it is active on several nodes, the only promoted node is chosen.
  */
 export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
   const active = partlyActiveNodesOf(unit, snapshot);

@@ -170,7 +170,7 @@ const CASES: readonly Case[] = [
     warning: /because vip is banned from n2 .*hb simulate --node-down n1/,
   },
   {
-    name: "the only standby instance of a promotable clone has failed",
+    name: "failover is impossible if the only unpromoted instance of a promotable clone has failed",
     make: database,
     fault: (rig) => {
       rig.host(n2).agentFaults.set("start pg", "fails");
@@ -214,7 +214,7 @@ for (const { name, make, fault, warning } of CASES) {
   });
 }
 
-Deno.test("a standby that is banned by its fail count is not ready until hb cleanup, despite retries", async () => {
+Deno.test("a standby node on which a resource failed to start is shown as not ready until hb cleanup", async () => {
   const rig = cluster();
   failStartOn(rig, n2);
   const tracker = new FailoverTracker();

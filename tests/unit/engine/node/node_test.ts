@@ -235,7 +235,7 @@ Deno.test("a reload stops removed resources, starts added ones and leaves the ot
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [["vip", "nginx"], ["mail"]]);
 });
 
-Deno.test("a peer's different configuration is logged, and the cluster converges once the files match", () => {
+Deno.test("a node logs that its peer's configuration differs, and the new resource starts once both have loaded it", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.sendInput(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);
@@ -301,7 +301,7 @@ Deno.test("a crash of the DC in a three-node cluster does not stop resources on 
   }
 });
 
-Deno.test("an idle cluster sends no reports, but a node without peers repeats its report periodically", () => {
+Deno.test("nodes of an idle cluster do not resend their reports, but a node that has lost its peers does", () => {
   const rig = Rig.settled({ nodes: 3, alone: ["vip"], defaults: ['monitor = "1s"'] });
   const reportsIn = (length: number) => {
     rig.steps.length = 0;

@@ -161,7 +161,7 @@ Deno.test("a move is refused while the resource's node is in maintenance", () =>
   );
 });
 
-Deno.test("the status snapshot shows the target role and managed flag of each group, clone and resource, including inherited ones", () => {
+Deno.test("the status shows the effective target role and managed flag of every group, clone and resource", () => {
   const rig = settled();
   rig.sendRequest(N1, stop("web"));
   rig.sendRequest(N1, manage("pings", false));

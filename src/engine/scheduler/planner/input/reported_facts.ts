@@ -287,9 +287,9 @@ interface Migration {
 }
 
 /**
- * Describes a pending or failed live migration from this node, or returns null. Until it completes,
- * the resource counts as running on both nodes, so that the migration continues and no third node
- * starts it.
+ * Returns the state of a pending or failed live migration away from this node, or null if there is
+ * none. During a migration, the resource counts as running on both nodes. This lets the migration
+ * continue and keeps a third node from starting the resource.
  */
 function migrationFrom(
   source: ClusterNodeState,
