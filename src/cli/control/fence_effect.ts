@@ -54,7 +54,8 @@ export function trackFencing(
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: describeAttempt(news) };
-    // Report a final `status` action as `off`, because hb runs it only to verify a preceding `off`.
+    // If the last fence action was `status`, show it as `off`. hb runs `status` only to verify that
+    // an `off` action worked.
     const last = news.action === "status" ? "off" : news.action;
     const done = action === "on" ? "powered on" : `fenced (${last})`;
     return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };

@@ -116,7 +116,8 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
   if (target === null) return PROGRESS_TARGET_REMOVED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
-  // In maintenance mode a resource is unmanaged regardless of its own setting.
+  // Wait until the status shows the requested `managed` value. Skip this wait in maintenance mode,
+  // where a resource is always shown as unmanaged.
   if (so.managed !== managed && !so.maintenance) return PROGRESS_NOT_PROPAGATED;
   if (managed) {
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);

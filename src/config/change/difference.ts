@@ -247,8 +247,9 @@ function namedLines(
 }
 
 /**
- * Reports if the tables of one kind were reordered. File order matters: it breaks ties in
- * placement, and it is the order in which the fence devices of a level run.
+ * Returns a line for the list of changes if the cluster.toml tables of one kind were reordered.
+ * Their order matters: it breaks ties in placement, and the fence devices of a level run in that
+ * order.
  */
 function orderLines(
   label: string,
@@ -315,9 +316,10 @@ function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["
 }
 
 /**
- * Returns true if `after` is a weaker guarantee than `before`. Split-brain prevention is compared
- * first, then availability. If both are unchanged, `after` is still weaker if its split-brain
- * prevention depends on a precondition (`provided`) and `before` had none.
+ * Returns true if the guarantee `after` is weaker than `before`. The criteria are, in order:
+ * - whether split brain is prevented;
+ * - whether the service stays available;
+ * - whether preventing split brain newly depends on a precondition (`provided`).
  */
 function isWeaker(before: Guarantee, after: Guarantee): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;

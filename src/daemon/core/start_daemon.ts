@@ -25,8 +25,8 @@ export interface DaemonStartContext {
   readonly crashLoop: CrashLoopBackoff;
   readonly signals: DaemonSignals;
   /**
-   * Set if this daemon already sent a heartbeat before it loaded the rest of its code, or else
-   * null.
+   * Describes the heartbeat that the daemon sent early in its startup, before it had loaded the
+   * rest of its code. Null if it sent none.
    */
   readonly earlyHeartbeat: EarlyHeartbeat | null;
   /**

@@ -86,8 +86,8 @@ export class AbsentNodeTracker {
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
     const hasArbiter = this.membership.hasArbiter(now);
-    // Discard the evidence about unreachable nodes when this node gains the arbiter's vote, because
-    // one of them may have had that vote until now.
+    // If this node has just gained the arbiter's vote, an unreachable node may have held that vote
+    // until now. Discard the evidence that the unreachable nodes have lost quorum.
     if (hasArbiter && !this.#hadArbiter) this.clear();
     this.#members = members;
     this.#hadArbiter = hasArbiter;
@@ -156,8 +156,8 @@ export class AbsentNodeTracker {
   }
 
   /**
-   * Whether the node's lease has certainly expired, so that it has stopped its resources unless a
-   * stop overran.
+   * Returns true if the node's lease has certainly expired. The node has then stopped its
+   * resources, unless a stop took too long.
    */
   isLeaseExpired(name: NodeName): boolean {
     return this.#absentSince(name) !== null;
@@ -192,9 +192,9 @@ export class AbsentNodeTracker {
   }
 
   /**
-   * The time since which nodes that have at least half of all votes are known to have lost contact
-   * with the named node. Null if too few members have confirmed the loss. The diagram at the top of
-   * this file calls this time T.
+   * Returns the time since which the named node is known to be cut off from at least half of all
+   * votes. Returns null if too few members have confirmed that they lost contact with it. This is
+   * time T in the diagram at the top of this file.
    */
   #absentSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);
@@ -220,9 +220,9 @@ export class AbsentNodeTracker {
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
-    // A member's confirmation may normally be slightly older than `start`. That is not allowed if
-    // this node counts the arbiter's vote, because another node may have had that vote until just
-    // before `start`.
+    // Compute how recent a member's confirmation of the lost contact must be. Normally it may date
+    // from slightly before `start`. If this node counts the arbiter's vote, it may not, because
+    // another node may have held that vote until just before `start`.
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);

@@ -87,8 +87,8 @@ export class MajorityLease {
   readonly #waiting: WaitForAll;
   readonly #lastReceived: InheritedLease["heard"];
   /**
-   * The peers that hold the arbiter's vote and share it with this node, each with the time until
-   * which this node may count that vote.
+   * The peers that hold the arbiter's vote and let this node count it too. `until` is the time at
+   * which that permission expires.
    */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #inherited: InheritedGrants | null;
@@ -230,8 +230,7 @@ export class MajorityLease {
   }
 
   /**
-   * The time until which this node may count the arbiter's vote while a peer holds that vote and
-   * shares it with this node.
+   * The time until which this node may count an arbiter vote that a peer holds and shares with it.
    */
   get #lentEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.lent ?? null;
@@ -290,9 +289,9 @@ export class MajorityLease {
   }
 
   /**
-   * Whether the previous daemon process was running alone in a two-node cluster, and the peer has
-   * not returned since. A booting peer waits for `initdead` before it takes over, even if this
-   * daemon restarts meanwhile.
+   * Returns true if the peer in a two-node cluster was already off before this daemon restarted,
+   * and has not been heard since. If the peer boots, it waits for `initdead` before it takes over.
+   * A restart of this daemon does not shorten that wait.
    */
   #isStillOff(name: NodeName): boolean {
     return this.#inherited?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
@@ -452,8 +451,9 @@ export class MajorityLease {
   }
 
   /**
-   * The leases to save for the next daemon process on this node. They are unlimited if this node
-   * runs alone in a two-node cluster, and empty while `wait_for_all` is waiting.
+   * Returns the leases to save, so that this node's daemon can keep them across a restart. If this
+   * node is the survivor of a two-node cluster, they never expire. While `wait_for_all` is waiting
+   * for a node, none are saved.
    */
   inheritableLeases(): InheritedGrants {
     if (this.waitsFor.length > 0) return NO_GRANTS;

@@ -76,8 +76,8 @@ export class QuorumOverride {
     for (const [proxy, peer] of this.peers) {
       if (peer.kind !== "alive" || !peer.hearsUs || peer.echoedSentAt === null) continue;
       for (const node of peer.keepalive?.proxyFor ?? []) {
-        // If `--override-quorum` ran on two nodes concurrently, the node whose name sorts first
-        // continues to cast the vote.
+        // If `--override-quorum` was run on two nodes at the same time, both vote for the absent
+        // node. The one whose name sorts first keeps that vote.
         if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
         this.#votes.set(node, { proxy, until: later(peer.echoedSentAt, lease) });
       }

@@ -47,7 +47,10 @@ export function buildRevisionProposal(
   };
 }
 
-/** Lists the earlier versions of cluster.toml that a new revision may overwrite on other nodes. */
+/**
+ * Returns the earlier versions of cluster.toml that the proposed version descends from. Other nodes
+ * may overwrite their file if it is one of these versions.
+ */
 function ancestryOf(replica: TransactionReplica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED_REVISION_REGISTER.read(replica.settings);

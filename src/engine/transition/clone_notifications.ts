@@ -17,7 +17,7 @@ export type HasOutstandingOrder = (resource: ResourceId, node: NodeName) => bool
 
 interface PendingPostNotification {
   readonly notice: PlannedAction;
-  /** The operations that the notification reports on. */
+  /** The operations whose completion this post-notification announces. */
   readonly operations: PlannedAction[];
   isSent: boolean;
 }
@@ -52,8 +52,8 @@ export class CloneNotifications {
         this.#wasSent(action) && !isUnderWay(action.resource, action.node)
       ).map(({ id }) => id),
     );
-    // Find the resources whose actions must wait for a post-notification. Skip a notification if
-    // any node that it involves has no current report.
+    // Find the resources with a pending post-notification, because their other actions must wait
+    // for it. Ignore a notification that involves a node without a current report.
     const owing = new Set(
       [...this.#pendingPost.values()].filter(({ notice, operations }) =>
         [notice, ...operations].every(({ node }) => reportOf(node) !== null)

@@ -65,7 +65,8 @@ export function withRandomExtraSettings(cib: XmlTree, seed: number): XmlTree {
 }
 
 /**
- * Maps the ids of some top-level primitives to an earlier primitive that acts as their container.
+ * Randomly assigns containers to some top-level primitives. Returns a map from a primitive's id to
+ * the id of its container, which is an earlier primitive.
  */
 function containersIn(random: Random, cib: XmlTree): Map<string, string> {
   const resources = [...walkXmlTree(cib)].find(({ name }) => name === "resources")?.children ?? [];

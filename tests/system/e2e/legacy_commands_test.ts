@@ -47,9 +47,9 @@ scenarioServedByN1(
     assertEquals(await runInShell(n1, "cl_status rscstatus"), "local\n[0]\n");
     assertEquals(await runInShell(n2, "cl_status nodestatus n1"), "active\n[0]\n");
 
-    // hb_standby moves the group to n2 without a ban. In Heartbeat's terms the group is then
-    // "foreign" to n1, so `hb_takeover local` finds nothing and `hb_takeover foreign` moves it
-    // back.
+    // hb_standby moves the group to n2 without banning it from n1. Heartbeat's commands then treat
+    // the group as a "foreign" resource of n1. So `hb_takeover local` moves nothing, and
+    // `hb_takeover foreign` moves the group back.
     assertMatch(await runInShell(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertMatch(await runInShell(n1, "hb_takeover local"), /There are no resources to move/);

@@ -96,9 +96,9 @@ function findingsOf(
 }
 
 /**
- * Returns why the systemd unit starts at boot: "enabled" or "fstab". The list is empty if it does
- * not start at boot. That includes a unit that only has an alias, although systemd calls it
- * "enabled".
+ * Returns why the systemd unit starts at boot: ["enabled"] or ["fstab"]. Returns an empty list if
+ * it does not start at boot. systemd calls a unit with only an alias "enabled", but such a unit
+ * does not start at boot.
  */
 function bootKinds(name: string, unit: Properties): readonly StrayResource["kind"][] {
   const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];

@@ -29,9 +29,9 @@ interface WakeContext extends PeerKnowledge {
 }
 
 /**
- * Handles a pause of this daemon, which shows as a timer that fires late. The pause is not counted
- * as silence of the peers. If it was long enough for them to take over, this node stops its
- * resources and rejoins.
+ * Handles a pause of this daemon's process, which is detected when a timer fires late. The paused
+ * time does not count towards the peers' heartbeat timeouts. If the peers may have taken over
+ * meanwhile, this node stops its resources and rejoins the cluster.
  */
 export function handleDaemonPause(node: WakeContext, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
@@ -68,8 +68,8 @@ export function stopResourcesAndRejoin(
 }
 
 /**
- * Returns the time since this node's last heartbeat if it is so long that the peers may have taken
- * over. Otherwise returns null.
+ * Returns the time since this node last sent a heartbeat, if the peers may have taken over in that
+ * time. Returns null if the gap is short enough to be safe.
  */
 function unsafeHeartbeatGap(
   { membership, config, lastKeepaliveAt }: WakeContext,

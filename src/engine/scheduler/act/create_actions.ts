@@ -65,9 +65,9 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
 }
 
 /**
- * Makes the start and promote actions optional and unrunnable for clone instances that will not
- * start in this plan (`deferredInstances`), so that they do not force dependent resources to
- * restart.
+ * Disables the start and promote actions of clone instances whose start is postponed to a later
+ * plan. The actions become optional and unrunnable, so that they do not force dependent resources
+ * to restart.
  */
 function skipDeferredStarts(working: WorkingSet, resource: Resource): void {
   const { deferredInstances = [] } = working.input;

@@ -194,7 +194,10 @@ function ban(working: WorkingSet, whole: Resource, name: string | null, why: str
   if (node !== undefined) addNodeScore(whole, node, -INFINITY, why);
 }
 
-/** Bans a resource from all nodes, without changing the scores of its members or instances yet. */
+/**
+ * Sets a resource's score to -INFINITY on all nodes. The scores of its group members or clone
+ * instances are not changed here.
+ */
 function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: string): void {
   allowed.scores.fill(-INFINITY);
   for (const { name: node } of nodes) parts?.push({ node, name: why, score: -INFINITY });

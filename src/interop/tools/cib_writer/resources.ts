@@ -48,7 +48,8 @@ export const defaultResourceMeta = ({ defaults, autoFailback }: ClusterConfig): 
 });
 
 /**
- * Lists the resources in the order of hb's scheduler, because Pacemaker places them in CIB order.
+ * Returns the CIB elements of all resources, in the order in which hb's scheduler places them.
+ * Pacemaker places resources in CIB order, so it will then use the same order.
  */
 export function resourceElements(
   config: ClusterConfig,

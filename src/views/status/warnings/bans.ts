@@ -44,7 +44,10 @@ export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, 
   return refuse(`${unit.name} runs on ${places}; specify the node`);
 }
 
-/** Returns a warning if bans exclude every node that could run or promote the unit now. */
+/**
+ * Returns a warning if the resource, group or clone is banned from every available node, so that it
+ * cannot run or be promoted.
+ */
 export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): string | null {
   const bans = bansOf(unit, snapshot);
   const available = snapshot.nodes.filter(({ standing, witness }) =>

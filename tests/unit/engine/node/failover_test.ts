@@ -82,7 +82,7 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { name: "the cluster has two healthy nodes", make: cluster },
+  { name: "failover succeeds in a cluster of two healthy nodes", make: cluster },
   {
     name: "failover succeeds in a two-node cluster with fencing",
     make: () => cluster({ more: [FENCING] }),
@@ -105,13 +105,13 @@ const CASES: readonly Case[] = [
       /web would be down if n1 failed, because nginx cannot run on n2: .*hb cleanup nginx --node n2/,
   },
   {
-    name: "the peer is in standby",
+    name: "failover is impossible if the only other node is in standby",
     make: cluster,
     fault: (rig) => request(rig, { kind: "standby", node: n2, on: true }),
     warning: /because n2 is in standby; run: hb online n2/,
   },
   {
-    name: "the peer is in maintenance",
+    name: "failover is impossible if the only other node is in maintenance mode",
     make: cluster,
     fault: (rig) => request(rig, { kind: "maintenance", node: n2, on: true }),
     warning: /hb maintenance off n2/,
@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
     warning: /because n2 is offline; .*systemctl status hb/,
   },
   {
-    name: "the peer has crashed and was not fenced",
+    name: "failover is impossible if the only other node has crashed and was not fenced",
     make: cluster,
     fault: (rig) => rig.crash(n2),
     warning: /Node unreachable: n2 .*because n2 is unreachable/,
@@ -143,13 +143,13 @@ const CASES: readonly Case[] = [
     warning: /because nginx is banned from n2; run: hb clear nginx n2/,
   },
   {
-    name: "the witness has shut down",
+    name: "failover is impossible if the witness has shut down, because quorum would be lost",
     make: () => cluster({ nodes: 3, node: { n3: ["witness = true"] } }),
     fault: (rig) => rig.sendInput(n3, { kind: "leave" }),
     warning: /no quorum \(1 of 3 votes\); bring n3 back online/,
   },
   {
-    name: "the arbiter is unreachable",
+    name: "failover is impossible if the arbiter is unreachable, because quorum would be lost",
     make: () => cluster({ more: [ARBITER] }),
     fault: (rig) => void (rig.external.arbiter.isUp = false),
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
@@ -161,7 +161,8 @@ const CASES: readonly Case[] = [
     warning: /the remaining node reaches no ping node/,
   },
   {
-    name: "a rule excludes the peer because of a transient attribute",
+    name:
+      "failover is impossible if a location rule on a transient attribute excludes the only other node",
     make: () =>
       cluster({
         more: ['[[location]]\nresource = "web"\nscore = "-INFINITY"\nrule = "disk eq full"'],

@@ -54,7 +54,7 @@ Deno.test("a stopped group stays stopped after all daemons restart", () => {
   assertEquals(rig.runsOn(N1).includes("nginx"), true);
 });
 
-Deno.test("start and manage apply to a whole group, and are refused for one member of a disabled or unmanaged group", () => {
+Deno.test("hb start and hb manage are refused for a member of a disabled or unmanaged group, but work on the group", () => {
   const rig = settled();
   rig.sendRequest(N1, stop("nginx"));
   rig.sendRequest(N1, stop("web"));

@@ -90,7 +90,7 @@ Deno.test("each host keeps its own check weight and command", () => {
   }]);
 });
 
-Deno.test("the value in a track_file adds to a node's priority, and bans the node only if it is below -253 or missing", () => {
+Deno.test("a track_file's value is added to the node's priority; a missing value or one below -253 bans the node", () => {
   const { activeAfter, params } = converted("file", "track_file c { file /f, init_file 2 }");
   assertEquals(params, [{ file: "/f", init_file: "2", weight: "1" }]);
   assertEquals(activeAfter("a", { a: 0, b: 100 }), "a");

@@ -181,7 +181,8 @@ function onFailOf(
     }
     case "demote": {
       const promoted = config.monitors.find((one) => one.role === "promoted");
-      // Another demotion cannot recover from a failed one.
+      // By default, a failed demote uses the on-fail policy of the promoted role's monitor. The
+      // policy "demote" is excluded, because demoting again cannot recover from a failed demote.
       return config.onFail.demote ?? (promoted?.onFail === "demote" ? undefined : promoted?.onFail);
     }
     case "start":
@@ -321,7 +322,8 @@ function migrationFrom(
   if (!arriving && isLater(there.instruction, report.instruction)) {
     return { role: "started", fact: { failed: true } };
   }
-  // `migrate_to` did not succeed, so the resource may be active on either node.
+  // If the source node does not report the resource as stopped, `migrate_to` did not succeed. The
+  // resource may then be active on either node.
   if (report.state !== "stopped") return { role: "started", fact: { alsoOn: node } };
   return {
     role: "started",
@@ -330,8 +332,8 @@ function migrationFrom(
 }
 
 /**
- * Whether the last action that the migration target executed (`there`) was dispatched after the
- * source's `migrate_to` (`here`).
+ * Returns true if the DC sent the action `there` after the action `here`. `there` is the last
+ * action on the migration's target node, and `here` is `migrate_to` on its source node.
  */
 function isLater(there: OrderId | null, here: OrderId | null): boolean {
   if (there === null || here === null) return false;
