@@ -136,8 +136,8 @@ function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgre
   }
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
-  // Without quorum, do not wait for the DC to accept the confirmation. It stays stored for a later
-  // `hb apply --without-quorum`, which requires it.
+  // If the cluster has no quorum, do not wait for the DC to accept the fence confirmation. The
+  // confirmation stays stored, because a later `hb apply --without-quorum` needs it.
   if (!snapshot.quorum.held) {
     return isUnclean
       ? { kind: "waiting", what: "no node can take over its resources without quorum" }

@@ -55,8 +55,8 @@ export const addNode =
       }),
       editTables("link", ({ kind, device, interface: usual }, path) => {
         if (device !== undefined) {
-          // A serial link's `device` key is valid only in a two-node cluster, so replace it with a
-          // `devices` table that names the existing nodes.
+          // A serial link's single `device` key is valid only in a two-node cluster. Replace it
+          // with a `devices` table that gives the same device for each existing node.
           const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
           return composeTomlEdits([
             setTomlValue([...path, "devices"], devices),

@@ -1,6 +1,7 @@
 /**
- * Pings the virtual IPs that this host does not have, so that the engine can tell whether the peer
- * still has them before it takes over (`engine/node/safeguards/address_hold.ts`).
+ * Pings the virtual IPs that this host does not have. A reply tells the engine that the peer still
+ * has the address, so that this node does not take it over yet. See
+ * `engine/node/safeguards/address_hold.ts`.
  */
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";

@@ -31,8 +31,8 @@ import { lastHeartbeat, liveEchoFor } from "./peer.ts";
 /** The DC's evidence that an unreachable node runs no resources. */
 export interface AbsenceEvidence {
   /**
-   * The leases that the other nodes granted to the unreachable node have expired, so it has lost
-   * quorum and must stop its resources.
+   * True if the leases that the other nodes granted to the unreachable node have expired. That node
+   * has then lost quorum and must stop its resources.
    */
   readonly isLeaseExpired: boolean;
   /** True if the node shut down cleanly, and cannot have restarted and started a resource since. */
@@ -51,8 +51,8 @@ export class AbsentNodeTracker {
   /** When this node first counted each peer as offline. */
   readonly #offSince = new Map<NodeName, Instant>();
   /**
-   * For each unreachable node, the time since which each member is known to have received nothing
-   * from it.
+   * Maps an unreachable node and a cluster member to the time since which that member has received
+   * nothing from that node.
    */
   readonly #lostContactSince = new Map<NodeName, Map<NodeName, Instant>>();
   /** For each unreachable node, its latest generation that any member knows of. */
@@ -184,8 +184,8 @@ export class AbsentNodeTracker {
         (liveEchoFor(heartbeat, name)?.generation ?? 0) <= departed.generation;
     });
     const { here, of } = this.membership.votes(confirming, now);
-    // Do not count the arbiter's vote once deadtime has passed since the node shut down. By then
-    // the node could have restarted and acquired that vote itself.
+    // If the node shut down more than deadtime ago, do not count the arbiter's vote. The node has
+    // had enough time to restart and acquire that vote itself.
     const isOld = since(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;

@@ -322,9 +322,9 @@ export class MajorityLease {
   }
 
   /**
-   * The generation and sequence number of the last message from each peer. They are saved for this
-   * node's next daemon process, which accepts these generations without checking again for replayed
-   * messages.
+   * The generation and sequence number of the last message from each peer. They are saved across a
+   * restart of this daemon. The new process then accepts messages from those generations without
+   * repeating the replay check.
    */
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
@@ -482,8 +482,9 @@ export class MajorityLease {
   }
 
   /**
-   * Whether this node may have quorum alone as the survivor of a two-node cluster. It may not while
-   * it waits for its peer (`wait_for_all`), while it is isolated, or shortly after an isolation.
+   * Returns true if the two-node rule applies, which lets this node keep quorum after its peer
+   * fails. The rule is suspended while `wait_for_all` waits for the peer. It is also suspended
+   * while this node is isolated from the network, and shortly afterwards.
    */
   #isPair(quorumConfig: QuorumConfig): boolean {
     return isTwoNodeCluster(quorumConfig) && this.waitsFor.length === 0 &&

@@ -42,8 +42,8 @@ export class QuorumOverride {
   }
 
   /**
-   * Stops casting the votes of absent nodes. Votes that another node casts still count until that
-   * node's lease expires.
+   * Stops this node from voting for absent nodes. If another node votes for them, those votes still
+   * count until the lease from that node expires.
    */
   end(): void {
     for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);
@@ -54,7 +54,10 @@ export class QuorumOverride {
     return [...this.#votes].filter(([, { until }]) => until === NEVER).map(([node]) => node);
   }
 
-  /** The vote that another node casts on behalf of `node`. It may have expired. */
+  /**
+   * Returns the vote that a proxy node casts for the absent `node` after `--override-quorum`. The
+   * vote may have expired.
+   */
   voteOf(node: NodeName): ProxyVote | undefined {
     return this.#votes.get(node);
   }

@@ -37,8 +37,9 @@ export class CloneNotifications {
   readonly #pendingPost = new Map<ActionId, PendingPostNotification>();
 
   /**
-   * Removes the notifications that were already sent from the plan, and adds the post-notifications
-   * that are due. A resource's other actions wait for its pending post-notifications.
+   * Adjusts the clone notifications in a plan. It removes those that were already sent, and adds
+   * the post-notifications that are now due. While a resource has a pending post-notification, its
+   * other actions are marked as waiting.
    */
   prepare(
     transition: Transition,

@@ -72,8 +72,9 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
 }
 
 /**
- * Returns the value that a legacy property has after the upgrade, or null to drop it. Failure
- * stickiness has an equivalent only for -INFINITY, which becomes `migration-threshold=1`.
+ * Returns the value of a legacy property after the upgrade, or null if the property is dropped. A
+ * failure stickiness of -INFINITY becomes `migration-threshold=1`. Any other failure stickiness is
+ * dropped.
  */
 function movedValue(pair: Element): string | null {
   const { value = "" } = pair.attributes;
@@ -109,8 +110,8 @@ const UNDERSCORED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds legacy cluster properties to `rsc_defaults` or `op_defaults`. Their set has the lowest
- * score, so that existing defaults take precedence.
+ * Adds legacy cluster properties to `rsc_defaults` or `op_defaults` as a new `meta_attributes` set.
+ * The set has the lowest score, so existing defaults take precedence over it.
  */
 function addDefaults(
   configuration: Element,

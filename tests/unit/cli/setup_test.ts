@@ -14,8 +14,8 @@ import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 /**
- * Runs a command on fake hosts. Scripts that would change a host have no reply, so running one
- * fails the command with an internal error.
+ * Runs an hb command against fake hosts. The fake hosts do not support scripts that change a host,
+ * so the command fails with an internal error if it runs one.
  */
 async function hb(
   line: string,

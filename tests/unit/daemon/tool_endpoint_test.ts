@@ -1,6 +1,6 @@
 /**
- * Tests which user the daemon records for a call of a Pacemaker tool such as attrd_updater, and
- * which of those calls it handles itself.
+ * Tests how the daemon serves Pacemaker tools such as attrd_updater: which user it records as the
+ * caller, and which calls it handles itself.
  */
 import { assertEquals } from "@std/assert";
 import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";

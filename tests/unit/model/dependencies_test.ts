@@ -1,4 +1,4 @@
-/** Tests the search for a unit's disabled dependencies. */
+/** Tests finding the disabled resources that a resource, group or clone depends on. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {

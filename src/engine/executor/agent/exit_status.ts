@@ -287,9 +287,9 @@ const describeOcfStatus = (status: number) =>
   OCF_STATUS[status] ?? { text: "error", severity: "soft" };
 
 /**
- * The exit statuses of LSB's `status` action, which differ from those of start and stop. A dead
- * program counts as stopped even if it left a PID or lock file (Pacemaker: services_result2ocf),
- * because many scripts return 1 instead of LSB's 3.
+ * Maps the exit statuses of an LSB script's `status` action to OCF statuses. They differ from the
+ * statuses of start and stop. A dead program counts as stopped even if it left a PID or lock file,
+ * because many scripts return 1 instead of 3. Source: Pacemaker's services_result2ocf.
  */
 const LSB_STATUS: Readonly<Record<number, { like: number; reason: string }>> = {
   0: { like: OK, reason: "" },

@@ -9,7 +9,8 @@ import {
 import { withColocatedResources } from "../../scheduler/mod.ts";
 
 /**
- * A reason why this host may be unable to start a resource. `path` has its symbolic links resolved.
+ * A reason why this host may be unable to start a resource. For a problem with a file, `path` is
+ * the file's path after resolving symbolic links.
  */
 export type ReadinessProblem =
   & { readonly reason: string }

@@ -77,8 +77,8 @@ function unsafeHeartbeatGap(
 ): Millis | null {
   const { names, lease, isAlone } = membership;
   const gap = since(lastKeepaliveAt, now);
-  // If this node runs alone, only a booting peer can take over from it. Such a peer waits for
-  // initdead instead of deadtime, so a longer pause is safe.
+  // If all peers are off, only a peer that boots can take over. A booting peer waits for initdead
+  // instead of deadtime, so this node can safely be silent for longer.
   const limit = isAlone ? config.initdead * LEASE_FRACTION : lease;
   return names.length > 0 && gap > limit ? gap : null;
 }

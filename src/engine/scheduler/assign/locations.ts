@@ -75,8 +75,9 @@ const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
   readScore(text, healthScores(options.nodeHealth));
 
 /**
- * The role to which a location constraint is limited, or null for all roles. A resource must start
- * before it is promoted, so a constraint on a lower role applies to all roles.
+ * Returns the role to which a location constraint applies, or null if it applies to all roles. A
+ * constraint on the unpromoted role applies to all roles, because a resource must start unpromoted
+ * before it is promoted. So does a constraint on the started role that names a node.
  */
 function filterOf({ role, where }: LocationConstraint): Role | null {
   if (role === "unpromoted" || role === "unknown") return null;

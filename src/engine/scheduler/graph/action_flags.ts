@@ -10,7 +10,8 @@ import {
 } from "./find_action.ts";
 
 /**
- * Called after a flag of the action has changed, so that `FlagPropagation` can track the change.
+ * A callback that is called after one of an action's flags has changed. It lets the scheduler
+ * propagate the change to other actions.
  */
 export type FlagChangeListener = (action: GraphAction) => void;
 

@@ -185,8 +185,8 @@ function noteMigration(
 }
 
 /**
- * Bans a resource after a hard or fatal agent error. The ban applies to the node `name`, or to all
- * nodes if `name` is null.
+ * Bans a resource after an agent error that a retry cannot fix. The ban applies to the node `name`,
+ * or to all nodes if `name` is null.
  */
 function ban(working: WorkingSet, whole: Resource, name: string | null, why: string): void {
   if (name === null) return addScoreOnAllNodes(whole, working.nodes, -INFINITY, why);

@@ -39,9 +39,10 @@ function zeroth(working: WorkingSet, recorded: string) {
 }
 
 /**
- * Returns the anonymous instance that is active on this node, else an inactive instance, else a new
- * orphan instance. Instances are interchangeable, so their numbers matter only within this run.
- * Source: find_anonymous_clone.
+ * Chooses the instance of an anonymous clone that represents this node's operation history. The
+ * order of preference is: the instance active on this node, an inactive instance, a new orphan
+ * instance. The instances are interchangeable, so their numbers matter only within this scheduler
+ * run. Source: find_anonymous_clone.
  */
 function instanceOn(
   working: WorkingSet,

@@ -31,8 +31,8 @@ export type OperatorRequestSubmitter = (
 export const CONFIG_URL_PATH = "/control/config";
 export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
 /**
- * The URL of a status with up-to-date failover readiness: before it replies, the daemon checks
- * again whether resources could fail over. Commands that poll the status do not use this URL.
+ * The URL path of the cluster status, with a parameter that makes the daemon recompute whether
+ * resources could fail over before it replies. Commands that poll the status do not use this path.
  */
 export const FRESH_STATUS_URL_PATH = "/api/v1/status?failover=current";
 export const CLUSTER_STATE_URL_PATH = "/control/picture";

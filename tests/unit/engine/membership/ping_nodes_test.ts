@@ -85,7 +85,7 @@ Deno.test("a ping node keeps its state if it remains in a new configuration", ()
   assertEquals(gate.pings.states, {});
 });
 
-Deno.test("a ping node's state changes at most once per half deadping, for any pattern of replies", () => {
+Deno.test("for any pattern of replies, at least half of deadping passes between two state changes of a ping node", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 60 }), (gaps) => {
       const gate = new Gate();

@@ -91,7 +91,10 @@ const CASES: readonly Case[] = [
     name: "failover succeeds in a two-node cluster with an arbiter",
     make: () => cluster({ more: [ARBITER] }),
   },
-  { name: "a promotable clone has a running standby instance", make: database },
+  {
+    name: "failover succeeds if a promotable clone has a running unpromoted instance",
+    make: database,
+  },
   {
     name: "failover succeeds if a resource failed to start on only one of two standby nodes",
     make: () => cluster({ nodes: 3 }),
@@ -129,7 +132,7 @@ const CASES: readonly Case[] = [
     warning: /Node unreachable: n2 .*because n2 is unreachable/,
   },
   {
-    name: "the resource is banned from the peer",
+    name: "failover is impossible if the resource is banned from the only other node",
     make: cluster,
     fault: (rig) =>
       request(rig, {
@@ -230,7 +233,7 @@ Deno.test("a standby node on which a resource failed to start is shown as not re
   assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);
 });
 
-Deno.test("hb_node_ready is 0 for a banned node although another node could take over", () => {
+Deno.test("the hb_node_ready metric is 0 only for the node on which a resource failed to start", () => {
   const rig = cluster({ nodes: 3 });
   failStartOn(rig, n2);
   assertEquals(renderMetrics(status(rig)).match(/^hb_node_ready.*/gm), [

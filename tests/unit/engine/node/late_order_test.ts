@@ -1,6 +1,6 @@
 /**
- * Orders from the DC (start, stop) that arrive long after the DC has declared their target node
- * dead.
+ * Tests start and stop requests from the DC that reach a node long after the DC has declared that
+ * node dead.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";

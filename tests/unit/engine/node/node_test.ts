@@ -137,7 +137,7 @@ Deno.test("a pause shorter than the lease stops no resource", () => {
   assertEquals(rig.reports(N1).filter(({ kind }) => kind === "paused"), []);
 });
 
-Deno.test("an impossible request is refused with the reason and the alternatives", () => {
+Deno.test("a request with an unknown node or resource is refused with the list of valid names", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, alone: ["db"] });
   const move = (unit: string, to: string | null) =>
     rig.sendRequest(N1, {

@@ -75,7 +75,7 @@ Deno.test("with weight … reverse, the virtual IP moves off a node whose check 
   }
 });
 
-Deno.test("priorities are clamped to 1..254, and a resulting tie does not move the virtual IP", () => {
+Deno.test("VRRP priorities are limited to 1..254, and two nodes at the same limit do not swap the virtual IP", () => {
   assertEquals(converted("script", script("weight -200")).activeAfter("b", { a: 0, b: 0 }), "b");
   assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
 });

@@ -233,12 +233,12 @@ export const toSchedulerFailCounts = (node: ClusterNodeState): readonly FailureI
   );
 
 /**
- * The resources that may be active on an unclean node, according to its last report. Fencing will
- * stop them.
+ * Returns the resources that may be active on an unclean node, according to its last report.
+ * Fencing will stop them.
  *
- * A resource counts as already stopped on that node in two cases: its start does not wait for the
- * fencing, or it is active on another node. This keeps the scheduler from treating it as active on
- * several nodes.
+ * A resource is returned as stopped if it may start without waiting for the fencing, or if it is
+ * already active on another node. This keeps the scheduler from treating it as active on several
+ * nodes.
  */
 export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,

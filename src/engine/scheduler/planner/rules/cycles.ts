@@ -74,8 +74,8 @@ export function appendToPlanHistory(
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isNodePending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
-  // An action sent to a node that is now unreachable may have been lost. A return to an earlier
-  // state then does not prove a cycle.
+  // If the DC sent an action to a node that is now unreachable, the action may have been lost. A
+  // repeated cluster state would then not prove that the plans form a cycle.
   const unreachable = new Set(input.nodes.filter(isNodePending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newPlanHistory(input);
@@ -88,8 +88,8 @@ const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeSta
   `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
 /**
- * Returns the kinds of action whose success would explain the change in a resource's report.
- * Returns null if nothing has changed.
+ * Compares two reports of a resource, and returns the kinds of action that could have caused the
+ * change by succeeding. Returns null if nothing has changed.
  */
 function causesOf(
   before: ResourceReport | undefined,
@@ -114,8 +114,8 @@ function mayBeRunning(
 }
 
 /**
- * Whether the cluster is in the best state of a scheduling cycle. The plans must have led back to
- * an earlier state, and no state in between may have more running resources than the current one.
+ * Returns true if successive plans have led back to the current cluster state, and it is the best
+ * state of that cycle. The best state is one in which the most resources run.
  */
 export function isBestStateOfCycle({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
