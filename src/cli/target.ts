@@ -41,8 +41,8 @@ export function resolveTarget(name: string, { snapshot }: StatusDocument): Comma
 }
 
 /**
- * Returns the online nodes that run all of the target's resources, in any role. For a unique clone,
- * one instance is enough.
+ * Returns the online nodes that run all the resources that a command names, whether promoted or
+ * not. For a globally unique clone, one running instance is enough.
  */
 export function nodesRunningTarget(
   target: CommandTarget,

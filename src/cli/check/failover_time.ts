@@ -102,7 +102,8 @@ function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[]
 }
 
 /**
- * The worst-case fencing time: the longest first fencing level of any node that is not a witness.
+ * Returns the fencing step of the failover timeline. Its worst case is the time that the first
+ * fencing level takes for the slowest node. Witnesses are ignored.
  */
 function fenceStep(config: ClusterConfig, last: Millis | null): Step {
   const { fencing: { devices, priorityDelay }, watchdog } = config;

@@ -87,8 +87,8 @@ export function waitingIfResourceStateUnknown(
 }
 
 /**
- * A command result that follows directly from this node's status, such as "web already runs on n1",
- * so that there is nothing to wait for.
+ * A command's result if the local status already gives the answer, such as "web already runs on
+ * n1". The command then has nothing to wait for.
  */
 interface Conclusion
   extends Pick<AwaitedRequest, "what">, Partial<Pick<AwaitedRequest, "path" | "body">> {
@@ -286,8 +286,9 @@ async function isIdle(
 }
 
 /**
- * Builds the error message for a request that has not taken effect although the cluster is idle. It
- * also lists failed stops of other resources, because they may be the cause.
+ * Builds the error message for a request that has not taken effect, although the cluster has
+ * nothing left to do. The message also lists other resources that failed to stop, because they may
+ * be the cause.
  */
 function explainIdle(
   { what, affects = [], isOneShot }: AwaitedRequest,

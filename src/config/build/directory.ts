@@ -24,8 +24,8 @@ export class ConfigNameIndex {
    */
   readonly knowsAllNodes: boolean;
   /**
-   * False if any resource, group, clone, template or tag has an invalid name. Unknown names are
-   * then not reported, because they may refer to that object.
+   * False if a resource, group, clone, template or tag has an invalid name. References to unknown
+   * names then cause no error, because they may be meant for the invalidly named object.
    */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;

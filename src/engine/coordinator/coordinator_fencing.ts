@@ -81,7 +81,10 @@ export class CoordinatorFencing {
     this.#fencer = new Fencer(epoch, random);
   }
 
-  /** Collects the results of fence devices and `hb fence confirm`. It runs before each plan. */
+  /**
+   * Collects the finished fencing operations: results from fence devices, and confirmations from
+   * `hb fence confirm`. It runs before the DC computes each plan.
+   */
   conclude(view: CoordinatorFencingView, now: Instant): CompletedFencingResults {
     const confirmed = this.#applyConfirmations(view);
     for (const [node, report] of view.fencingReports) this.#fencer.confirm(node, report);

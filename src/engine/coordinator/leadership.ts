@@ -49,7 +49,10 @@ const DUPLICATE_NAME: ElectionResult = { kind: "apart", because: { kind: "twin" 
 type MutualPeer = { readonly name: NodeName; readonly keepalive: Heartbeat };
 
 export class Leadership {
-  /** The latest epoch that this generation has accepted. */
+  /**
+   * The latest DC epoch that this node has accepted in its current generation, or null if there is
+   * none.
+   */
   accepted: Epoch | null = null;
   coordinator: NodeName | null = null;
   quorum: QuorumState = { held: false, votes: 0, of: 0 };
@@ -61,7 +64,10 @@ export class Leadership {
    * quorum has been logged.
    */
   #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
-  /** Whether this node had quorum before it detected another host with its name. */
+  /**
+   * Whether this node already had quorum when it detected that another host uses the same node
+   * name.
+   */
   #isEstablished = false;
   /** The result of the last election. */
   #electionResult: ElectionResult = { kind: "apart", because: { kind: "started" } };
@@ -293,8 +299,9 @@ export class Leadership {
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
-    // If the DC has quorum only because its own lease has not expired yet, it must not conclude
-    // that unreachable nodes have stopped their resources.
+    // Track the lease expiry of unreachable nodes, except while the DC lacks the votes and keeps
+    // quorum only through its own lease. In that state, it must not conclude that they have stopped
+    // their resources.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
     this.#noteQuorumRead(following, now);

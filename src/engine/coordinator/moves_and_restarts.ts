@@ -66,12 +66,13 @@ const gainsPromotedRole = (
   );
 
 /**
- * Updates the administrator's pending moves after a plan. A move ends if it is complete or no node
- * can accept the unit. A move without a target node gets the node that the plan chose.
+ * Updates the moves that administrators requested, using the latest plan. A move ends if it is
+ * complete, or if no node can take the resources. A move without a destination gets the node that
+ * the plan chose.
  *
- * No move ends while a related resource has pending actions. Those actions may free capacity for
- * the unit. Also, a colocated resource that has not moved yet would pull the unit back to its old
- * node.
+ * A move does not end while a related resource has pending actions, for two reasons:
+ * - Those actions may free capacity for the moving resources.
+ * - A colocated resource that has not moved yet would pull them back to the old node.
  */
 export const updatePendingMoves = (
   settings: Settings,
@@ -132,8 +133,8 @@ export function finishRestartsOnceStopped(
 }
 
 /**
- * Whether a restarted unit can be moved back to its previous node. That node must be online. A
- * clone qualifies only if it is promotable.
+ * Whether hb can move resources back to their previous node after a restart. That node must be
+ * online. Clones cannot be moved back unless they are promotable.
  */
 function canReturn(
   unit: Unit | undefined,

@@ -22,8 +22,8 @@ export function nextLocalStopActions(
   order: readonly StopStep[],
   records: readonly ResourceRecord[],
 ): ReadonlyMap<ResourceRecord, Action> {
-  // A resource that has not been probed may be running, so the resources that it depends on wait
-  // for it.
+  // Treat a resource that has not been probed yet as still running. The resources that it depends
+  // on must therefore not stop yet.
   const remaining = records.filter((record) => !hasFinishedStopping(record));
   const instances = Map.groupBy(remaining, ({ id }) => baseResourceId(id));
   const configured = new Set(order.map(({ resource }) => resource));

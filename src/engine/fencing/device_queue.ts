@@ -113,8 +113,9 @@ export function newFenceDeviceCall(
 }
 
 /**
- * Updates the device's health from a result. Any success shows that the device works, but only a
- * failed monitor marks it as failed, because a failure to fence may be specific to the target.
+ * Updates a fence device's health from the result of a call. Any successful call marks the device
+ * as working. Only a failed monitor marks it as failed, because a failed fencing may concern just
+ * one target node.
  * @returns an event if the health has changed.
  */
 export function updateFenceDeviceHealth(

@@ -56,14 +56,14 @@ const REVISION_CONTENT_SCHEMA = v.object({
    */
   completeFrom: WHOLE_NUMBER_SCHEMA,
   /**
-   * The hashes of recent versions of cluster.toml that preceded this revision and were only
-   * reloaded from disk, never committed.
+   * The hashes of recent earlier versions of cluster.toml that were never committed cluster-wide,
+   * but only reloaded from disk.
    */
   reloaded: v.array(NAME_SCHEMA),
   withoutQuorum: v.boolean(),
   /**
-   * If true, the revision is accepted even if its changed health checks fail when they are tested
-   * before the commit. `--force` (`expects` is null) has the same effect.
+   * If true, the configuration change is accepted even if a health check that it changes fails its
+   * test run before the commit. `--force`, which sets `expects` to null, has the same effect.
    */
   forceChecks: v.optional(v.boolean()),
   /** True if every node that voted for this revision had already loaded its text from disk. */
@@ -117,8 +117,8 @@ export interface RevisionInstallRecord extends Infer<typeof INSTALL_RECORD_SCHEM
 const LOADED_RECORD_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   /**
-   * The digest of the loaded cluster.toml, computed with the current cluster key. It can differ
-   * from `revision.digest`, which may have been computed before a key rotation.
+   * The hash of the loaded cluster.toml, keyed with the current cluster key. After a key rotation
+   * it can differ from `revision.digest`, which may still use the old key.
    */
   digest: NAME_SCHEMA,
   /** True if the revision is uncommitted and the node may propose it. */

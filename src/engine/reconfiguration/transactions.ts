@@ -227,7 +227,8 @@ export class ConfigTransactions {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#reencryption.settle();
-      // A node installs the committed revision before it checks a proposal that builds on it.
+      // Run the installer first. A proposed cluster.toml builds on the last committed one, so that
+      // one must be installed before the proposal is checked.
       this.#installer.settle(now);
       this.#acceptor.settle(written, now);
       this.#proposer.settle(now);

@@ -46,8 +46,8 @@ export interface DecodeError {
   /** The timestamp in the header. Null if the header is unreadable too. */
   readonly at: Millis | null;
   /**
-   * The sender's version, if the message is a heartbeat of an unknown protocol level. Otherwise
-   * null.
+   * The sender's hb release. It is set only if the message is a heartbeat in a protocol level that
+   * this node does not support.
    */
   readonly release: Release | null;
 }

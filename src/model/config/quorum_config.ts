@@ -41,8 +41,8 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
   /** The digest of the active quorum configuration. */
   inForce: NAME_SCHEMA,
   /**
-   * The version number of the quorum configuration, which increases with each change. It is 0 until
-   * a majority of nodes has used this cluster.toml.
+   * A version number that increases with each change to the settings that determine quorum. It
+   * stays 0 until a majority of the nodes has used this cluster.toml.
    */
   number: wholeNumberSchemaUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */

@@ -13,9 +13,9 @@ export interface WatchdogConfig {
 }
 
 /**
- * The longest time from the last feeding of the watchdog to the reset. It is twice the timeout,
- * because the kernel feeds the device once more if a hung daemon is killed just before the timeout
- * (watchdog_release in watchdog_dev.c).
+ * The longest time from hb's last feeding of the watchdog until the host resets: twice the timeout.
+ * If a hung daemon is killed just before the timeout, the kernel feeds the device once more, and
+ * the countdown restarts. Source: watchdog_release in watchdog_dev.c.
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 

@@ -25,8 +25,8 @@ export const EPOCH_SCHEMA = epoch(WIRE_FIELD_SCHEMAS);
 export interface Epoch extends Infer<typeof EPOCH_SCHEMA> {}
 
 /**
- * Identifies an order, which is an action that the DC has dispatched for a resource or a fence
- * device. Later orders have greater serial numbers.
+ * The schema of the ID of an action that the DC dispatches for a resource or fence device. Such an
+ * action is called an order. Later orders have higher serial numbers.
  */
 export const orderIdSchema = (strictness: FieldSchemas) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER_SCHEMA });

@@ -179,8 +179,8 @@ const rollingRestart: Incident = (random, nodes) => {
 };
 
 /**
- * An incident in which one node is down for a long time, and another node's daemon restarts twice,
- * sometimes within `initdead`.
+ * An incident in which one node is down for a long time. Meanwhile, the daemon on another node
+ * restarts twice. In some runs, the restarts are less than `initdead` apart.
  */
 const restartWithoutPeer: Incident = (random, nodes) => {
   const absent = random.pick(nodes);

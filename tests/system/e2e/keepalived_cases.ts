@@ -7,8 +7,9 @@ export const TRACKED_SCRIPTS = ["script1", "script2"] as const;
 export const TRACKED_FILE = "offset";
 
 /**
- * A fault or repair on one host; `host` counts from 1. A `write` sets a file that keepalived
- * tracks: a tracked script passes while the file with its name contains 0.
+ * A fault or a repair on one host. Hosts are numbered from 1. The kind `write` stores `value` in a
+ * file that keepalived tracks, directly or through a script. Each tracked script succeeds as long
+ * as the file of the same name contains 0.
  */
 export type KeepalivedFault =
   | { readonly host: number; readonly kind: "write"; readonly file: string; readonly value: number }

@@ -81,7 +81,7 @@ Deno.test("removing fencing weakens guarantees, and adding fencing at most adds 
   assertEquals(change({ cluster: ["auto_failback = true"] }).weaker, []);
 });
 
-Deno.test("diffConfigs does not report a guarantee as weaker if the change makes it prevent split brain", () => {
+Deno.test("diffConfigs reports no weakening for a fault if the change prevents a split brain after that fault", () => {
   const more = ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'];
   const { weaker } = change({ more }, { ...BASE, nodes: 2 });
   assertEquals(weaker.map(({ after }) => after.fault), ["crash"]);

@@ -77,7 +77,10 @@ export class TransientAttributes {
     return this.#written;
   }
 
-  /** The node's reported attributes, overlaid with this node's pending writes. */
+  /**
+   * Returns a node's transient attributes. For a peer, these are the values that it last reported,
+   * plus this node's writes that it has not acknowledged yet.
+   */
   of(node: NodeName): AttributeValues {
     if (node === this.self) return this.#own;
     const reported = this.reports.of(node)?.attributes ?? {};

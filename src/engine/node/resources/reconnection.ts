@@ -9,7 +9,8 @@ import type { Executor } from "../../executor/mod.ts";
 import { carrierAttributeName, type ClusterConfig } from "../../../model/mod.ts";
 
 /**
- * If a virtual IP has regained its carrier, clears the failed starts of the group members after it.
+ * Lets a group's failed services be retried when the interface of its virtual IP regains its
+ * carrier. It clears the failed starts of the members that follow the virtual IP.
  *
  * @param attribute a transient attribute of this node that has just been deleted.
  */

@@ -70,8 +70,8 @@ function activityOf(primitive: Primitive): Activity {
 }
 
 /**
- * Whether a live migration may proceed. A half-finished (partial) migration may only if its source
- * and target are unchanged and the resource is active on no third node.
+ * Whether a live migration may proceed. If one is already half finished, it may continue only with
+ * the same source and target. The resource must then also be inactive on all other nodes.
  */
 function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: number): boolean {
   const under = primitive.partialMigration;

@@ -32,8 +32,9 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
 }
 
 /**
- * Creates the colocations of a constraint with resource sets: within each sequential set, and
- * between adjacent sets. If a set names an unknown resource, its remaining members are skipped.
+ * Expands a constraint with resource sets into pairwise colocations. They link the members of each
+ * sequential set, and each set to the next. An unknown resource in a set causes the rest of that
+ * set to be skipped.
  */
 function unpackSets(working: WorkingSet, constraint: ColocationSetConstraint): void {
   let last: ResourceSet | null = null;

@@ -112,8 +112,9 @@ function applyShutdownLocks(working: WorkingSet): void {
 }
 
 /**
- * Clears the resource's shutdown lock if the resource is active despite the lock. Otherwise locks
- * the resource to its node if that node is shutting down cleanly.
+ * Updates the shutdown lock of an active resource. An existing lock is cleared, because the
+ * resource is running again. If there is no lock and the resource's only node is shutting down
+ * cleanly, the resource is locked to that node.
  */
 function updateShutdownLock(working: WorkingSet, resource: Primitive): void {
   const { lockedTo, runningOn } = resource;

@@ -9,9 +9,12 @@ import { byNodeName, mergeSorted, nodesInHashTableOrder } from "./glib_order.ts"
 import { INFINITY, type Score } from "../../../model/mod.ts";
 
 /**
- * Sorts the allowed nodes by score, then free capacity (only for `balanced`), then fewest assigned
- * resources, then the `active` node, then name. With placement-strategy = "minimal", only score and
- * name count. Source: pcmk__sort_nodes.
+ * Sorts the allowed nodes, best first, by these criteria (source: pcmk__sort_nodes):
+ * - the highest score;
+ * - the most free capacity, if placement-strategy is "balanced";
+ * - the fewest assigned resources, unless placement-strategy is "minimal";
+ * - being the `active` node, unless placement-strategy is "minimal";
+ * - the node name.
  */
 export function sortNodesByPreference(
   working: WorkingSet,

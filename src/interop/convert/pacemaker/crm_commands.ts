@@ -343,7 +343,8 @@ function other(words: CrmWordCursor, name: string): Element {
   const { at } = words;
   const id = words.take("a name");
   const parts = words.rest.map(({ text, at }, index, all) => {
-    // The primitive of a bundle is defined by a separate command.
+    // In a `bundle` command, the word after `primitive` only refers to a resource that another
+    // command defines.
     if (name === "bundle" && all[index - 1]?.text === "primitive") {
       return positionedElement(CRM_MEMBER_REF, at, { id: text });
     }

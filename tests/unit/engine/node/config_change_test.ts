@@ -211,7 +211,7 @@ Deno.test("the active node becomes a witness only after it has stopped its resou
   assert(cluster.others.some((name) => rig.runsOn(name).length > 0));
 });
 
-Deno.test("a node that missed one quorum configuration change takes part in the next", () => {
+Deno.test("a node that was offline during one change of the quorum settings can take part in the next change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, others: [away, there], activeNode, config } = cluster;
   rig.sendInput(away!, { kind: "leave" });
@@ -281,7 +281,7 @@ Deno.test("a node with an outdated quorum configuration starts nothing even afte
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("if one node reverts a quorum change but its peers miss the revert, the peers still activate the change", () => {
+Deno.test("if a node reverts a change of the quorum settings too late for its peers to notice, the peers still activate the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
   // Isolate a node other than the DC, because the DC must still determine that all nodes have
@@ -331,7 +331,7 @@ Deno.test("two nodes that start with different deadtimes run no resources and lo
   assertEquals([n1, n2].flatMap((name) => rig.runsOn(name)), ["vip"]);
 });
 
-Deno.test("the status names the node that a quorum change waits for, and no configuration mismatch is logged meanwhile", () => {
+Deno.test("while a change of the quorum settings is pending, the status names the node that has not loaded it, and no mismatch is logged", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig } = cluster;
   const file = { ...cluster.config, ...SLOW, initdead: 30_000 };

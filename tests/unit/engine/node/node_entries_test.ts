@@ -29,7 +29,7 @@ for (const nodes of [2, 3]) {
   for (const [how, restart] of Object.entries(RESTARTS)) {
     if (nodes === 2 && how === "a power loss") continue;
 
-    Deno.test(`in a cluster of ${nodes} nodes, the others still know of one node's clean shutdown after ${how}`, () => {
+    Deno.test(`with ${nodes} nodes, one node's clean shutdown is still remembered after the other nodes go through ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: FENCING });
       rig.shutDown(n1);
       restart(rig, rig.names.slice(1));
