@@ -81,8 +81,8 @@ const WIDTH = 28;
 function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
   const { arbiter, deadtime, keepalive } = config;
   const fence = isFencingEnabled(config.fencing) ? [fenceStep(config, measured.fence)] : [];
-  // Taking over the arbiter's vote needs up to 1.5 TTL: etcd expires the dead node's lease after
-  // half the TTL, and the next node then waits for a full TTL.
+  // Another node can get the arbiter's vote after at most 1.5 times the arbiter's TTL. etcd expires
+  // the dead node's etcd lease after half a TTL. The other node then waits one more TTL.
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
   return [
     {

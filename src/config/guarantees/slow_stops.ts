@@ -51,8 +51,8 @@ export function resourcesAtRiskFromSlowStop(
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
   const units = unitsOf(config);
-  // Order constraints can make units stop one after another, so use the sum of all stop timeouts as
-  // the upper bound for each unit.
+  // With order constraints, resources may have to stop one after another. In that case, assume that
+  // any of them can take the sum of all stop timeouts.
   const ofAll = config.orders.length + config.orderSets.length > 0 ? longestStop(units) : null;
   return units.filter((unit) => (ofAll ?? longestStop([unit])) > timeToStopAfterQuorumLoss(config))
     .flatMap((unit) => unit.members.filter((member) => isExclusiveData(member, unit)))

@@ -46,7 +46,10 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
   readonly fencingReports: readonly (readonly [NodeName, FencingReport])[];
 }
 
-/** A generation of a node that is confirmed to have ended, together with all earlier ones. */
+/**
+ * The confirmation that a node's daemon has ended. It covers the given generation and all earlier
+ * ones.
+ */
 export interface EndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
@@ -167,8 +170,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * The fence orders to send to a peer: only new ones, or all unacknowledged ones if `again` is
-   * set.
+   * Returns the fencing commands to send to a peer. Normally these are the ones not sent before. If
+   * `again` is true, they are all that the peer has not acknowledged.
    */
   toSend(node: NodeName, again: boolean): readonly FenceOrder[] {
     const orders = this.unacknowledged(node);

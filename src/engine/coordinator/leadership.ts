@@ -77,9 +77,9 @@ export class Leadership {
   /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
   absences: AbsentNodeTracker;
   /**
-   * The unreachable nodes whose lease has expired, and after whose expiry the DC has received
-   * current reports from a quorum. Those reports give the DC every change that was acknowledged
-   * while these nodes were members.
+   * The unreachable nodes whose changes the DC is sure to know. A node is added once its lease has
+   * expired and the DC has then received current reports from a quorum. Those reports contain every
+   * change that was acknowledged while the node was a member.
    */
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
@@ -310,9 +310,9 @@ export class Leadership {
   }
 
   /**
-   * Records whether the DC has received current reports from a quorum since each unreachable node's
-   * lease expired. Each report carries its node's replicated state, so a quorum of reports contains
-   * every acknowledged change.
+   * Updates the set of unreachable nodes whose changes the DC is sure to know. A node qualifies
+   * once the DC has current reports from a quorum after the node's lease has expired. Each report
+   * includes the sender's replicated state, so together they contain every acknowledged change.
    */
   #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;
@@ -325,8 +325,9 @@ export class Leadership {
   }
 
   /**
-   * On the DC, whether the node's lease has expired and the DC has since received every change that
-   * was acknowledged to that node.
+   * Whether the DC's state is up to date with respect to an unreachable node. The node's lease must
+   * have expired. After that, the DC must have received every change that was acknowledged to the
+   * node. Meaningful only on the DC.
    */
   hasRecordOf(name: NodeName): boolean {
     return this.#readSince.has(name);

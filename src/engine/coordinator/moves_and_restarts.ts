@@ -108,9 +108,9 @@ export const updatePendingMoves = (
   }, settings);
 
 /**
- * Lets the resources of each requested restart start again once they have stopped everywhere, and
- * requests a move back to their previous node. A restart also ends if its resources are no longer
- * configured.
+ * Completes each requested restart whose resources have stopped on all nodes. It allows them to
+ * start again, and requests a move back to their previous node. A restart is dropped if its
+ * resources are no longer configured.
  */
 export function finishRestartsOnceStopped(
   settings: Settings,
@@ -148,9 +148,9 @@ function canReturn(
 }
 
 /**
- * Whether one of the resources is active on the node or has an operation pending there. An
- * unreachable node does not count, because the planner already blocks the start of any resource
- * that such a node may be running.
+ * Whether any of the resources is active on the node or has an operation pending there. Unreachable
+ * nodes are ignored. That is safe, because the scheduler never starts a resource that such a node
+ * may still be running.
  */
 const isActiveOn = (
   { resources, ordered }: ClusterNodeState,

@@ -70,8 +70,8 @@ const firstMonitor = (
   random: Random,
   now: Instant,
 ): Instant =>
-  // Schedule no monitor if monitoring is off, or if the device supports unfencing. The `Unfencer`
-  // class monitors such devices instead.
+  // Schedule no monitor if monitoring is off. Also schedule none for a device with unfencing,
+  // because the `Unfencer` class monitors those.
   monitor === 0 || unfencing
     ? NEVER
     : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));

@@ -44,8 +44,8 @@ export const REVISION_ANCESTOR_SCHEMA = v.object({
 const REVISION_CONTENT_SCHEMA = v.object({
   text: v.string(),
   /**
-   * The hashes of the cluster.toml versions that this revision may replace. A node with any other
-   * version rejects the revision. Null allows any file (`--force`).
+   * The hashes of the cluster.toml versions that this revision may replace. A node whose file has
+   * another hash rejects the revision. Null (`--force`) means that any version may be replaced.
    */
   expects: v.nullable(v.array(NAME_SCHEMA)),
   /** The most recent committed revisions before this one, oldest first. */
@@ -106,8 +106,8 @@ const INSTALL_RECORD_SCHEMA = v.object({
   id: NAME_SCHEMA,
   number: WHOLE_NUMBER_SCHEMA,
   /**
-   * "replaced" means that the node installed the revision but has since loaded another
-   * cluster.toml.
+   * The result of installing the revision on the node. "replaced" means that it succeeded, but the
+   * node has since loaded a different cluster.toml.
    */
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),

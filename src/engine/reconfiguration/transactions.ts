@@ -137,9 +137,9 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether this node has lacked the committed cluster.toml for `deadtime`, or has failed to
-   * install it. The brief lag during an ordinary change does not count, because it must not cause a
-   * DC election.
+   * Whether this node is lastingly behind the committed cluster.toml: installing the file has
+   * failed, or has been pending for `deadtime`. The brief lag during a normal change is ignored, so
+   * that it does not cause a DC election.
    */
   staysBehind(now: Instant): boolean {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
@@ -173,8 +173,8 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether a change to cluster.toml is still being committed or installed, which explains a
-   * difference between this node's configuration and the peer's.
+   * Whether a change to cluster.toml is still being committed, or is still being installed on this
+   * node or the peer. Their configurations are expected to differ during that time.
    */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;
@@ -220,8 +220,9 @@ export class ConfigTransactions {
   }
 
   /**
-   * Runs the installer, acceptor and proposer repeatedly until the replicated settings stop
-   * changing, because each reads what the others write.
+   * Advances all pending configuration changes. The file installer, the Paxos acceptor and the
+   * Paxos proposer each read what the others write. They are therefore run in a loop until the
+   * replicated settings stop changing.
    */
   settle(written: SettingsWriteResult | null, now: Instant): readonly ConfigTransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {

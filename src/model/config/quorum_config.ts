@@ -53,8 +53,8 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
 export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG_SCHEMA> {}
 
 /**
- * Returns the data from which the digest of the quorum configuration is computed. For nodes and the
- * arbiter, it has only the fields that affect votes.
+ * Returns the settings that are hashed to identify a quorum configuration. Of the node and arbiter
+ * settings, only those that affect votes are included.
  */
 export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
@@ -74,8 +74,8 @@ export const NO_MAJORITY_QUORUM_CONFIG: Omit<QuorumConfig, "deadtime"> = {
 };
 
 /**
- * True if a node's vote counts under the given quorum configuration. It does if that is the node's
- * active or proposed configuration.
+ * True if a node's vote counts under the given quorum configuration. That configuration must be the
+ * one that the node is using, or the one that it is changing to.
  *
  * @param advertised null if the node's hb version does not advertise its quorum configuration.
  */

@@ -49,7 +49,10 @@ const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
 export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isNodeUp).map(({ name }) => name));
 
-/** The reports that satisfy `predicate`, from the nodes that are up. */
+/**
+ * Returns the per-node states of these resources that satisfy `predicate`. Nodes that are down are
+ * skipped, because their reports are outdated.
+ */
 function currentReports(
   { resources }: Pick<UnitView, "resources">,
   snapshot: Snapshot,
@@ -69,7 +72,10 @@ const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
   ...new Set(places.map(({ node }) => node)),
 ];
 
-/** Nodes on which any part of a unit is active. */
+/**
+ * Returns the nodes on which at least one resource of a group, clone or standalone resource is
+ * active.
+ */
 export const partlyActiveNodesOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,

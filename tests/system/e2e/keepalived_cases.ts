@@ -44,8 +44,8 @@ const FAULT_COUNT = 8;
 export function generateKeepalivedCase(seed: number): KeepalivedCase {
   const random = new Random(seed);
   const nopreempt = random.chance(0.3);
-  // Use three hosts only with preemption: with nopreempt, two backups would race for the virtual
-  // IP.
+  // Generate three hosts only if keepalived's preemption is on. With `nopreempt`, the two backup
+  // hosts would race for the virtual IP.
   const length = !nopreempt && random.chance(0.3) ? 3 : 2;
   const preferred = random.between(1, length);
   // Weights are multiples of 10, so effective priorities never tie.

@@ -72,7 +72,7 @@ Deno.test("diffConfigs reports a resource as redefined if its agent or parameter
   assertEquals(change(agent, base).redefined.size, 1);
 });
 
-Deno.test("removing fencing weakens guarantees, and adding fencing at most adds a precondition to a guarantee", () => {
+Deno.test("removing fencing weakens the safety guarantees, while adding it can only make a guarantee conditional", () => {
   const fenced = { ...BASE, more: ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'] };
   const lost = change({ more: [] }, fenced).weaker.map(({ after }) => after.fault);
   assertEquals(lost, ["hang", "vmPause", "stopFails", "slowStop"]);

@@ -75,7 +75,7 @@ async function filesIn(directory: string): Promise<readonly (readonly [string, s
   return found;
 }
 
-Deno.test("a mutated state file that is accepted has counters within their bounds, and is unchanged after it is printed and parsed again", () => {
+Deno.test("if a mutated state file is accepted, its counters are within bounds and it survives a round trip unchanged", () => {
   let good = 0;
   fc.assert(
     fc.property(texts, (text) => {

@@ -146,7 +146,8 @@ function acceptOne(
     }
     case "clear": {
       if (request.stage !== undefined) return acceptBanRemovalStage(request, view);
-      // A ban may name a node that was removed from the configuration.
+      // Accept any node that an existing ban names, even if that node has been removed from the
+      // configuration.
       const { node } = request;
       const isKnown = node === null ||
         bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
@@ -339,8 +340,8 @@ function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestConte
 const count = (times: number): string => times === 1 ? "once" : `${times} times`;
 
 /**
- * Returns the reason if `auto_failback` would immediately move the unit away from `to`, otherwise
- * null.
+ * Checks whether `auto_failback` would immediately undo a move to the node `to`. Returns the error
+ * message if so, or else null.
  */
 function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestContext): string | null {
   const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
@@ -411,8 +412,8 @@ function acceptFence(
   if (!devices.some(({ targets }) => Object.hasOwn(targets, node))) {
     return refuse(`no [[fence]] device is configured for ${node}`);
   }
-  // Refuse the request if there is no DC. Otherwise a later DC would fence the node when the
-  // administrator no longer expects it.
+  // Refuse the request if there is no DC. If it were stored, a future DC would fence the node at a
+  // time when the administrator no longer expects it.
   if (view.snapshot().coordinator === null) {
     return refuse(
       `this partition has no DC to perform fencing. Power off ${node} manually, or run the ` +

@@ -67,8 +67,8 @@ function unpackSet(
 }
 
 /**
- * Colocates two sets. A sequential set is represented by its first member if it is the dependent,
- * and by its last member if it is the primary.
+ * Colocates one resource set with another. If the dependent set is sequential, only its first
+ * member is used. If the primary set is sequential, only its last member is used.
  */
 function relateSets(
   working: WorkingSet,

@@ -13,8 +13,8 @@ import {
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * Assigns the group's members to nodes, and returns the node of the first member that gets one.
- * Returns null if none does or the members are not colocated.
+ * Assigns each member of the group to a node. Returns the node of the first member that could be
+ * placed. Returns null if no member could be placed, or if the group does not colocate its members.
  */
 export function assignGroup(
   a: AssignmentState,
@@ -55,8 +55,9 @@ function moveColocationsToMembers(group: Group): void {
   for (const colocation of group.thisWith) {
     insertColocationSortedByPrimary(first.thisWith, colocation);
   }
-  // An unmanaged member cannot move, so the members after it would follow it to the wrong node.
-  // Give those members the group's mandatory colocations directly.
+  // Normally each member follows the one before it. An unmanaged member cannot move, so it could
+  // hold the later members on the wrong node. Apply the group's mandatory colocations to those
+  // later members directly.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {

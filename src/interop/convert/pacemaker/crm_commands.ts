@@ -30,8 +30,8 @@ export function parseCrmCommand({ words: all, source }: CrmCommand): readonly El
   const name = words.take("a command").toLowerCase();
   const read = name === "xml" ? [xml(source, at.line)] : readRest(name, words);
   const [only, ...others] = read ?? [];
-  // If a crm command yields one element, give it the command's line and column. Elements from `xml`
-  // and `fencing_topology` keep their own positions.
+  // If the command produces a single element, set its position to the command's line and column.
+  // `xml` and `fencing_topology` are exceptions: their elements keep their own positions.
   return only === undefined || others.length > 0 || name === "xml" || name.startsWith("fencing")
     ? read
     : [{ ...only, at }];

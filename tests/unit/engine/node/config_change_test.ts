@@ -134,7 +134,7 @@ Deno.test("after a third node is added one reload at a time, isolating the activ
   assert([other!, n3].some((name) => cluster.rig.runsOn(name).length > 0));
 });
 
-Deno.test("added nodes that outnumber the existing ones start nothing until the existing nodes have loaded the new configuration", () => {
+Deno.test("if three nodes are added to two, the new majority starts no resource until the two old nodes have loaded the new configuration", () => {
   const cluster = new ReconfigurationRig({ nodes: 5, ...WEB }, 2, (five) => ({
     ...five,
     nodes: five.nodes.slice(0, 2),

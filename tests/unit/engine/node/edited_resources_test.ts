@@ -76,7 +76,7 @@ Deno.test("a new resource does not inherit the runtime settings of a removed one
   }
 });
 
-Deno.test("a resource stays disabled if only one node's file omits it", () => {
+Deno.test("a resource that an administrator stopped stays stopped if one node temporarily loads a cluster.toml without it", () => {
   for (const node of [N1, N2]) {
     const rig = Rig.settled(DB);
     rig.sendRequest(N1, { kind: "target", name: "db", role: "stopped" });

@@ -147,7 +147,7 @@ Deno.test("in a two-node cluster, a rebooted node fences its absent peer even if
   assertFencedAfterHang(rig, [n2]);
 });
 
-Deno.test("a node that was offline when a new node was added still fences that new node if it hangs", () => {
+Deno.test("a node fences a hung peer even if that peer was added to the cluster while the node was offline", () => {
   const [two, three] = [2, 3].map((nodes) => configOf({ nodes, more: FENCING }));
   const rig = new RecordRig(three!);
   for (const name of [n1, n2]) rig.host(name).file = two!;

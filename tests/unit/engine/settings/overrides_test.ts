@@ -71,7 +71,7 @@ Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
   assertEquals(dueCleanups(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
-Deno.test("standby, moves, cleanups and unknown settings have a log text, but a finished move has none", () => {
+Deno.test("describeSetting gives a log message for standby, moves, cleanups and unknown settings, but not for a finished move", () => {
   const described = (settings: ReturnType<typeof requestMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(described(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);

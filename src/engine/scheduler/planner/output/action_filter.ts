@@ -179,8 +179,8 @@ function withoutNeedlessNotifications(
 }
 
 /**
- * Whether the plan promotes a resource that is neither running nor being started. Pacemaker plans
- * this if the start waits for a colocated unit.
+ * True if the action promotes a resource that is neither running nor being started. Pacemaker's
+ * scheduler produces such a promote if the start has to wait for a colocated resource.
  */
 function isPromotionOfStopped(
   { kind, resource, node }: PlannedAction,
@@ -295,8 +295,8 @@ function instanceLimitBlock(
 }
 
 /**
- * The reason why the resource may be active on the node, or promoted if `promotes` is set. Null if
- * it is not.
+ * Returns why the resource may be active on the node, or null if it is certainly inactive there. If
+ * `promotes` is true, it asks whether the resource may be promoted instead.
  */
 function activeOnNodeReason(
   id: ResourceId,
@@ -316,8 +316,9 @@ function activeOnNodeReason(
 }
 
 /**
- * Blocks a start if the node has reached clone-node-max and the plan stops no instance there first.
- * Pacemaker does not count a failed instance that is blocked (`on_fail = "block"`).
+ * Blocks the start of a clone instance if the node is already at clone-node-max, unless the plan
+ * first stops an instance there. This check is needed because Pacemaker's scheduler does not count
+ * failed instances with `on_fail = "block"`.
  */
 function cloneNodeMaxBlock(
   action: PlannedAction,
