@@ -139,9 +139,8 @@ export interface AwaitedRequest {
   /** True if this node can observe the request's effect even without quorum. */
   readonly isLocal?: boolean;
   /**
-   * The resources, groups or clones that the request acts on. If the cluster has no more actions
-   * for them but the request has not taken effect, the command fails without waiting for its
-   * timeout.
+   * The resources, groups or clones that the request acts on. The command uses them to fail early.
+   * It stops waiting if the request has not taken effect and no more actions are planned for them.
    */
   readonly affects?: readonly string[];
   /**
@@ -150,8 +149,8 @@ export interface AwaitedRequest {
    */
   readonly needsChecks?: boolean;
   /**
-   * True if the DC discards the request when it cannot carry it out, as it does with a move. False
-   * or absent if the request stays in effect.
+   * True if the DC discards the request when it cannot be carried out, as happens with a move. By
+   * default, such a request stays in effect.
    */
   readonly isOneShot?: boolean;
   /**

@@ -157,9 +157,10 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
 }
 
 /**
- * Waits for the nodes after `pcs cluster start`. With `--all` it always waits for quorum, which the
- * next command of a script needs. Otherwise it waits only with `--wait`, and only until the nodes
- * have joined, because they may be too few for quorum.
+ * Waits for the nodes after `pcs cluster start`:
+ * - With `--all`, it always waits for quorum, because the next command of a script needs quorum.
+ * - Without `--all`, it waits only if `--wait` is given, and only until the nodes have joined. They
+ *   may be too few for quorum.
  */
 async function awaitStart(
   { nodes, timeout }: NodeAdminRequest,

@@ -41,9 +41,12 @@ export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: Clu
 }
 
 /**
- * Returns the round at which to resume a key rotation, given the round of each node's keys file.
- * The latest round is repeated, because a node may have written the file but not reloaded it. If a
- * node is more than one round behind, the rotation resumes at that node's next round.
+ * Returns the round at which to resume an interrupted key rotation. `rounds` has the round that
+ * each node's keys file has reached.
+ *
+ * Normally the highest round is repeated, because a node may have written its file without
+ * reloading it. If a node is more than one round behind, the rotation resumes with that node's next
+ * round instead.
  */
 export const rotationRoundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

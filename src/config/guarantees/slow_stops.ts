@@ -39,9 +39,9 @@ export const timeToStopAfterQuorumLoss = ({ deadtime }: ClusterConfig): Millis =
   Math.floor(deadtime * (1 - LEASE_FRACTION));
 
 /**
- * Returns the storage and database resources that may still be stopping when another node takes
- * over after a quorum loss. The list is empty if fencing prevents this, or if nodes do not stop
- * resources on quorum loss.
+ * Returns the storage and database resources that may stop too slowly after a loss of quorum.
+ * Another node could start them before they have stopped. The list is empty if fencing prevents
+ * that, or if the no-quorum policy does not stop resources.
  */
 export function resourcesAtRiskFromSlowStop(
   config: ClusterConfig,
@@ -60,9 +60,8 @@ export function resourcesAtRiskFromSlowStop(
 }
 
 /**
- * Returns the text "the isolated node stops … within …", which hb shows as a condition of its
- * guarantee against split brain in a network partition. Null if no resource is at risk from a slow
- * stop.
+ * Describes the condition under which a network partition causes no split brain: "the isolated node
+ * stops … within …". Returns null if no resource risks stopping too slowly.
  */
 export function describeStopDeadlineCondition(
   config: ClusterConfig,

@@ -1,7 +1,9 @@
 /**
- * Finds the file descriptor of an accepted connection, which Deno does not expose. Only accepted
- * sockets share the listener's address, each socket has a unique cookie (SO_COOKIE, socket(7)), and
- * connections are accepted one at a time. So the latest connection is the one with a new cookie.
+ * Finds the file descriptor of an accepted connection, which Deno does not expose.
+ *
+ * It lists the process's sockets that have the listener's address, which only accepted sockets
+ * share. Each has a unique cookie (SO_COOKIE, socket(7)). Connections are accepted one at a time,
+ * so the socket with a new cookie is the latest connection.
  */
 import { type Bytes, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
 import { listOwnSockets, readSocketOption } from "../../host/net/socket.ts";

@@ -116,8 +116,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * Fences the nodes that administrators requested, and those in `fences`, which come from the last
-   * plan.
+   * Starts or continues the fencing of two sets of nodes: those that the last plan wants fenced
+   * (`fences`), and those that administrators asked to fence.
    */
   pursue(fences: readonly PlannedFencing[], view: CoordinatorFencingView, now: Instant): void {
     this.#needs = fences;
@@ -139,8 +139,9 @@ export class CoordinatorFencing {
   }
 
   /**
-   * Applies `hb fence confirm` once the DC has quorum and the node's lease has expired. If the node
-   * still sends heartbeats, the confirmation must be wrong and is discarded.
+   * Applies the confirmations from `hb fence confirm`. A confirmation takes effect once the DC has
+   * quorum and the confirmed node's lease has expired. If that node still sends heartbeats, the
+   * confirmation is wrong and is discarded.
    */
   #applyConfirmations(
     { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingView,

@@ -69,12 +69,18 @@ export class Leadership {
    * name.
    */
   #isEstablished = false;
-  /** The result of the last election. */
+  /**
+   * The result of the last DC election. Initially it says that this node has no DC, because it has
+   * just started.
+   */
   #electionResult: ElectionResult = { kind: "apart", because: { kind: "started" } };
   /** Whether this partition lacks quorum but would have it with the arbiter's vote. */
   lacksVote = false;
   #members: readonly NodeName[] = [];
-  /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
+  /**
+   * Tracks which unreachable nodes have certainly lost their lease. It is used only while this node
+   * is the DC.
+   */
   absences: AbsentNodeTracker;
   /**
    * The unreachable nodes whose changes the DC is sure to know. A node is added once its lease has

@@ -38,8 +38,9 @@ export const REVISION_ANCESTOR_SCHEMA = v.object({
 });
 
 /**
- * The encrypted part of a replicated revision. The file hashes are encrypted too, because plain
- * hashes would allow guessing the passwords in cluster.toml.
+ * The encrypted part of a cluster.toml revision that is replicated between nodes. It includes the
+ * hashes of earlier files, because an unencrypted hash would let an attacker test guesses of the
+ * passwords in them.
  */
 const REVISION_CONTENT_SCHEMA = v.object({
   text: v.string(),

@@ -128,8 +128,8 @@ export class ConfigTransactions {
   }
 
   /**
-   * True if the cluster has committed a later cluster.toml than this node has loaded. The node must
-   * not plan as the DC until it has installed that revision.
+   * True if the cluster has committed a newer cluster.toml than this node has loaded. Until this
+   * node has installed that file, it must not compute plans, even if it is the DC.
    */
   get isBehind(): boolean {
     const { due, problem } = this.#installer;

@@ -71,8 +71,9 @@ export interface DueCleanup {
 }
 
 /**
- * The requested cleanups that `node` must still perform: those that are not in `done`, or were
- * requested again since.
+ * Returns the requested cleanups that `node` must still perform.
+ * @param done the counter of the last performed request for each cleanup. A cleanup that was
+ * requested again has a higher counter, and is returned again.
  */
 export const dueCleanups = (
   settings: Settings,

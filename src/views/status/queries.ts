@@ -62,7 +62,9 @@ function currentReports(
   return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && predicate(here)));
 }
 
-/** Returns the reports that show these resources as active, from nodes that are up. */
+/**
+ * Returns the per-node states in which these resources are active. Nodes that are down are skipped.
+ */
 export const activeReportsOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,

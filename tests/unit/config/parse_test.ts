@@ -105,7 +105,7 @@ Deno.test("a resource's unset keys come from [defaults], and then from the built
   assertEquals(nginx?.timeouts, { start: 60_000, stop: 30_000 });
 });
 
-Deno.test("a monitor operation without a depth sets the timeout of the default monitor and probes, and one with a depth adds a monitor", () => {
+Deno.test("a monitor without a depth sets the timeout of the default monitor, while a monitor with a depth is added as a second one", () => {
   const text = `${BASE}
 [[resource]]
 name = "db"

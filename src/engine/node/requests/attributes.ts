@@ -55,8 +55,8 @@ export class TransientAttributes {
   }
 
   /**
-   * Switches to this node's new generation. The serial numbers of attribute writes continue, so
-   * peers keep accepting them.
+   * Records that this node has begun a new generation. The serial numbers of attribute writes are
+   * not reset, so that peers keep accepting the writes.
    */
   begin(generation: number): void {
     this.generation = generation;

@@ -31,8 +31,8 @@ export const HA_CF_DIRECTIVES = [
 export type DirectiveName = typeof HA_CF_DIRECTIVES[number];
 
 /**
- * Returns all known directives that have a value, including those that Heartbeat would reject for
- * their case or an `=`.
+ * Parses ha.cf into its known directives, omitting those without a value. Unlike Heartbeat, it
+ * accepts a directive that is written in the wrong letter case or with an `=`.
  */
 export function readHaCf(
   { name: file, text }: InputFile,

@@ -53,8 +53,8 @@ export class LegacyTakeover implements TakeoverProtocol {
   }
 
   /**
-   * The groups that the peer owns. The legacy protocol does not advertise them, so the peer is
-   * assumed to own every group that this node does not.
+   * The resource groups that the peer runs. Heartbeat's legacy protocol does not announce them, so
+   * an active peer is assumed to run every group that this node does not.
    */
   get theirs(): GroupOwnership {
     if (!this.host.isPartnerActive()) return NO_GROUPS;

@@ -51,8 +51,10 @@ export class SendBuffer {
   }
 
   /**
-   * Returns a list with the datagram to retransmit for `seq`. The list is empty if that message was
-   * just retransmitted or was never sent. Returns null if it is no longer buffered.
+   * Looks up the message with sequence number `seq` for retransmission. Returns one of:
+   * - a list with its datagram;
+   * - an empty list, if it was just retransmitted or was never sent;
+   * - null, if it is no longer buffered.
    */
   retransmit(seq: number, now: Instant): readonly Uint8Array[] | null {
     if (seq > this.#seq) return [];

@@ -5,8 +5,9 @@ import { isPartitionMember } from "../../../views/status/mod.ts";
 import { element, nvpairs } from "../xml.ts";
 
 /**
- * Returns true if the node is known to have stopped. Missing heartbeats are not enough, because
- * DRBD treats `expected="down"` as proof that the peer cannot write.
+ * Returns true if the node is known to have stopped, which the CIB shows as `expected="down"`.
+ * Missing heartbeats are not enough, because DRBD takes that value as proof that the peer cannot
+ * write.
  */
 const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
   state === "offline" &&

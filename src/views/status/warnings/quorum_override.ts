@@ -15,8 +15,9 @@ export const unreachableNodeNames = ({ nodes }: Snapshot): readonly NodeName[] =
   nodes.filter((node) => !isNodeUp(node) || node.because === "unseen").map(({ name }) => name);
 
 /**
- * Returns a sentence that suggests overriding quorum, to append to the no-quorum warning. It is
- * empty if an override cannot help or the other nodes are probably running.
+ * Returns a sentence to append to the no-quorum warning, which suggests `hb fence confirm
+ * --override-quorum`. Returns "" if that command cannot help, or if the other nodes are probably
+ * running.
  */
 export function quorumOverrideSuggestion(snapshot: Snapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;

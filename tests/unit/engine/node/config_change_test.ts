@@ -62,8 +62,9 @@ for (const [what, shape, change] of CHANGES) {
         if (shape.nodes === 2) cluster.splitBrains.length = 0;
         cluster.rig.run(40_000);
         if (shape.nodes > 2) assertEquals(cluster.splitBrains, []);
-        // Check availability only if the change had time to complete. A partition during the change
-        // may leave no side with both the old and the new majority.
+        // Require a running resource only if the change had time to complete. During the change,
+        // quorum needs a majority of both the old and the new configuration, and a partition may
+        // leave no side with both.
         if (wait > 0) assert(cluster.rig.names.some((name) => cluster.rig.runsOn(name).length > 0));
       });
     }
@@ -284,8 +285,8 @@ Deno.test("a node with an outdated quorum configuration starts nothing even afte
 Deno.test("if a node reverts a change of the quorum settings too late for its peers to notice, the peers still activate the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
-  // Isolate a node other than the DC, because the DC must still determine that all nodes have
-  // loaded the change.
+  // Choose a node other than the DC to miss messages. The DC must stay connected, so that it can
+  // see that all nodes have loaded the change.
   const { coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
   const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };

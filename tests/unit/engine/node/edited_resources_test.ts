@@ -85,7 +85,7 @@ Deno.test("a resource that an administrator stopped stays stopped if one node te
   }
 });
 
-Deno.test("grouping, extending a group and cloning restart nothing", () => {
+Deno.test("running resources are not restarted when they are grouped or cloned, or when their group gains a member", () => {
   for (const node of [N1, N2]) {
     for (const names of [[N1, N2], [N2, N1]]) {
       const rig = Rig.settled({

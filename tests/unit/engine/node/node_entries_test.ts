@@ -1,6 +1,6 @@
 /**
- * The replicated cluster state records how an offline node went down (shut down, fenced or
- * confirmed off). That record is never trusted after the node has returned.
+ * Tests the replicated record of how an offline node went down: shut down, fenced or confirmed off.
+ * Once the node has returned, hb must no longer rely on that record.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
@@ -58,7 +58,7 @@ for (const nodes of [2, 3]) {
   }
 }
 
-Deno.test("a node that is recorded as shut down is not declared dead after initdead", () => {
+Deno.test("after a daemon restart, a peer that had shut down cleanly is not declared dead when initdead expires", () => {
   for (
     const [end, expected] of [["shutDown", "peerLeft"], ["crashPermanently", "peerDead"]] as const
   ) {
@@ -100,7 +100,7 @@ function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): voi
   assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
 }
 
-Deno.test("a node that returned after a clean shutdown is fenced when it hangs, even if one peer still has the old shutdown record", () => {
+Deno.test("a node that rejoined after a clean shutdown is fenced if it hangs, even if one peer still records it as shut down", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1, n2);
   rejoin(rig);

@@ -59,7 +59,7 @@ for (
     ["malformed", { kind: "keepalive" }],
   ] as const
 ) {
-  Deno.test(`an unparsable message still counts as a sign of life, increases the ${reason} counter and is logged once`, () => {
+  Deno.test(`a peer that sends only unparsable messages stays alive, and the messages are counted as ${reason} and logged once`, () => {
     const fakePeer = new FakePeer();
     for (let time = 0; time < 3 * DEADTIME; time += 200) {
       fakePeer.rig.run(200);

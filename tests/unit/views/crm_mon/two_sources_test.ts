@@ -59,7 +59,8 @@ Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in 
       }),
     ],
   }));
-  // An hb snapshot has no "failure ignored" state.
+  // Drop Pacemaker's "failure ignored" lines from the expected output, because hb's status has no
+  // such state.
   const expected = list.split("\n").filter((line) => !line.includes("failure ignored"));
   assertEquals(resourceLines(units, LAYOUT), expected);
 });

@@ -51,8 +51,8 @@ export interface FilteredActions {
 }
 
 /**
- * A unit whose start is blocked because its mandatory colocation or anti-colocation with `from`
- * would be violated.
+ * A start that is blocked by a mandatory colocation or anti-colocation. `unit` is the resource,
+ * group or clone that cannot start, and `from` is the other side of the constraint.
  */
 export interface ColocationBlock {
   readonly unit: UnitName;
@@ -170,7 +170,8 @@ function withoutNeedlessNotifications(
       : !isAfterAny(notice, notice.meta["notify_operation"] ?? "");
   const needless = new Map(notices.filter(isNeedless).map(({ id, after }) => [id, after]));
   if (needless.size === 0) return actions;
-  // An action that waited for a removed notification inherits that notification's prerequisites.
+  // If an action had to wait for a notification that is now removed, make it wait for that
+  // notification's prerequisites instead.
   const without = (after: readonly ActionId[]): readonly ActionId[] => [
     ...new Set(after.flatMap((id) => needless.has(id) ? without(needless.get(id) ?? []) : id)),
   ];
@@ -201,8 +202,8 @@ function isPromotionOfStopped(
 }
 
 /**
- * The unit that blocks a start: a colocation primary that is absent, or an anti-colocation primary
- * that is present.
+ * The resource, group or clone that prevents a start through a colocation constraint. Either it
+ * must run on the same node and does not, or it must not run there and does.
  */
 interface ColocationConflict {
   readonly unit: UnitName;
@@ -215,10 +216,12 @@ type ColocationCheck = (
 ) => ColocationConflict | null;
 
 /**
- * Returns a function that checks a start against mandatory colocations. For example, a cache
- * colocated with its database at INFINITY starts only on a node where the database runs or is
- * started by the same plan. At -INFINITY the opposite applies. Pacemaker checks only where the
- * database is assigned.
+ * Returns a function that checks whether a start would violate a mandatory colocation.
+ *
+ * Suppose that a cache is colocated with a database at INFINITY. The cache may start only on a node
+ * where the database runs, or where the same plan starts it. At -INFINITY, it may start only on the
+ * other nodes. This is stricter than Pacemaker, which checks only which node the database is
+ * assigned to.
  */
 function colocationCheckFor(
   { config, units, nodes }: ScheduleInput,

@@ -1,4 +1,7 @@
-/** Keeps resources off nodes that still need unfencing. */
+/**
+ * Keeps resources from starting on nodes that have not been unfenced yet, that is, given access to
+ * the shared storage again.
+ */
 import { INFINITY } from "../../../../model/mod.ts";
 import type { BlockedTask, PlannerLocationConstraint } from "../../input.ts";
 import { type ConfiguredInstance, locationConstraintForNode } from "../input/configured_input.ts";
