@@ -118,7 +118,8 @@ function plainOperation(
   action: ActionWithTimeout,
   applicable: ReadonlySet<ActionWithTimeout>,
 ) {
-  // A shared template may define promote and demote for a resource that is not promotable.
+  // Ignore promote and demote settings if the resource is not promotable. It may have inherited
+  // them from a template that it shares with promotable resources.
   if ((action === "promote" || action === "demote") && !applicable.has(action)) return undefined;
   return operation?.find((each) => each?.name === action && each.depth === 0 && each.role === null);
 }

@@ -11,16 +11,16 @@ import type { InterpretedAgentResult, Operation } from "../../engine/executor/mo
 import type { Millis, ResourceId } from "../../model/mod.ts";
 
 /**
- * Consecutive resource starts count as one sequence, such as a takeover, until they pause for
- * longer than this or a resource stops.
+ * The longest pause between resource starts that still belong to one sequence, such as a takeover.
+ * A resource stop also ends the sequence.
  */
 const MAX_PAUSE: Millis = 30_000;
 
 export class StartSequenceTracker {
   /**
-   * The resources that were last seen stopped. Only the start of such a resource may restart an
-   * active systemd service. This keeps a repeated start from restarting a service that hb already
-   * runs.
+   * The resources that were stopped when last seen. If such a resource's systemd service is already
+   * active at its start, hb may restart the service. Other resources are excluded, so that a
+   * repeated start does not restart a service that hb already runs.
    */
   readonly #stopped = new Set<ResourceId>();
   readonly #starting = new Set<number>();

@@ -57,7 +57,10 @@ function hasRelevantChange(
 /** Fields that no plan depends on. */
 const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
 const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);
-/** The report fields to ignore when an operation that the DC ordered has just begun. */
+/**
+ * The fields of a resource's report that may change when a planned operation begins. Such changes
+ * need no new plan.
+ */
 const IGNORED_AT_OPERATION_START: ReadonlySet<string> = new Set([
   ...INFORMATIONAL_FIELDS,
   "busy",

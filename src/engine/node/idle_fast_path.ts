@@ -63,7 +63,10 @@ export class IdleFastPath {
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** Resets the tracking of new information. Call this at the start of each `Node.step`. */
+  /**
+   * Starts tracking whether the current `Node.step` call changes anything. Call it at the start of
+   * each step.
+   */
   begin(input: Input, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
@@ -88,9 +91,10 @@ export class IdleFastPath {
   }
 
   /**
-   * True if all datagrams of the current `Node.step` call were message fragments, transfers of
-   * logged events, or discarded. A report of 1,000 resources has 300 fragments, and a full update
-   * for each would delay the heartbeats behind them.
+   * True if this `Node.step` call received nothing that needs a full update of the node. That is
+   * the case for fragments of an incomplete message, transfers of logged events, and discarded
+   * datagrams. A report of 1,000 resources has 300 fragments, and a full update for each would
+   * delay the heartbeats behind them.
    */
   get hasNoMessage(): boolean {
     return this.#hasNoMessage === true;
@@ -133,8 +137,8 @@ export class IdleFastPath {
   }
 
   /**
-   * True if this node has a DC and a lease, and all nodes are connected. The fast path requires
-   * this, because in any other state even a repeated message may unblock a decision.
+   * True if this node has a DC and a lease, and all nodes are connected. Only then may `Node.step`
+   * skip its full update. In any other state, even a repeated message may allow a pending decision.
    */
   #isFullyConnected(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
@@ -150,6 +154,6 @@ const isHeartbeatEffect = (effect: Effect): boolean =>
   effect.kind === "lease" ||
   (effect.kind === "send" && (effect.messageKind === "beat" || effect.messageKind === "keepalive"));
 
-/** True if a message adds nothing to the sender's last heartbeat. */
+/** True if the datagram carries no information beyond the sender's previous heartbeat. */
 const isRepetition = ({ message, first }: ReceivedDatagram, last: Heartbeat | null): boolean =>
   message === null ? !first : equalsIgnoringCounters(message, last);

@@ -213,8 +213,8 @@ export interface BanRequest extends BanScope, Expiring, Forced {
    */
   readonly id: string | null;
   /**
-   * Makes the request a compare-and-swap: the existing ban with this ID must have the given scope.
-   * Null requires that no ban has this ID.
+   * A precondition for a compare-and-swap update. If set, a ban with this ID must already exist and
+   * have this scope. If null, no ban with this ID may exist.
    */
   readonly replaces?: BanScope | null | undefined;
   /** Checks the request locally and stores nothing. */

@@ -362,8 +362,9 @@ export class Node {
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
     const likeness = change.compareWith(keepalive);
-    // Do not log that the peer's configuration differs while the peer's latest report is missing.
-    // That report may show that a configuration change is in progress.
+    // A different configuration on the peer is expected while a configuration change is being
+    // installed. Do not log it in that case, or while the peer's latest report, which would show
+    // such a change, is missing.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
@@ -426,16 +427,16 @@ export class Node {
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#emit(...this.#parts.strays.settle());
-    // Send and save last, so that peers and the next daemon process see the results of all phases
-    // above.
+    // Send messages and save the state last, so that both include every change that this update has
+    // made.
     this.#sendMessages(now);
     this.#save(now);
   }
 
   /**
-   * Advances a pending configuration change. It runs first, because all later phases read the
-   * configuration. The safeguards are updated before that, because a change needs the arbiter's
-   * current vote.
+   * Advances a pending configuration change. This is the first phase of a node update, because all
+   * other phases read the configuration. It first processes the arbiter's timeouts, because a
+   * change must know whether the arbiter's vote is still valid.
    */
   #updateConfiguration(now: Instant): void {
     const { change, safeguards, transactions } = this.#parts;

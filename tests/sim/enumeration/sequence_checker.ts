@@ -45,14 +45,15 @@ export class SequenceChecker {
   /** Absent nodes that may have left the database running because of maintenance. */
   readonly #mayRun = new Set<NodeName>();
   /**
-   * Nodes that have had no contact with their peers since a cold start, and so may be blocked by
-   * `wait_for_all`.
+   * The nodes that have not reached their peers since their daemon started afresh. `wait_for_all`
+   * may keep them from having quorum.
    */
   readonly #waiting = new Set<NodeName>();
   /** Nodes that have had no chance to receive the last acknowledged change. */
   readonly #uninformed = new Set<NodeName>();
   /**
-   * True after a fault against which this configuration does not guarantee split-brain prevention.
+   * True once a fault has occurred for which hb, with this configuration, does not promise to
+   * prevent a split brain.
    */
   #isOutsideTable = false;
   /**
@@ -61,7 +62,7 @@ export class SequenceChecker {
    */
   #hasRunUninformed = false;
   #mayHaveForked = false;
-  /** The node on which quorum is overridden. */
+  /** The node on which an administrator has forced quorum, or null if there is none. */
   #proxy: NodeName | null = null;
 
   constructor(private readonly site: SimulatedSite, private readonly admin: Administrator) {
@@ -201,8 +202,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Records that the other nodes know of this node's shutdown, provided that its final heartbeat
-   * could reach them.
+   * Records a node that has shut down as known to be off, unless a partition may have blocked its
+   * final heartbeat.
    */
   #onExit(name: NodeName): void {
     const { connected, isolated } = this.site;
@@ -210,8 +211,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Forgets which nodes are known to be off. Called when another node fails or shuts down, because
-   * an absent node could then regain quorum unnoticed.
+   * Forgets which nodes are known to be off. Call it when one more node fails or shuts down. After
+   * that, an absent node could restart and gain quorum without the others noticing.
    */
   forgetOffNodes(): void {
     this.#knownOff.clear();

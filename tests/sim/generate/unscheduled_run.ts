@@ -9,9 +9,10 @@ import { generateConfig, type SimulatorLoad, type UnscheduledLoad } from "./conf
 import { slowestStopFor } from "./stop_time.ts";
 
 /**
- * The kinds of fault in a run that chooses its faults as it goes. Every mix has host crashes and
- * commands. `cuts` adds one-way and two-way link failures. `stalls` adds daemons that are killed or
- * stopped for any length of time.
+ * Selects the faults that a simulation run injects at random:
+ * - `crashes`: host crashes and commands.
+ * - `cuts`: the same, plus one-way and two-way link failures.
+ * - `stalls`: host crashes and commands, plus daemons that are killed or stopped for any duration.
  */
 export type FaultMix = "crashes" | "cuts" | "stalls";
 

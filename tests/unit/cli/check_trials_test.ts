@@ -120,7 +120,7 @@ Deno.test("a failing new health check only warns if the current check fails too"
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
 });
 
-Deno.test("a changed health check is applied with a warning if its trial run is inconclusive or the resource is unmanaged", async () => {
+Deno.test("a changed health check is accepted with a warning if testing it gives no clear result, or if the resource is unmanaged", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
   await hb(rig, n2, "unmanage web");

@@ -21,7 +21,7 @@ Deno.test("tryChecks returns the results in the order in which the checks were g
   assertEquals(results[1]?.detail, "exit status 2: no database");
 });
 
-Deno.test("tryChecks repeats a failed attempt only if the check's `fall` is greater than 1", async () => {
+Deno.test("a test run retries a failed health check only if the check's `fall` count is greater than 1", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const failsOnce = (name: string) => ["sh", "-c", '! mkdir "$0"', `${directory}/${name}`];

@@ -103,8 +103,9 @@ export function settingsSaveProgressOf(
 }
 
 /**
- * Returns a warning if offline nodes have missed a ban, stop, unmanage or maintenance command and
- * could later form a quorum on their own. Otherwise returns null.
+ * Returns a warning if offline nodes could later form a quorum that does not know of this command.
+ * Only ban, start, stop, unmanage and maintenance commands are checked. Returns null if there is no
+ * such risk.
  */
 export function warningIfOfflineNodesMissChange(
   request: Request,
@@ -134,8 +135,8 @@ export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant
 }
 
 /**
- * True if `nodes` form a quorum. With `no_quorum = "ignore"`, also true if `nodes` includes every
- * online node.
+ * True if the given nodes are enough to confirm a command, which normally requires a quorum. With
+ * `no_quorum = "ignore"`, all online nodes together are also enough.
  */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||

@@ -111,8 +111,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if a connected peer may need to count the arbiter's vote, because its votes and this
-   * node's together are not a majority.
+   * True if a connected peer may need the arbiter's vote for its own quorum. That is the case if
+   * the votes of that peer and of this node do not add up to a majority.
    */
   #isNeededByOthers(config: ClusterConfig): boolean {
     const own = config.nodes.find(({ name }) => !this.membership.names.includes(name));

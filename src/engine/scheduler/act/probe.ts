@@ -23,8 +23,8 @@ export function scheduleProbes(working: WorkingSet): void {
     online && !unclean && input.probes
   );
   if (nodes.length === 0) return;
-  // Assignment reordered each clone's instances. Sort them by instance number again for all later
-  // stages.
+  // Assigning the instances to nodes has changed their order in each clone. Restore the order by
+  // instance number for all later stages.
   for (const one of working.resources) {
     if (one.kind === "clone") one.children.sort(byInstanceNumber);
   }
@@ -101,8 +101,9 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
 }
 
 /**
- * Whether resource-discovery allows a probe on the node. `never` forbids it, and `exclusive` limits
- * probes to the named nodes.
+ * Whether the `resource-discovery` option of location constraints allows a probe on the node. The
+ * value `never` forbids the probe. The value `exclusive` allows probes only on the nodes that have
+ * that value.
  */
 function isToBeDiscovered(primitive: Primitive, node: SchedulerNode): boolean {
   const own = resourceDiscoveryOf(primitive);

@@ -70,8 +70,8 @@ export function convertFences(
     reportRemainingSettings(configuration, device);
   }
   for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
-    // Mark every `fencing-level` element as converted, including those for level 1, which is the
-    // default and needs no key.
+    // Mark every `fencing-level` element as converted. Level 1 is hb's default, so its elements
+    // write no key and would otherwise remain unmarked.
     configuration.carried(element);
   }
   const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
@@ -87,8 +87,8 @@ export function convertFences(
 }
 
 /**
- * Reports that fencing is disabled for lack of devices. Pacemaker would start no resource in that
- * state.
+ * Tells the user that fencing will be disabled in hb because there is no fence device. With fencing
+ * enabled and no device, Pacemaker would start no resource.
  */
 function reportFencingDisabled(configuration: CibConversionTracker): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");

@@ -137,8 +137,9 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
     call.printError("Warning: hb lists default values in hb help config");
   }
   const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
-    // Redact secrets only for the `config` listings. The others print no parameters, and redaction
-    // has to wait for the agents' meta-data.
+    // Only the `config` listings print resource parameters, so only they need their secrets
+    // redacted. The other listings skip redaction, because it has to wait for the agents'
+    // meta-data.
     const config = entry.endsWith("config")
       ? await configForDisplay(call, real, options.has("--show-secrets"))
       : real;

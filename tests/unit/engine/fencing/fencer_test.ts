@@ -406,7 +406,7 @@ Deno.test("the next fencing level is tried if the calling node never reports a r
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("changing the fence action from reboot to off restarts fencing after the running call has ended", () => {
+Deno.test("if the requested fence action changes from reboot to off, fencing starts over once the running fence agent has exited", () => {
   const cluster = new FencingSimulation([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
   cluster.needs = [need(n2)];
   cluster.run(1500);

@@ -63,7 +63,7 @@ Deno.test("in a chain of colocations, a resource's node preferences are scaled o
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("a group's first member gets the scores of the group's colocation primaries, and its last member those of its dependents", () => {
+Deno.test("a group's colocations with other resources score its first member, and other resources' colocations with the group score its last member", () => {
   const input = withConstraints(
     aCluster(
       THREE,

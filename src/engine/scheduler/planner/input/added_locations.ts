@@ -111,8 +111,9 @@ function pinWhileStartBlocked(
 }
 
 /**
- * Gives a restarting resource a preference for its last node, equal to its stickiness. Without it,
- * the plan that follows the stop could choose another node.
+ * Makes a restarting resource prefer the node on which it last ran, with a score equal to its
+ * stickiness. Once the resource has stopped, stickiness no longer applies, so the next plan could
+ * otherwise choose another node.
  */
 function preferLastActiveNode(
   { clone, members }: Unit,
@@ -184,8 +185,10 @@ const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint
 
 /**
  * Returns location constraints that prefer the nodes that reach more ping nodes, like Heartbeat's
- * ipfail. A node that reaches fewer is not banned, so it can still run units that no other node
- * can. A node that reaches none is banned, unless `stays` is true, which pins the unit to its node.
+ * ipfail. Reaching fewer ping nodes only lowers a node's score, so it remains a fallback. A node
+ * that reaches none is banned.
+ *
+ * @param stays true if the unit is pinned to its current node. No node is banned then.
  */
 function byPingNodes(
   unit: Unit,
@@ -197,7 +200,8 @@ function byPingNodes(
   const worst = worstIn(nodes, best.reach);
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
   const roles: readonly (Role | null)[] = unit.clone?.meta.promotable ? [null, "promoted"] : [null];
-  // A node that has not reported its ping results neither gains nor loses units because of them.
+  // A node whose ping results are unknown must neither attract resources nor lose them. So it gets
+  // a ping score only if it already runs the unit.
   const isCompared = (node: ClusterNodeState) => node.reach !== null || activeNodes.includes(node);
   return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
     const missing = missingOn(node, best.reach);

@@ -24,7 +24,10 @@ export interface ResourceStatus {
    * The pending operation may change the resource's state, as a start does but a monitor does not.
    */
   readonly changing: boolean;
-  /** The resource has left by live migration. At most its stop on this node remains. */
+  /**
+   * True if the resource has been live-migrated to another node. The only action that may still be
+   * pending on this node is its stop.
+   */
   readonly migratedAway: boolean;
 }
 

@@ -222,7 +222,7 @@ function nativeDatagram(from: NodeName, key = NATIVE_KEY): Input {
   return { kind: "datagram", link: linkName("bcast:eth0"), bytes };
 }
 
-Deno.test("if the peer already uses hb's native protocol, a node switches as soon as heartbeat3 is removed from its own configuration", () => {
+Deno.test("a node leaves Heartbeat 3 mode as soon as its configuration drops heartbeat3, if its peer already uses hb's native protocol", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(300);
@@ -279,7 +279,7 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
   );
 });
 
-Deno.test("a resource handover that the Heartbeat peer begins and abandons times out, so that new requests are accepted", () => {
+Deno.test("if the Heartbeat peer abandons a resource handover, the handover times out and new requests are accepted again", () => {
   const pair = new HeartbeatPair(pairConfig({}));
   const heartbeat = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
   const sendFromPeer = (fields: Readonly<Record<string, string>>) => {
