@@ -15,7 +15,7 @@ import { requireBinary, runSuite } from "./suite.ts";
 async function randomizedTests(): Promise<readonly string[]> {
   const files = await readSources();
   const seeded = new Set(["tests/support/seed.ts"]);
-  // Iteration over a set includes the entries that are added meanwhile.
+  // This loop also visits the files that it adds to the set, so it finds indirect imports too.
   for (const target of seeded) {
     for (const { path, imports } of files) if (imports.includes(target)) seeded.add(path);
   }

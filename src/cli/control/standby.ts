@@ -84,8 +84,8 @@ const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
   snapshot.units.filter((unit) => partlyActiveNodesOf(unit, snapshot).includes(node));
 
 /**
- * True if standby makes the unit start or be promoted on another node. For a clone, only the
- * promoted role moves.
+ * True if putting `node` in standby will move this resource or group to another node. For a clone,
+ * it is true only if the clone is promoted on `node`, because only that role moves.
  */
 const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   unit.clone === null

@@ -166,8 +166,8 @@ function crash(grounds: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * Returns the guarantee if a node hangs. Its resources may still be active: they keep running if
- * only the daemon has stalled.
+ * Returns the split-brain guarantee for a node that hangs. If only the daemon has stalled, the
+ * node's resources keep running.
  */
 function hang(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
@@ -287,8 +287,8 @@ function cut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * The guarantee if only one node can run resources. A split brain is impossible, but that node may
- * lose quorum.
+ * Returns the guarantee for a cluster in which only one node can run resources. A split brain is
+ * impossible, but an outage is possible if that node can lose quorum.
  */
 function singleRunner(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const because = `only ${grounds.runners[0]} can run resources`;
@@ -374,8 +374,8 @@ function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
       "isolated (otherwise split brain is possible)"
     : "ARP keeps working and the node that receives no heartbeats does not boot during the " +
       "fault (otherwise split brain is possible)";
-  // The guarantee requires that ARP keeps working. A node that receives no ARP replies is soon
-  // unable to send, which turns the one-way fault into a full partition.
+  // The guarantee holds only while ARP works. A node that receives no ARP replies soon cannot send
+  // either, so the one-way link fault becomes a full partition.
   const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
     "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${

@@ -20,8 +20,9 @@ const GROUP = "haclient";
 const MODE = 0o660;
 
 /**
- * The connection limits, in total and per user. Root's limit is higher, because agents run as root
- * and make a dozen concurrent requests. No other user can exhaust root's connections.
+ * The limits on open connections, in total and per user. Root gets a higher limit, because agents
+ * run as root and make a dozen concurrent requests. The per-user limit keeps any other user from
+ * locking root out.
  */
 const BOUNDS = {
   maxTotal: 64,

@@ -45,12 +45,12 @@ export interface VipInterfaceListener {
 const ACTIVE_NODE_DELAY: Millis = 1000;
 
 /**
- * A standby node reports restored connectivity after this long, or after `deadtime` if the
- * connectivity flaps.
+ * How long a standby node waits before it reports that its connectivity is restored. If the
+ * connectivity is flapping, it waits for `deadtime` instead.
  */
 const STANDBY_DELAY: Millis = 2000;
 
-/** Connectivity flaps if it is lost again within this time. */
+/** If connectivity is lost twice within this time, it counts as flapping. */
 const FLAP_WINDOW: Millis = 60_000;
 
 interface Watched {
@@ -130,10 +130,10 @@ export class VipInterfaceMonitor {
   }
 
   /**
-   * True if this node must wait for `deadtime` before it reports lost connectivity. That applies if
-   * all its cluster links have lost their carrier too. An earlier report would reach no peer. If
-   * this node were the DC, it would also stop the resource in order to move it to an unreachable
-   * node.
+   * True if this node must wait for `deadtime` before it reports that a virtual IP has lost
+   * connectivity. It must if all its cluster links have lost their carrier too, for two reasons:
+   * - An earlier report would reach no peer.
+   * - If this node is the DC, it would stop the resource to move it to an unreachable node.
    *
    * The node does not wait if a location rule reads the carrier state, because that rule may
    * require the stop.

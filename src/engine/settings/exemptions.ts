@@ -70,8 +70,9 @@ export const publishLeaseExemption = (
   );
 
 /**
- * The resources that the node may keep running without a lease. A list that an earlier generation
- * of the node wrote is ignored, because a daemon downgraded to an older hb would never withdraw it.
+ * Returns the resources that the node may keep running without a lease. The stored list counts only
+ * if the node's current daemon run wrote it. After a downgrade, an older hb would never remove that
+ * list.
  */
 export const currentLeaseExemptionOf = (
   settings: Settings,

@@ -54,8 +54,8 @@ const PEER_ECHO = v.object({
   ...NODE_GENERATION_SCHEMA.entries,
   seq: WHOLE_NUMBER_SCHEMA,
   /**
-   * Whether the sender considers the acknowledged generation alive. If not, the acknowledgement
-   * grants no lease and serves only the replay check.
+   * True if the sender considers the acknowledged daemon alive. If false, the acknowledgement does
+   * not renew that daemon's lease, and is used only to detect replayed messages.
    */
   alive: v.boolean(),
   /** Whether the sender receives that node's datagrams directly, without a relay. */
@@ -96,9 +96,9 @@ export const toCompactEcho = (
 const duration = v.pipe(v.number(), v.minValue(0));
 
 /**
- * A heartbeat, sent every `keepalive` and immediately when its content changes. It states the
- * sender's role and echoes the last message from each peer (`hears`). Each node thus learns which
- * peers receive its messages, and how recently.
+ * The schema of a heartbeat. A node sends one at every `keepalive` interval, and at once if the
+ * content changes. It states the sender's role, and acknowledges the last message from each peer
+ * (field `hears`). Each node thus learns which peers receive its messages, and how recently.
  */
 const HEARTBEAT = v.object({
   kind: v.literal("keepalive"),
@@ -181,7 +181,10 @@ export interface ShortHeartbeat extends Infer<typeof SHORT_HEARTBEAT> {}
 const BLOCKED = v.object({
   unit: nameSchema<UnitName>(),
   why: BOUNDED_TEXT_SCHEMA,
-  /** The node whose unknown state blocks the unit, or null if there is another reason. */
+  /**
+   * The node that blocks these resources because its state is unknown. Null if they are blocked for
+   * another reason.
+   */
   unsureOf: v.optional(v.nullable(node), null),
 });
 export interface BlockedUnit extends Infer<typeof BLOCKED> {}
@@ -193,7 +196,8 @@ const REPORT = v.object({
   report: v.object({
     ...NODE_REPORT_SCHEMA.entries,
     /**
-     * The node attributes that changed since report version `base`. Null marks a deleted attribute.
+     * The node attributes that changed since the earlier report that this delta is based on. Null
+     * marks a deleted attribute.
      */
     attributes: recordByNameSchema(v.nullable(BOUNDED_TEXT_SCHEMA)),
     /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */

@@ -66,8 +66,8 @@ export const SHELL_PATH = "/bin/sh";
  */
 const GATE_FD = 3;
 /**
- * The shell code that waits for the pipe to close. It has no line break, so the script after it
- * keeps its line numbers.
+ * Shell code that blocks until the daemon closes the pipe `GATE_FD`. It is prepended to the child's
+ * script without a line break, so that the script's line numbers stay correct.
  */
 const AWAIT_GATE = `read -r _ <&${GATE_FD}; exec ${GATE_FD}<&-; `;
 
@@ -156,8 +156,9 @@ const SETSCHEDULER = 0x20;
 const SETSID = 0x80;
 const SIZE_OF_ATTRIBUTES = 336;
 /**
- * Offsets in posix_spawnattr_t, whose layout is part of glibc's ABI. They are written directly,
- * because glibc's setter rejects a policy with flags.
+ * The byte offsets of the priority and the policy in posix_spawnattr_t, whose layout is part of
+ * glibc's ABI. hb writes these fields directly, because glibc's setter function rejects a policy
+ * that has flags.
  */
 const PRIORITY_AT = 264;
 const POLICY_AT = 268;

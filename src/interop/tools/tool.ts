@@ -149,8 +149,9 @@ export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommands => ({
 });
 
 /**
- * Calls `next` with the active configuration. Inside the daemon, defers the whole call to a
- * separate process instead.
+ * Calls `next` with the active configuration. The configuration is not available to a tool that
+ * runs inside the daemon. In that case, this returns a request to rerun the tool in a separate
+ * process.
  */
 export async function withActiveConfig(
   call: ToolCall,
@@ -186,7 +187,10 @@ export async function sendChangeRequest(
   return ToolExitStatus.ok;
 }
 
-/** The control requests that a node without quorum still accepts if they concern only that node. */
+/**
+ * The control API endpoints that work even without quorum, provided that the request affects only
+ * the local node.
+ */
 const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
   "/control/standby",
   "/control/online",

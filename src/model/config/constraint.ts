@@ -72,9 +72,9 @@ export interface ResourceSet {
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * Applies to order constraints. If true, the next set waits only for the last member of this set;
-   * Pacemaker does so if `sequential` is explicitly true. If absent, the next set waits for every
-   * member.
+   * Used only by order constraints. If true, the next set waits only for the last member of this
+   * set. Otherwise it waits for every member. Pacemaker uses the first behaviour if `sequential` is
+   * explicitly true.
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;

@@ -7,8 +7,8 @@ import type { MixtureOptions } from "./mixture.ts";
 import type { GeneratedClusterShape } from "./shape.ts";
 
 /**
- * The generated cluster.toml lines that prevent split brain, and the nodes that may run resources
- * (all but a witness).
+ * The randomly generated protection against split brain. `mixtureOptions` holds its cluster.toml
+ * lines, and `runners` lists the nodes that are not witnesses.
  */
 export interface Safeguards {
   readonly mixtureOptions: MixtureOptions;

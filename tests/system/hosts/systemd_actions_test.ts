@@ -16,7 +16,7 @@ import {
 } from "./host_scenario.ts";
 
 hostScenario(
-  "systemctl daemon-reexec causes no failure, hb overrides a service's Restart=always, and a masked service fails over",
+  "systemctl daemon-reexec causes no failure; hb still detects a crash despite Restart=always; a masked service fails over",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

@@ -13,7 +13,7 @@ import {
 const guests = ["node1", "node2", "witness"];
 
 scenario(
-  "with witness.toml, the watchdog resets a node whose daemon hangs, and the service fails over after a power failure",
+  "witness.toml example: the watchdog resets a node whose daemon hangs, and a power failure causes a failover",
   { guests },
   async (lab) => {
     const nodes = [lab.guest(1), lab.guest(2)];

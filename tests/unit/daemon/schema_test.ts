@@ -10,7 +10,7 @@ import { assertSchema } from "../../support/schema_golden.ts";
  */
 const LEASE_FORM = 1;
 
-Deno.test("the saved state's schema changes only with a new format number, or by optional fields", () =>
+Deno.test("a change to the schema of state.json must either add only optional fields or raise the format number", () =>
   assertSchema(
     "saved_state",
     "/var/lib/hb/state.json",

@@ -63,8 +63,8 @@ export interface Snapshot {
     /** In a quorum override, `proxy` casts the votes of `nodes`. `votes` does not include them. */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
     /**
-     * The time until this daemon accepts a quorum override. Present only shortly after it has
-     * started.
+     * The time until this daemon accepts an administrator's command to override quorum. Present
+     * only shortly after the daemon has started.
      */
     readonly overrideDelay?: Millis;
   };
@@ -106,8 +106,9 @@ export interface Snapshot {
   /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
-   * Warnings that no other field shows, e.g. that the state cannot be saved.
-   * `views/status/warnings/warnings.ts` adds those that follow from the fields.
+   * Warning texts for problems that no other field of this snapshot shows, such as a failure to
+   * save the state. `views/status/warnings/warnings.ts` derives further warnings from the other
+   * fields.
    */
   readonly warnings: readonly string[];
   /** Counters by name, e.g. `sent`, `received`, `junk.badSignature`. */
@@ -310,9 +311,14 @@ export interface UnitView extends DesiredState {
    * is none.
    */
   readonly lacks: string | null;
-  /** Why the unit cannot reach its desired state, or null if nothing blocks it. */
+  /**
+   * Why this resource, group or clone cannot reach its desired state. Null if nothing blocks it.
+   */
   readonly blocked: string | null;
-  /** The node whose unknown resource state blocks the unit, or null. */
+  /**
+   * The node that blocks this resource, group or clone because the state of its resources is
+   * unknown. Null if there is none.
+   */
   readonly unsureOf: NodeName | null;
   readonly resources: readonly ResourceView[];
   /** Each node's score and its components. Empty unless this node is DC. */

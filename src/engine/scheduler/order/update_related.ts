@@ -86,8 +86,9 @@ function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
 }
 
 /**
- * Whether each instance depends only on the other clone's instance on the same node (interleave).
- * For stops and demotes the setting of `first` applies; otherwise that of `then`.
+ * True if an ordering between two clones is interleaved: each instance waits only for the other
+ * clone's instance on the same node. For a stop or demotion, the `interleave` setting of the first
+ * clone decides. For other actions, that of the second clone does.
  */
 export function isInterleavedOrdering(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
@@ -221,7 +222,7 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
  */
 function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
   const wanted = (filter & ACTION_FLAG_BITS.optional) !== 0 && !then.optional;
-  // If a resource's start is unrunnable, its stop must still happen.
+  // The stop of a restart is required even if the start that follows it is unrunnable.
   const stuck = (filter & ACTION_FLAG_BITS.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;

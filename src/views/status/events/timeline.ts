@@ -89,8 +89,8 @@ function maxPauseAfter({ kind }: Event): Millis {
  */
 const REMOTE_ACTION_WAIT: Millis = 30_000;
 /**
- * For this long after a watchdog reset, events such as the node's rejoin and a failback belong to
- * the same incident.
+ * How long an incident stays open after a watchdog reset. This lets the node's return and a
+ * failback count as part of the same incident.
  */
 const REJOIN: Millis = 120_000;
 

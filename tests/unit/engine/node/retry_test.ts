@@ -56,7 +56,7 @@ Deno.test("the delay between retries of a failed start doubles from 2 s to one m
   assertEquals(seconds, [0, 2, 6, 14, 30, 62, 122, 182]);
 });
 
-Deno.test("a node that failed to start a resource is not retried while it runs elsewhere, but takes over as the last resort", () => {
+Deno.test("hb does not retry a failed start while the resource runs elsewhere, but uses that node if no other remains", () => {
   const rig = failOn(new ServiceRig({ ...WEB, cluster: ["auto_failback = true"] }), [n1]).boot();
   assertEquals(failOn(rig, []).during(10 * MINUTE), []);
   rig.crash(n2);
@@ -156,7 +156,7 @@ Deno.test("a readiness check that passes again clears the standby's failed probe
   assertEquals(rig.during(5000), ["start nginx n2"]);
 });
 
-Deno.test("a service that failed to start without its virtual IP starts when the carrier returns", () => {
+Deno.test("a service that failed to start while the network cable was out starts as soon as the carrier returns", () => {
   const rig = failing(WEB);
   const setCarrier = (node: NodeName, value: string | null) =>
     rig.sendRequest(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });

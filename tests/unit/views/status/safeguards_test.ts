@@ -134,7 +134,7 @@ Deno.test("the quorum status names the nodes that wait_for_all waits for", () =>
   assertStringIncludes(statusTextOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
-Deno.test("the wait_for_all warning becomes critical and gives the remedy once the awaited node is offline", () => {
+Deno.test("if wait_for_all waits for an offline node, the warning is critical and says how to proceed", () => {
   const alone = { phase: "starting" as const, coordinator: null, units: [] };
   const quorum = { held: false, votes: 0, of: 2, waitsFor: [n2] };
   const unseen = { because: "unseen" as const, heardAgo: null, links: [] };

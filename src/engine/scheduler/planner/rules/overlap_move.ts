@@ -1,7 +1,7 @@
 /**
- * Reorders the scheduler's ordinary move of a unit that allows `overlap` (see `overlap.ts`).
- * Overlapping resources start first on the new node and stop last on the old one. If that start
- * fails, nothing has been stopped yet.
+ * Reorders the actions of a move for resources with `overlap = true`, which may briefly run on two
+ * nodes (see `overlap.ts`). Such a resource starts on the new node before anything stops on the old
+ * one. If that start fails, the service is still running on the old node.
  */
 import {
   isMember,
@@ -120,8 +120,8 @@ function inNewOrder(
 ): readonly PlannedAction[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
   /**
-   * Returns an action's prerequisites in the new order. If a prerequisite was removed or moved, the
-   * action inherits the prerequisites that it had.
+   * Returns an action's prerequisites after the reordering. If a direct prerequisite was removed or
+   * moved, the action must wait for that prerequisite's own prerequisites.
    */
   const before = (action: PlannedAction): readonly ActionId[] =>
     action.after.flatMap((id) => {
@@ -173,8 +173,9 @@ function withStops(
 }
 
 /**
- * Whether the stop of an extra copy of an `overlap` resource must precede an action on the same
- * node. It must if that action starts the same resource or stops an earlier group member.
+ * True if the extra copy of a resource with `overlap = true` must stop before the given action on
+ * the same node. That is the case if the action starts the same resource, or stops an earlier
+ * member of its group.
  */
 function comesBefore(
   copy: ResourceId,

@@ -1,12 +1,14 @@
 /**
- * Keeps resources off nodes that failed their readiness verification, unless no other node remains.
+ * Keeps resources off unready nodes, unless no other node remains. A node is unready if it failed
+ * the check of whether it could start the resource.
  *
- * A score cannot express this: a negative score forbids a node, and a bonus for the other nodes
+ * A score cannot express this. A negative score forbids a node, and a bonus for the other nodes
  * would move running resources and override opt-in constraints. So if a plan uses an unready node,
- * the scheduler runs again with bans. It drops the bans that would stop or displace any resource.
+ * the scheduler runs again with that node banned. A ban is dropped if it would stop or displace any
+ * resource.
  *
- * Clones are exempt. Their instances already run, and only the agent knows which one is safe to
- * promote.
+ * This rule does not apply to clones. Their instances already run, and only the agent knows which
+ * one is safe to promote.
  */
 import {
   type ClusterNodeState,
