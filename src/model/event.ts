@@ -45,7 +45,10 @@ interface Events {
   arbiterAnswers: null;
   peerAlive: { node: NodeName; generation: number; after: Millis | null };
   peerLate: { node: NodeName; silent: Millis };
-  /** A late peer has recovered before deadtime. `silent` is its longest heartbeat gap. */
+  /**
+   * A peer's overdue heartbeats have resumed before it was declared dead. `silent` is the longest
+   * gap between them.
+   */
   peerRecovered: { node: NodeName; silent: Millis };
   peerDead: { node: NodeName; silent: Millis | null };
   peerLeft: { node: NodeName };
@@ -198,8 +201,8 @@ interface Events {
    */
   setting: { what: string; by: NodeName; user: string | null };
   /**
-   * Attributes or settings from `by` exceed a size limit, or this node's report is too large to
-   * send.
+   * A size limit was exceeded. Either the attributes or runtime settings from the node `by` are too
+   * large, or this node's report is too large to send.
    */
   excess: { what: "attributes" | "settings" | "report"; by: NodeName; why: string };
   /** The node's hb shares no protocol level with this one. Reported at most once a minute. */
@@ -235,10 +238,16 @@ interface Events {
   keysTurned: { key: string };
   /** Key rotation: all nodes sign with new keys, so the old ones are no longer accepted. */
   keysDropped: null;
-  /** The node has a different quorum configuration, so neither node counts the other's vote. */
+  /**
+   * The peer `node` has a different quorum configuration from this node. The two nodes therefore do
+   * not count each other's votes.
+   */
   termsDiffer: { node: NodeName };
   termsAgree: { node: NodeName };
-  /** Datagrams were rejected for the reason `junk`. Reported at most once a minute per reason. */
+  /**
+   * This node rejected incoming datagrams. The `junk` field is the reason. The event is emitted at
+   * most once a minute for each reason.
+   */
   junk: { junk: string; link: LinkName; count: number };
   stateNotSaved: { problem: string };
   stateSaved: null;

@@ -227,7 +227,7 @@ function gapOf(
   });
 }
 
-/** Calls `measure` once the cluster is running and n1 serves the client. */
+/** Starts a two-node cluster, waits until n1 answers the HTTP client, and then calls `measure`. */
 function running(
   hb: HbCommandLine,
   cluster: Partial<LabCluster>,

@@ -31,7 +31,10 @@ export interface DaemonOptions {
 export interface DaemonPaths {
   readonly state: string;
   readonly socket: string;
-  /** The socket's directory. Its files survive the daemon, but not a reboot. */
+  /**
+   * The runtime directory, which contains the control socket. Its files survive a daemon restart,
+   * but not a reboot.
+   */
   readonly runtime: string;
   /** Copies of the saved state. A clean shutdown removes this directory. */
   readonly copies: string;

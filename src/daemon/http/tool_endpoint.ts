@@ -90,7 +90,10 @@ async function answerTool(
     });
 }
 
-/** Passes a tool's request to the handler. Returns null if it is accepted, or else the problem. */
+/**
+ * Sends a POST request to the daemon's HTTP handler on behalf of an emulated Pacemaker tool.
+ * Returns null on success, or an error message.
+ */
 async function ask(
   path: string,
   body: unknown,

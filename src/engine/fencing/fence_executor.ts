@@ -1,4 +1,7 @@
-/** Executes fence orders and device monitors on this node. It outlives a change of DC. */
+/**
+ * Calls fence agents on this node, to fence other nodes and to monitor the fence devices. Its state
+ * is kept when a new DC is elected.
+ */
 import type { Random } from "../../base/mod.ts";
 import {
   compareEpochs,
@@ -45,8 +48,8 @@ export class FenceExecutor {
   readonly #effects = new EffectQueue<FenceExecutorEffect>();
   readonly unfencer: Unfencer;
   /**
-   * Results of storage fencing that are held back until this node has checked that it can still
-   * access the storage itself.
+   * Results of fence calls that cut a node off from shared storage. Each is withheld until this
+   * node has verified its own access to that storage.
    */
   readonly #unchecked: { id: OrderId; judgement: FenceCallVerdict; took: Millis }[] = [];
   #operations = 0;
@@ -179,7 +182,10 @@ export class FenceExecutor {
     }
   }
 
-  /** Handles the result of a call, unless the call has already timed out. */
+  /**
+   * Handles the result of a fence agent call. The result is ignored if the call has already timed
+   * out.
+   */
   finished(
     operation: number,
     outcome: FenceOutcome,

@@ -95,7 +95,10 @@ export function advanceFenceRoundOnFailure(
   return { ...noted, tries: round.tries + 1, verifying: false };
 }
 
-/** Gives up the current device without a retry, because a retry would not help. */
+/**
+ * Abandons the current fence device after its call was refused. The call is not retried, because a
+ * retry would not help.
+ */
 export const advanceFenceRoundOnRefusal = (round: FenceRound, why: string): FenceRound =>
   abandonDevice(note(round, null, why));
 

@@ -118,7 +118,10 @@ export class Membership {
     }
   }
 
-  /** @param until the end of this node's lease on the arbiter's vote, or null if it has none. */
+  /**
+   * Records when this node's lease on the arbiter's vote ends. `until` is null if this node does
+   * not hold that vote.
+   */
   setArbiter(until: Instant | null): void {
     this.#majority.setArbiter(until);
   }
@@ -197,7 +200,8 @@ export class Membership {
         } as const,
       ]),
     ];
-    // The peer was declared dead although it kept running.
+    // The peer was declared dead, but its generation is unchanged, so its daemon was running all
+    // along.
     if (before.kind === "silent" && before.generation === generation) {
       this.#longestGaps.noteReturn(from, before, seq, this.#config.keepalive, now);
     }
@@ -226,7 +230,7 @@ export class Membership {
     return [...events, ...this.#receiveHeartbeat(received, dated, message, echoedAt, now)];
   }
 
-  /** Estimates the message's age. A message without a readable timestamp counts as new. */
+  /** Estimates how long ago the message was sent. If it has no readable timestamp, its age is 0. */
   #ageOf(
     { from, at, generation }: ReceivedDatagram,
     echoedAt: Instant | null,
@@ -255,9 +259,10 @@ export class Membership {
     }
     const echo = liveEchoFor(heartbeat, this.self);
     const dated = echo?.generation === this.generation ? echoedAt : null;
-    // If a peer has been listening for a whole lease duration and still does not acknowledge this
-    // node, it has declared this node dead. Its lease is then void, even if the local clock says
-    // otherwise. That happens after a virtual machine was paused together with its clock.
+    // A peer has declared this node dead if it has listened for a whole lease duration and still
+    // does not acknowledge this node. The lease from that peer is then void, even if it has not
+    // expired by the local clock. This happens after a virtual machine was paused together with its
+    // clock.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
@@ -323,8 +328,8 @@ export class Membership {
   }
 
   /**
-   * Returns the time at which a timer must fire to detect that a lease has expired: one millisecond
-   * after `end`. Returns `NEVER` if `tick` has already run at or after that time.
+   * Returns the timer deadline for a lease that expires at `end`, which is one millisecond later.
+   * Returns `NEVER` if `tick` has already handled that deadline.
    */
   #afterTick(end: Instant): Instant {
     return later(end, 1) > this.#tickedAt ? later(end, 1) : NEVER;
@@ -416,7 +421,10 @@ export class Membership {
     return this.#override.nodes;
   }
 
-  /** The quorum override that this node relies on, if any. */
+  /**
+   * Describes the votes that count for this node only because an administrator overrode quorum. The
+   * node `proxy` casts them on behalf of the absent `nodes`. Null if there are no such votes.
+   */
   override(now: Instant): { readonly proxy: NodeName; readonly nodes: readonly NodeName[] } | null {
     const nodes = this.#majority.proxied(this.names, now);
     const vote = nodes[0] && this.#override.voteOf(nodes[0]);
@@ -463,8 +471,8 @@ export class Membership {
   }
 
   /**
-   * The end of each lease if no further heartbeat arrives. The daemon saves this, so that its next
-   * process can continue with these leases.
+   * The times at which this node's leases expire if no further heartbeat arrives. They are saved so
+   * that the daemon can keep its leases across a restart.
    */
   get inheritableLease(): InheritedLease {
     const updated = this.#majority.lastReceived;

@@ -53,8 +53,9 @@ export interface AlivePeer {
    */
   readonly aliveSince: Instant;
   /**
-   * The start of a grace period of one deadtime. In a two-node cluster, the peer cannot take over
-   * during that period, even if it has acknowledged no message of this node.
+   * The start of a grace period that lasts one deadtime. In a two-node cluster, the peer cannot
+   * take over this node's resources during that period. This holds even if the peer has never
+   * acknowledged a message from this node.
    */
   readonly graceSince: Instant;
   readonly late: boolean;

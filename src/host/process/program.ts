@@ -147,9 +147,9 @@ exec "$program" "$@"`;
 const NOT_BEGUN = 128 + 12;
 
 /**
- * True if the exit status may mean that the program never ran. Status 126 or 127 can mean that
- * `env` could not run the interpreter. Status 1 or 2 can mean that the shell rejected a `#!/bin/sh
- * -e` line that ends in a carriage return.
+ * True if the exit status suggests that the program never ran:
+ * - 126 or 127: `env` may have been unable to run the interpreter.
+ * - 1 or 2: the shell may have rejected the option in a `#!/bin/sh -e` line with a CRLF ending.
  */
 const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);

@@ -16,8 +16,9 @@ import {
 } from "../schema.ts";
 
 /**
- * The schema of one setting. The saved state accepts strings of any length, and
- * `settingsWithinLimits` then drops those that are too long.
+ * Builds the schema of one runtime setting from the schemas of its fields. When settings are read
+ * from disk, strings may have any length. `settingsWithinLimits` later drops the settings that are
+ * too long.
  */
 export const settingSchema = (
   text: v.GenericSchema<unknown, string>,

@@ -1,6 +1,6 @@
 /**
- * The liveness check under permanent faults. Within a time limit, the connected majority must run
- * every group on exactly one host.
+ * Checks liveness while some faults are never repaired. The nodes that still form a connected
+ * majority must run every group on exactly one host, within a time limit.
  */
 import type { Random } from "../../../src/base/mod.ts";
 import { type NodeName, unitsOf } from "../../../src/model/mod.ts";

@@ -15,8 +15,8 @@ export interface NetworkConditions {
 }
 
 /**
- * The highest packet loss rate of a healthy network. A higher rate counts as a fault, and ends when
- * the faults are repaired.
+ * The highest packet loss rate of a healthy network. A higher rate counts as a fault, so repairing
+ * the faults lowers it to this value.
  */
 const USUAL_LOSS = 0.05;
 

@@ -239,8 +239,8 @@ function injectAgentFault(
   agentFaults.set(key, how);
   after(cluster, wait, () => {
     agentFaults.delete(key);
-    // When a start fault ends, notify the daemon in half of the cases that the resource's network
-    // interface is up again.
+    // If the fault affected a start, then in half of the cases tell the daemon that the resource's
+    // network interface is up again.
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
     notifyDaemon(cluster, node, {
       kind: "addressInterface",

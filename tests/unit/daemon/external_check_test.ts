@@ -113,7 +113,7 @@ Deno.test("a health check from the standby causes no alert if it also fails on t
   assertEquals(pair.alerts, []);
 });
 
-Deno.test("moving a resource clears its external check warning, and the new active node does not inherit it", async () => {
+Deno.test("moving a resource clears the warning that other nodes cannot reach its service, and the warning does not carry over to the new node", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   assertEquals(pair.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);

@@ -12,7 +12,10 @@ export interface AgentMetadata {
   readonly longdesc: string;
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentActionMetadata[];
-  /** Only for a systemd unit: its `Type=`. The timeouts of `actions` are then systemd's own. */
+  /**
+   * The `Type=` setting of a systemd unit. Absent for other agents. For a systemd unit, `actions`
+   * holds systemd's timeouts.
+   */
   readonly unitType?: string;
 }
 

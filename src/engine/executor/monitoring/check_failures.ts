@@ -156,9 +156,10 @@ function countFailure(
 }
 
 /**
- * Clears `hasFailedCheck` after the health check passes. If the check had put the resource into the
- * state "failed", the resource may return to "started". That happens only if its `on_fail` is
- * "ignore" or "block" and its monitors pass.
+ * Updates the resource's record after its health check passes again.
+ *
+ * If the check had marked the resource as "failed", the resource returns to "started", provided
+ * that its monitors pass. This applies only if `on_fail` is "ignore" or "block".
  */
 export function applyCheckRecovery(record: ResourceRecord): void {
   if (!isMonitored(record)) return;

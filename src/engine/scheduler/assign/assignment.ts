@@ -33,8 +33,8 @@ export interface AssignmentState {
   /** Cache for `nodeClassesByAttribute`, by attribute name. */
   readonly nodeClasses: Map<string, Int32Array>;
   /**
-   * How often the node scores of colocated resources have been merged in this run. `MAX_MERGES`
-   * limits it.
+   * The number of times that this scheduler run has merged the node scores of colocated resources.
+   * The limit is `MAX_MERGES`.
    */
   merges: number;
 }

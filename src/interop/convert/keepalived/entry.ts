@@ -66,7 +66,8 @@ const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();
   /**
-   * The lines that were skipped for some host because of their `@host` condition, by line number.
+   * The lines with an `@host` condition that did not apply to at least one host. The key is the
+   * line number.
    */
   readonly #elsewhere = new Map<number, SourceLine>();
   readonly #read = new Set<number>();
@@ -167,8 +168,8 @@ export class KeepalivedParser {
     text: string,
     block: readonly KeepalivedEntry[] | null,
   ): KeepalivedEntry {
-    // Do not register a block header without arguments, such as `global_defs {`, as a statement to
-    // convert. Only the lines in the block carry settings.
+    // A block header without arguments, such as `global_defs {`, carries no setting. It is
+    // therefore left out of the list of statements to convert.
     const isBareHeader = block !== null && block.length > 0 && words.length === 1;
     const statement = isBareHeader
       ? { file: this.file.name, ...placeOf(first), text }

@@ -105,8 +105,8 @@ export class CrmWordCursor {
   }
 
   /**
-   * Matches `pattern` against the last word. Returns the match and a cursor over the remaining
-   * words, which omit that word if it matched.
+   * Removes the last word if it matches `pattern`. Returns the match (or null) and a new cursor
+   * over the other unread words.
    */
   withoutLast(pattern: RegExp): readonly [RegExpExecArray | null, CrmWordCursor] {
     const rest = this.words.slice(this.#next);
@@ -132,8 +132,8 @@ export const positionedElement = (
   children: readonly Element[] = [],
 ): Element => ({
   name,
-  // Copy the position, because the converter tells elements apart by the identity of their `at`
-  // objects.
+  // Give each element its own position object. The converter uses that object's identity to tell
+  // elements apart.
   at: { ...at },
   attributes: Object.fromEntries(
     Object.entries(attributes).flatMap(([key, value]) => value === undefined ? [] : [[key, value]]),

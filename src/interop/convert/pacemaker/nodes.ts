@@ -83,7 +83,10 @@ const STATES: Readonly<Record<string, (name: string) => string>> = {
   maintenance: (name: string) => `after starting hb, run: hb maintenance on ${name}`,
 };
 
-/** Returns the node's table, which the conversion of ha.cf may already have created. */
+/**
+ * Returns the node's [[node]] table in the generated cluster.toml. The table is created unless the
+ * conversion of ha.cf has already added it.
+ */
 function tableOf({ task: { draft } }: CibConversionTracker, name: string): DraftTable {
   const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
   return there ?? draft.table("[[node]]");

@@ -27,8 +27,8 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 const STOP_RETRY_INTERVAL: Millis = 5000;
 
 /**
- * The interval at which gratuitous ARP is repeated after a network partition heals, while both
- * nodes may still have the virtual IPs.
+ * The interval between gratuitous ARP announcements after a network partition heals. They are
+ * repeated because both nodes may still have the virtual IPs.
  */
 const GRATUITOUS_ARP_INTERVAL: Millis = 1000;
 

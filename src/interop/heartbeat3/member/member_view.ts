@@ -41,7 +41,10 @@ export interface HeartbeatMemberState {
   readonly takeover: TakeoverProtocol;
   readonly links: LocalLinkStates;
   readonly phase: NodePhase;
-  /** A warning about a pending switch to hb's native protocol, or null. */
+  /**
+   * The warning to show while the switch from the Heartbeat 3 protocol to hb's own protocol is
+   * pending. Null if there is none.
+   */
   readonly awaited: string | null;
   readonly counters: Readonly<Record<string, number>>;
 }

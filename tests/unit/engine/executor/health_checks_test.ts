@@ -64,7 +64,7 @@ Deno.test("a start whose health check keeps failing completes after the start ti
   ]);
 });
 
-Deno.test("with on_fail, a start fails if the check does not pass within the start timeout", () => {
+Deno.test("with on_fail set to stop, a start fails if its health check does not pass within the start timeout", () => {
   const rig = answer(starting({ ...A, onFail: { start: "stop" } }).tick(4900), FAIL);
   assertEquals(rig.of("a").busy, "start");
   assertEquals(summary(answer(rig, FAIL)), ["failed", INFINITY, undefined]);
@@ -92,7 +92,7 @@ Deno.test("passing health checks and isolated failures cause no report, disk wri
   ]);
 });
 
-Deno.test("`fall` consecutive health check failures count as one resource failure, even if a concurrent monitor succeeds", () => {
+Deno.test("a health check that reaches its `fall` threshold counts as one resource failure, even if a concurrent monitor succeeds", () => {
   const rig = answer(answer(started(), FAIL).tick(10_000), FAIL).end(OK);
   assertEquals(summary(rig), ["failed", 1, "failing"]);
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);

@@ -25,7 +25,7 @@ function connected(): Rig {
   return rig;
 }
 
-Deno.test("the scheduler never sees an attribute change or deletion that is undone within the dampening delay", () => {
+Deno.test("the scheduler never sees an attribute change that is undone within the dampening delay, even a deletion", () => {
   const rig = connected();
   set(rig, N1, null);
   set(rig, N2, "0");

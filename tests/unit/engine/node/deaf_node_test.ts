@@ -82,7 +82,7 @@ for (const [setup, more] of Object.entries(SETUPS)) {
   });
 }
 
-Deno.test("the peer of an isolated node keeps quorum without a break, whichever is the DC", () => {
+Deno.test("if one of two nodes receives no packets, the other never loses quorum, whichever node is the DC", () => {
   for (const [isolated, peer] of [[N1, N2], [N2, N1]] as const) {
     const rig = pair(PING);
     dropInput(rig, isolated);

@@ -124,7 +124,7 @@ export interface ToolResult {
 
 export interface ToolTestOptions {
   readonly env?: Readonly<Record<string, string>>;
-  /** Replaces `TOOL_CONFIG`. */
+  /** The text of cluster.toml for this test. Defaults to `TOOL_CONFIG`. */
   readonly config?: string;
   readonly refusal?: string;
   readonly noDaemon?: boolean;
