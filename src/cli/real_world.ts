@@ -79,8 +79,8 @@ export const realSystemIo: SystemIo = {
   createDraft: createEditableTempFile,
   openRootShell,
   getText: (url) => fetchText(url, 5000),
-  // The timeout is below TCP's first retransmission at 1 s, so a lost SYN counts as a failed
-  // attempt.
+  // Time out after 500 ms, before TCP retransmits a lost SYN at 1 s. A lost SYN then counts as a
+  // failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
   onInterrupt: (act) => {

@@ -113,9 +113,11 @@ const INSTANCE_DIRECTORIES = '[ -n "$$STATE_DIRECTORY" ] || export HB_OLD_SYSTEM
   'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
 
 /**
- * The text of hb-resources.target. At shutdown, hb's systemd services stop before this target, and
- * therefore before the units that it depends on. The target stays active while hb restarts, so a
- * pending systemd job of those units cannot delay the restart of a killed daemon.
+ * The contents of the systemd unit hb-resources.target, which orders the shutdown. hb's services
+ * stop before this target, and so before the systemd units that the target depends on.
+ *
+ * The target stays active while hb restarts. A pending job of one of those systemd units therefore
+ * cannot delay the restart of a killed daemon.
  */
 const TARGET = `[Unit]
 Description=Shutdown ordering for services managed by hb

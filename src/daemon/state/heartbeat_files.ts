@@ -33,7 +33,8 @@ export async function loadHeartbeat3Identity(
   const directories = [state, HEARTBEAT];
   const last = await Promise.all(directories.map(readGeneration));
   const heartbeatGeneration = Math.max(Math.floor(wall / 1000), ...last.map((one) => one + 1));
-  // A failed write is ignored, because the clock also makes the next generation greater.
+  // Ignore a failed write. The generation is never lower than the current time in seconds, so the
+  // next one will be greater anyway.
   await Promise.all(
     directories.map((directory) =>
       writeDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})

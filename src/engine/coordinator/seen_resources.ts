@@ -1,6 +1,6 @@
 /**
- * Decides whether a changed report requires a new plan. A report that only shows that an ordered
- * action has begun does not, because the last plan already accounts for that action.
+ * Decides whether a node's changed report requires a new plan. No new plan is needed if the report
+ * only shows that a planned action has begun, because the last plan accounts for that.
  */
 import type {
   DispatchedActionName,

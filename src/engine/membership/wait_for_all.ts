@@ -47,7 +47,10 @@ export class WaitForAll {
     this.#isOver = true;
   }
 
-  /** Waits again after a long pause, because this node cannot know what happened meanwhile. */
+  /**
+   * Restarts the wait for all nodes after this process was paused for a long time. The node cannot
+   * know what its peers did meanwhile.
+   */
   resetAfterPause(): void {
     this.#isOver = false;
   }

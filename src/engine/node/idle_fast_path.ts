@@ -1,11 +1,12 @@
 /**
- * Skips the full update for a step that changes nothing. In an idle cluster that is nearly every
- * step: a repeated heartbeat, an unchanged monitor result, or this node's own heartbeat timer. Such
- * a step only sends the heartbeat, and takes a third of the time.
+ * A fast path for `Node.step` that skips the full update when nothing has changed. In an idle
+ * cluster, that applies to nearly every step: a repeated heartbeat, an unchanged monitor result, or
+ * this node's own heartbeat timer. Such a step only sends the heartbeat, and takes a third of the
+ * time.
  *
- * A node becomes idle after a step that only sent a heartbeat, provided that all nodes are
- * connected. New information ends the fast path. So does any timeout, such as a peer's deadtime or
- * a lease, because each has a deadline.
+ * A node enters the fast path after a step that only sent a heartbeat, if all nodes are connected.
+ * It leaves the fast path when new information arrives, or when a timeout such as a lease or a
+ * peer's deadtime expires.
  */
 import { earliest, type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
@@ -20,15 +21,12 @@ import type { Input } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /**
- * The interval at which an idle node still runs the full update of `Node.step`. If five heartbeats
- * take longer than this, that longer interval applies.
+ * An idle node skips most work in `Node.step`, but runs the full update at this interval. The
+ * interval is extended to five `keepalive` intervals if that is longer.
  */
 const FULL_STEP_INTERVAL: Millis = 1000;
 const FULL_STEP_HEARTBEATS = 5;
-/**
- * The names of the deadlines that the idle fast path handles itself, without a full update of the
- * node.
- */
+/** The timers that an idle node can serve without running the full update of `Node.step`. */
 const ROUTINE = ["keepalive", "agents"];
 /** The names of the deadlines that move later whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];

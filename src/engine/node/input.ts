@@ -71,8 +71,8 @@ export type Input =
    */
   | { readonly kind: "hostScanned"; readonly findings: readonly StrayResource[] }
   /**
-   * Asks the engine to verify that this host could start its resources. The engine runs no such
-   * verification before the first input of this kind.
+   * Asks the engine to check whether this host could start its resources. The engine begins such
+   * checks only after it has received this input once.
    */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }

@@ -488,8 +488,8 @@ export class Node {
     if (this.#storage.detectFencing(this.#generation, now)) {
       this.#emit(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
-      // Discard the records of which peers are off, because one of those peers may have fenced this
-      // node.
+      // Forget which peers were recorded as shut down or fenced. One of them may be running again,
+      // and may be the node that fenced this one.
       this.#parts.entries.discardEndings();
     }
     if (safeguards.unfencer.isMissing) this.#emit(...lifecycle.stopBeforeUnfencing(now));

@@ -42,7 +42,10 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   lent: v.optional(v.nullable(EXPIRY), null),
   /** True if the peer's heartbeats were overdue in a two-node cluster. */
   isPeerFailing: v.optional(v.boolean()),
-  /** The nodes whose votes this node cast in a quorum override. */
+  /**
+   * The absent nodes whose votes this node counted as its own, because an administrator forced
+   * quorum.
+   */
   proxyFor: v.optional(v.array(nameSchema<NodeName>())),
   /**
    * The generation and sequence number of the last message from each peer. A message with the same

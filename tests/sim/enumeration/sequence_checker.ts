@@ -104,8 +104,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Prepares for the next fault or command. From here on, only faults and settings that are still
-   * in effect count as valid reasons for hb to stop a resource.
+   * Prepares for the next fault or command. Past faults and settings stop being valid reasons for
+   * hb to stop a resource, unless they are still in effect.
    */
   beforeStep(): void {
     const { site, admin } = this;
@@ -237,7 +237,10 @@ export class SequenceChecker {
     throw new Violation(`split brain: ${name} starts ${DB} while it runs on ${other}`);
   }
 
-  /** Names the acknowledged change that forbids a start or stop, or returns null. */
+  /**
+   * Returns the name of a change that hb has acknowledged and that forbids this start or stop, such
+   * as a ban. Returns null if there is none.
+   */
   #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
     const { admin } = this;
     // A node that has missed the latest change may stop a resource despite that change, because a
@@ -298,8 +301,8 @@ export class SequenceChecker {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
-    // In a two-node cluster, a node that ran alone may have missed the end of a ban or standby. It
-    // may still obey that setting, so it is not expected to run the database.
+    // In a two-node cluster, a node that ran alone may not know that its ban or standby was lifted.
+    // So do not expect it to run the database.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) =>

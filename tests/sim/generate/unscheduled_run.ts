@@ -49,7 +49,8 @@ export function generateUnscheduledRun(seed: number, load: UnscheduledLoad): Uns
   const slowest = random.pick([1, 5, keepalive / 4]);
   const loss = random.pick([0, 0.01, 0.05]);
   const networkConditions = { loss, doubling: 0.02, slowest };
-  // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
+  // Keep the simulated stops fast. After a loss of quorum, a node has only a quarter of deadtime to
+  // stop all its resources.
   const agentProfile = {
     slowestStart: random.pick([20, 300]),
     slowestStop: slowestStopFor(config, deadtime / 20),

@@ -111,7 +111,7 @@ Deno.test("a failing new health check only warns if the same change restarts the
   assertMatch(await withFile(rig, "apply /new.toml", edit), /^\[0\].*Warning: .*restarts the/s);
 });
 
-Deno.test("a failing new health check only warns if the current check fails too", async () => {
+Deno.test("a new health check that fails is accepted with a warning if the current health check fails too", async () => {
   const check = `check = { http = "${ORIGINAL}", interval = "1s" }`;
   const ignored = 'operation = [{ name = "monitor", interval = "1s", on_fail = "ignore" }]';
   const rig = cluster({ defaults: [], resource: { app: [AGENT, check, ignored] } });
@@ -134,7 +134,7 @@ Deno.test("a changed health check of a stopped resource is applied untested, wit
   assertEquals(rig.triedOn, []);
 });
 
-Deno.test("a health check is tried only if the change could make it fail", async () => {
+Deno.test("a changed health check is test-run only if the change could make it fail, such as a shorter timeout", async () => {
   const rig = cluster();
   await hb(rig, n2, setPort(8080));
   for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {

@@ -23,8 +23,8 @@ export interface ConfirmationRequirements {
   /** Requires a confirmation from every node that could accept a competing command. */
   readonly allMembers?: true;
   /**
-   * Requires the reports of all reachable peers. After a timeout, the command proceeds without the
-   * missing ones.
+   * Makes the command wait for a report from every reachable peer. After a timeout, the command
+   * continues without the missing reports.
    */
   readonly reports?: true;
 }
@@ -52,7 +52,10 @@ export function findUnconfirmedParty(
     .find((node) => node !== self && !peers.includes(node)) ?? null;
 }
 
-/** True if the peer has reported these settings, or later ones. */
+/**
+ * True if the peer's report contains these changes to the runtime settings, or newer values for the
+ * same settings.
+ */
 export const hasReceivedSettings = (
   { reports }: NodeParts,
   peer: NodeName,

@@ -26,8 +26,8 @@ import {
 } from "../../../model/mod.ts";
 
 /**
- * This node requests the arbiter's vote when only this fraction of the lease from its peers
- * remains. The vote then arrives before it is needed.
+ * This node requests the arbiter's vote early, when this fraction of its lease is left. The vote
+ * then arrives before the lease expires.
  */
 const MARGIN_FRACTION = 1 / 3;
 
@@ -141,8 +141,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the peer is not off, and the lease that it granted to this node is not about to expire
-   * (see `MARGIN_FRACTION`).
+   * True if this node has a lease from the peer with more than `MARGIN_FRACTION` of its duration
+   * left. False if the peer is off.
    */
   #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
@@ -179,8 +179,9 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the peer apparently cannot hear this node. It still sends heartbeats, but follows no DC
-   * and has acknowledged no heartbeat of this node for a whole lease period.
+   * True if the peer seems to receive nothing from this node. The peer still sends heartbeats, but
+   * it has no DC. It has also acknowledged none of this node's heartbeats for the duration of a
+   * lease.
    */
   #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);

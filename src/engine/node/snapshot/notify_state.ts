@@ -57,8 +57,8 @@ export function createNotifyStateObserver(
       .flatMap(({ where }) => {
         if (where.kind !== "rule" || !evaluateRule(where.rule, { now, attributes })) return [];
         const { rule, score } = where;
-        // Ignore a rule that gives all nodes the same score, because it is not a part of this
-        // node's VRRP priority. A ban still counts.
+        // A rule that gives every node the same score is not part of this node's VRRP priority, so
+        // ignore it. Keep it only if it is a ban.
         if (matchesAllNodes(rule) && score !== -INFINITY) return [];
         const value = typeof score === "number" ? score : Number(attributes.get(score.attribute));
         return [{ rule, score: value || 0 }];

@@ -66,7 +66,8 @@ function newShutdown(working: WorkingSet, node: SchedulerNode): GraphAction {
   for (const action of working.actions) {
     if (action.node !== node || action.task !== "stop" || node.maintenance) continue;
     const { resource } = action;
-    // An unmanaged resource must not block the shutdown.
+    // Do not make the shutdown wait for resources that hb does not manage, such as those in
+    // maintenance mode.
     if (resource === null || resource.maintenance) continue;
     if (!resource.managed && !resource.blocked) continue;
     action.optional = false;

@@ -53,7 +53,8 @@ function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): voi
   const discovery = resourceDiscoveryOf(clone);
   if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== SCORE_NOT_ALLOWED) {
     if (discovery.modes.get(node.index) !== "exclusive") {
-      // Exclude the node, so that notifications list only nodes on which the clone could ever run.
+      // With exclusive resource discovery, the clone can never run on this node. Remove the node
+      // from its allowed nodes, so that clone notifications do not list it.
       clone.allowed.scores[node.index] = SCORE_NOT_ALLOWED;
       return;
     }

@@ -56,9 +56,9 @@ export function assignPrimitive(
 }
 
 /**
- * Applies a colocation in which `resource` is the dependent, after assigning its primary to a node.
- * An optional anti-colocation, or a colocation of the promoted role, is undone if it would leave no
- * eligible node.
+ * Applies a colocation of `resource` with another resource (the primary), which is assigned to a
+ * node first. Two kinds of colocation are ignored if they would leave no eligible node: an optional
+ * anti-colocation, and a colocation of the promoted role.
  */
 function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colocation): void {
   const { score, dependentRole, primary } = colocation;

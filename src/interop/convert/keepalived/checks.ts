@@ -1,6 +1,7 @@
 /**
- * Converts keepalived's tracking to clones of `ocf:hb:check` and location rules. A failure without
- * a weight bans the node, and a weight changes its score. A missing result counts against the node.
+ * Converts the checks that keepalived tracks (scripts, processes, files and interfaces) to clones
+ * of `ocf:hb:check` and location rules. If a check has no weight, its failure bans the node. If it
+ * has a weight, its result changes the node's score. A missing result counts against the node.
  */
 import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from "./definition.ts";
 import type { KeepalivedEntry } from "./entry.ts";

@@ -49,7 +49,7 @@ Deno.test("resources without preferences are spread evenly, with node names brea
   ]);
 });
 
-Deno.test("in a chain of colocations, a resource's node preferences are scaled only by its own colocation's score", () => {
+Deno.test("when c is colocated with b and b with a, c's node preferences reach a scaled by the score of the c-with-b colocation alone", () => {
   const input = withConstraints(
     aCluster(THREE, ["a", "b", "c"].map((id) => aPrimitive(id)), []),
     {
@@ -188,7 +188,7 @@ Deno.test("a resource colocated with the promoted role is placed on the promoted
   assertEquals(places(assigned(input)), ["r:0 n1", "r:1 n2", "ip n2"]);
 });
 
-Deno.test("an optional anti-colocation is ignored if it leaves no node, but a mandatory one is not", () => {
+Deno.test("an optional anti-colocation is ignored if it would leave a resource without a node, but a mandatory one is enforced", () => {
   const at = (score: number) =>
     places(assigned(withConstraints(
       aCluster([aNode("n1")], [aPrimitive("a"), aPrimitive("b")], []),

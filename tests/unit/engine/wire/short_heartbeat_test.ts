@@ -128,7 +128,7 @@ Deno.test("short heartbeats are not sent while a peer's protocol version is unkn
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("a short heartbeat is decoded using the full heartbeat that arrived before its sender was trusted", () => {
+Deno.test("a short heartbeat can refer to a full heartbeat that arrived before the sender was verified", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);

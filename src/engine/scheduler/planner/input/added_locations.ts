@@ -25,8 +25,9 @@ import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
 
 /**
- * Describes which resources can move. `obstructed` lists the resources that cannot start on any
- * node now. `mayMove` returns true for a resource that may leave its node despite stickiness.
+ * The conditions that decide whether resources can move:
+ * - `obstructed` lists the resources that cannot start on any node now.
+ * - `mayMove` returns true for a resource that may leave its node despite stickiness.
  */
 interface MoveConditions {
   readonly obstructed: ReadonlySet<string>;

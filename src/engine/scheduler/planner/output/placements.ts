@@ -96,9 +96,9 @@ function evaluateCandidate(
 }
 
 /**
- * Returns the components of a resource's score on a node, named as in cluster.toml and summed by
- * name. Scores that come from other group members are omitted, because they are listed for those
- * members.
+ * Breaks down a resource's score on a node by cause, such as a constraint or stickiness. Each cause
+ * has its name from cluster.toml, and scores with the same cause are added up. Scores from other
+ * group members are omitted, because they are listed under those members.
  */
 function partsOf(
   resource: Resource,

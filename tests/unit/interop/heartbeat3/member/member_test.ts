@@ -100,7 +100,7 @@ Deno.test("standby and move requests hand over groups, whichever node receives t
   assertEquals(pair.splitBrains, []);
 });
 
-Deno.test("a failed stop is retried, and the peer takes over only after it succeeds", () => {
+Deno.test("a failed stop is retried, and the peer takes over the resource only after the stop has succeeded", () => {
   const pair = started();
   pair.failing.add("n1 stop a1");
   pair.ask(N1, { kind: "standby", node: N1, on: true });
