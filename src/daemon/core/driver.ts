@@ -114,8 +114,9 @@ export interface DriverHost {
 const MAX_TIMER: Millis = 1000;
 
 /**
- * If the engine is woken later than this after its deadline, it reads the queued datagrams before
- * it evaluates timeouts. Normal delays are a few milliseconds.
+ * How late the engine's timer may fire before it counts as delayed. After a longer delay, the
+ * engine reads the queued datagrams before it checks for timeouts. A timer is normally late by a
+ * few milliseconds.
  */
 const MAX_TIMER_DELAY: Millis = 10;
 

@@ -12,8 +12,9 @@ import { bootNow } from "../../host/system/clock.ts";
 import { notifySystemd } from "../log/systemd.ts";
 
 /**
- * A daemon that exits sooner than this after its start counts towards a crash loop. The limit is
- * lower if it recorded no reason for its exit, because an administrator may have killed it.
+ * An exit within this time after the daemon's start counts towards a crash loop. If the daemon
+ * recorded no reason for its exit, an administrator may have killed it. The shorter limit
+ * `UNEXPLAINED_EARLY_EXIT` then applies.
  */
 const EARLY_EXIT: Millis = 10_000;
 const UNEXPLAINED_EARLY_EXIT: Millis = 2000;

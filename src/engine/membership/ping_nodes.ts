@@ -14,10 +14,14 @@ import {
 interface PingState {
   /** Null until the first reply or timeout. */
   readonly reached: boolean | null;
-  /** The time of the last reply, or of the first request. `deadping` counts from here. */
+  /**
+   * When the ping node last replied or, if it never has, when pinging began. Its timeout
+   * (`deadping`) is measured from this time.
+   */
   readonly heardAt: Instant;
   /**
-   * The start of the current series of replies without a long gap. Null if there has been no reply.
+   * The time since which the ping node has replied without a long interruption. Null if it has not
+   * replied yet.
    */
   readonly answersSince: Instant | null;
 }

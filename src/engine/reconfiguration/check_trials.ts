@@ -116,18 +116,18 @@ function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTria
 }
 
 /**
- * Whether a changed health check can be test-run against this resource. True if the resource is
- * started and not busy. Also true if its current check is failing or pending, because that check is
- * then already running regardless of the resource's state.
+ * Returns true if a changed health check can be test-run against this resource. Normally, the
+ * resource must be started and not busy. A resource whose current check is failing or pending
+ * qualifies in any state, because hb is already checking it.
  */
 const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
   check?.state === "failing" || check?.state === "pending" ||
   (state === "started" && (busy === null || busy === "notify"));
 
 /**
- * Decides for each tried health check whether its result rejects the configuration, and returns
- * this node's report.
- * @param results in the order of `trials`.
+ * Evaluates the test runs of the changed health checks. For each, it decides whether this node must
+ * reject the proposed configuration. Returns a summary of these decisions.
+ * @param results one result for each element of `trials`, in the same order.
  */
 export function evaluateProposedHealthChecks(
   trials: readonly PlannedTrial[],

@@ -89,7 +89,10 @@ export interface Placement {
 
 export interface CandidateNode {
   readonly node: NodeName;
-  /** How many of the unit's members, counted from the first, may run on the node. */
+  /**
+   * How many members of the group may run on the node, counting from the first member. A standalone
+   * resource counts as a group of one.
+   */
   readonly room: number;
   /** The reason why not all members may run on the node, or null if they may. */
   readonly against: Reason | null;

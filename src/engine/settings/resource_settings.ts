@@ -7,9 +7,10 @@ import type { SettingWriter } from "./setting_kind.ts";
 import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
- * Clears the target role, managed flag and bans of every resource whose name matches. A promotion
- * ban with a custom ID is kept, because DRBD sets such a ban on an outdated replica. If a
- * configuration rollback restores the clone, that replica is still outdated.
+ * Clears the target role, managed flag and bans of every resource whose name satisfies `matches`.
+ *
+ * Promotion bans with a custom ID are kept. DRBD sets such a ban to keep an outdated replica from
+ * being promoted. The ban is needed again if a configuration rollback restores the clone.
  */
 export const clearResourceSettings: SettingWriter<[matches: (name: string) => boolean]> = (
   settings,

@@ -113,7 +113,12 @@ export function removeRoute(route: VipRoute, index: number | null): Result<null,
   return removed.ok || removed.problem.name === "ESRCH" ? ok(null) : removed;
 }
 
-/** @param index the outgoing interface. If null, the gateway selects it. */
+/**
+ * Builds the body of a netlink message that adds or deletes the route.
+ *
+ * @param index the index of the outgoing interface. If null, the kernel derives the interface from
+ * the gateway.
+ */
 function routeMessage(route: VipRoute, index: number | null): Bytes {
   const { type, version, destination, prefix, gateway, source, metric, table, isOnLink } = route;
   const scope = type === "unicast" && gateway === null ? RT_SCOPE_LINK : 0;

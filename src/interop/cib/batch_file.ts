@@ -37,8 +37,8 @@ export interface PcsBatchFile {
  */
 export interface BatchConfigDigests {
   /**
-   * The digest of the `ClusterConfig` from which the CIB was printed. The next field, `view`, is
-   * the digest of the CIB's `<configuration>` element.
+   * The digest of the hb configuration from which the CIB was generated. The next field, `view`, is
+   * the digest of the generated `<configuration>` element.
    */
   readonly shown: string;
   readonly view: string;
@@ -67,8 +67,8 @@ const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
 const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
 
 /**
- * Returns the SHA-256 digest of the text without trailing whitespace, because printing may add a
- * newline.
+ * Returns the SHA-256 digest of the text. Trailing whitespace is ignored, because printing the text
+ * may add a newline.
  */
 export const batchDigest = (text: string): string =>
   createHash("sha256").update(text.trimEnd()).digest("hex");

@@ -12,7 +12,12 @@ export function readClusterProperties(reading: CibReadContext): NvPairs {
   return mergeNvSets(reading, element, spec, new Map());
 }
 
-/** @param unfencing true if any resource requires unfencing or any fence device provides it. */
+/**
+ * Converts a CIB's cluster properties to the scheduler's options, and fills in Pacemaker's
+ * defaults.
+ *
+ * @param unfencing true if any resource requires unfencing or any fence device provides it.
+ */
 export function readClusterOptions(
   cib: Element,
   properties: NvPairs,

@@ -81,8 +81,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   onFail: v.optional(byAction(ON_FAIL), {}),
   /**
-   * The meta attributes that cluster.toml sets, except migrationThreshold, failureTimeout and
-   * stickiness.
+   * The meta attributes that cluster.toml sets. `migrationThreshold`, `failureTimeout` and
+   * `stickiness` are not included, because they have their own fields.
    */
   meta: v.optional(META, {}),
   /** The node capacity that the resource consumes. */

@@ -25,7 +25,8 @@ export interface Incident {
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
   readonly begin: (pair: RunningTwoNodeCluster) => Promise<unknown>;
   /**
-   * Set if no node can serve during the fault. The downtime then counts from the end of the outage.
+   * Set if the fault stops every node from serving clients. Downtime is then measured only from the
+   * moment at which the fault ends.
    */
   readonly outage?: {
     readonly duration: number;

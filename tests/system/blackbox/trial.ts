@@ -28,7 +28,7 @@ const FAULT_DURATION = 2 * DEADTIME;
  */
 const EVENTUALLY = 60_000;
 
-/** Null if a condition is met, else the reason why it is not. */
+/** The reason why an awaited condition does not hold yet. Null once it holds. */
 type Obstacle = string | null;
 
 export class RoundRunner implements Disposable {

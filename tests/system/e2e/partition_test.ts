@@ -138,8 +138,9 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
-  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 then takes over although no
-  // client can reach it. It cannot know that, and preventing a split brain has priority.
+  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 then takes over, although
+  // no client can reach it. n2 cannot know that it is unreachable, and preventing a split brain
+  // matters more than availability.
   await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();
   await n2.cables[0]?.undeafen();

@@ -61,7 +61,7 @@ hostScenario(
 );
 
 hostScenario(
-  "hb install opens the link's firewalld zone and keeps runtime rules; uninstall closes it",
+  "hb install opens the heartbeat port in firewalld without losing runtime rules, and --uninstall closes the port",
   {},
   async (hosts) => {
     const { n1 } = hosts;

@@ -40,7 +40,7 @@ Deno.test("per-host settings do not change the digest", () => {
   assertEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
-Deno.test("the digest changes if a cluster-wide setting or the order of a list changes", () => {
+Deno.test("the configuration digest changes if a cluster-wide setting or the order of a list changes", () => {
   for (
     const [from, to] of [
       ["694", "695"],

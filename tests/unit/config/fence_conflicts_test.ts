@@ -42,7 +42,7 @@ Deno.test("two [[fence]] tables count as one physical device unless their addres
   assertEquals(refused(first, second("b")), "");
 });
 
-Deno.test("a management controller may fence only one node, even if the nodes have different plugs", () => {
+Deno.test("one BMC, such as an IPMI device, cannot fence two nodes, even if they are given different plug names", () => {
   const bmc = (node: string, ip: string): string =>
     `fence_ilo5_ssh nodes = ["${node}"]\nparams = { ip = "${ip}" }`;
   const plugs = 'fence_ipmilan nodes = { n1 = "a", n2 = "b" }\nparams = { ip = "a"';

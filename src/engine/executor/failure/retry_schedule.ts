@@ -43,7 +43,7 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
     // Retry a failed probe with another probe, not with a start. If the agent cannot work on this
-    // node, the start would fail, and so would the stop that follows a failed start.
+    // node, a start would fail. The stop that must follow a failed start would then fail too.
     return failures.some(({ action }) => action === "probe")
       ? { cause: "probe", backoff, due: short, overdue: Infinity }
       : { cause: "failures", backoff, due: short, overdue: long };

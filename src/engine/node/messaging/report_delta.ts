@@ -53,9 +53,9 @@ export const withoutHistories = (report: NodeReportDelta): NodeReportDelta => ({
 });
 
 /**
- * True if no field of the report has changed. Fields are compared by identity, because each is the
- * same object until it changes. The list of state not yet saved to disk (`unsaved`) is ignored,
- * because reporting it is less urgent.
+ * Returns true if two reports agree in the fields that do not describe resources. The fields are
+ * compared by identity, because each stays the same object until it changes. The field `unsaved`,
+ * which lists state that is not on disk yet, is ignored: sending it is less urgent.
  */
 export const areReportedFieldsSame = (
   one: NonResourceReportFields,

@@ -22,8 +22,8 @@ export function overrideQuorum(
   if (leadership.quorum.held) return null;
   const problem = whyRunning(nodes, parts, now) ?? whyInsufficient(nodes, parts);
   if (problem !== null) return problem;
-  // A node of a two-node cluster needs no proxy votes: it has quorum alone once it stops waiting
-  // for its peer.
+  // In a two-node cluster, this node need not count the absent peer's vote as its own. It has
+  // quorum alone as soon as it stops waiting for that peer.
   membership.overrideQuorum(isTwoNodeCluster(config) ? [] : nodes);
   return null;
 }
@@ -54,9 +54,9 @@ function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): str
 }
 
 /**
- * Returns the reason to refuse `--override-quorum`, or null. It is refused if this node's
- * configuration is outdated, or if the command does not name every unreachable node. A witness runs
- * no resources, so it must be named only if its vote is needed.
+ * Returns the reason to refuse `--override-quorum`, or null to allow it. It is refused if this
+ * node's configuration is outdated. It is also refused unless the command names every unreachable
+ * node. A witness runs no resources, so it may be left out if quorum does not need its vote.
  */
 function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
   const { self, change, config, leadership } = parts;

@@ -102,8 +102,8 @@ function replaceAgent(
 }
 
 /**
- * Forces a restart by making the resource's start action required. The start has no node, because
- * resources have not been assigned to nodes yet.
+ * Forces a restart by marking the resource's start action as required. That action has no node yet,
+ * because the scheduler assigns resources to nodes later.
  */
 function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   const start = newAction(working, { resource, node: null, task: "start", optional: false });

@@ -93,8 +93,8 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   if (end !== first) {
     if (!orderActions(end, then, edge.type)) return CHANGED_ACTION_BITS.nothing;
     edge.type = ORDERING_FLAGS.none;
-    // Mark the action `then` as changed, so that its new ordering after the completion action (such
-    // as `running`) is evaluated.
+    // The action `then` now waits for a group's or clone's completion action, such as `running`.
+    // Mark `then` as changed, so that this new ordering is evaluated.
     s.touch(then);
     return CHANGED_ACTION_BITS.then;
   }

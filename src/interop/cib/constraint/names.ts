@@ -13,7 +13,11 @@ export class ConstraintReferences {
   readonly #expansions = new Map<string, readonly string[]>();
   readonly topLevel: readonly string[];
 
-  /** @param recorded the resource ids that appear in the CIB's operation history. */
+  /**
+   * Indexes the resources, templates and tags that the CIB's constraints can refer to.
+   *
+   * @param recorded the resource ids that appear in the CIB's operation history.
+   */
   constructor(
     configuration: Element,
     { inputs, primitives, derived }: CibResources,

@@ -9,9 +9,10 @@ export type NvPairUpdates = ReadonlyMap<string, string | null>;
 
 export type CibChange =
   /**
-   * Adds a primitive (also of class stonith), group, clone, master, rsc_location, rsc_colocation,
-   * rsc_order or fencing-level. A group or clone contains new resources as elements, and existing
-   * ones as `<resource_ref id>`. An existing id is an error unless `replace` is set.
+   * Adds a CIB element: a primitive (including a fence device), group, clone, master, rsc_location,
+   * rsc_colocation, rsc_order or fencing-level. Inside a group or clone, a new resource is a full
+   * element, and an existing one is a `<resource_ref id>`. If the id is already in use, the change
+   * fails unless `replace` is set.
    */
   | { readonly kind: "add"; readonly element: Element; readonly replace?: boolean }
   /**

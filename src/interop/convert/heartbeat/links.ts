@@ -132,8 +132,8 @@ interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
   /**
-   * The outcome that the conversion reports for this link: `changed` if the link differs from
-   * ha.cf, or `left` if the administrator must review it. Unset if there is nothing to report.
+   * How the conversion report lists this link. `changed` means that the link differs from ha.cf.
+   * `left` means that the administrator must review it. Unset if there is nothing to report.
    */
   readonly fate?: "changed" | "left";
   readonly text?: string;
@@ -230,8 +230,8 @@ function addressesHere(
 const DEFAULT_PREFIX = 24;
 
 /**
- * True if the virtual IP is on this link's network. A virtual IP relies on gratuitous ARP, so
- * broadcasts must reach both nodes there.
+ * Returns true if the virtual IP is on this link's network. If so, broadcasts must work between the
+ * nodes on that network, because the virtual IP relies on gratuitous ARP.
  */
 function isOnSameNetwork(
   { address, prefix, interface: at }: IpaddrArgument,

@@ -41,9 +41,9 @@ const lineOf = (label: string, texts: readonly string[], figures: string): strin
   printable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
- * Returns the units, each reduced to the resources that should be running. In a group, a member
- * that is disabled or in maintenance is dropped together with all later members, which depend on
- * it.
+ * Returns the groups, clones and standalone resources, without the members that are not expected to
+ * run. A member that is disabled or in maintenance is omitted. So are all later members of its
+ * group, because they depend on it.
  */
 const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   units.flatMap((unit) => {

@@ -66,7 +66,7 @@ Deno.test("the next fencing level is used if the target's sbd has stopped", () =
   assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
 });
 
-Deno.test("start-up fencing does not trust a poison pill for a node that was never seen", () => {
+Deno.test("an SBD poison pill does not count as fencing a node that has never reported a working sbd daemon", () => {
   const cluster = ["wait_for_all = false"];
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB, cluster, more: SBD }));
   rig.start(N2);

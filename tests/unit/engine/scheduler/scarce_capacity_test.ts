@@ -5,8 +5,9 @@ import { planViolations } from "./verify.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 /**
- * A node has capacity for either `big` or `fresh`. `chat` is anti-colocated with `fresh`, so
- * `fresh` is assigned first.
+ * Returns a scheduler input with the resources `big`, `fresh` and `chat`. Each node has capacity
+ * for `big` or for `fresh`, but not for both. An anti-colocation between `chat` and `fresh` makes
+ * the scheduler place `fresh` first.
  */
 function crowded(...lines: readonly string[]): ScheduleInput {
   const story = parseScheduleScenario([

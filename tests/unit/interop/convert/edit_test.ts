@@ -170,7 +170,7 @@ Deno.test("deleting a location deletes all of its rules", () => {
   assertEquals(after(location, "delete l"), BASE);
 });
 
-Deno.test("setting or removing a monitor operation updates both the resource's monitor key and its operation tables", () => {
+Deno.test("setting a monitor operation writes an operation table, and removing it turns the resource's monitor off", () => {
   const op = xmlElement("op", { name: "monitor", interval: "60", timeout: "30" });
   const update: Step = { kind: "op-set", id: "web", op };
   assertEquals(at(after(update), "resource/web/operation"), [{

@@ -189,7 +189,7 @@ Deno.test("crm_mon's XML has each resource and node on one line, as agents grep 
   assertEquals((await callTool("crm_mon --daemonize")).status, 64);
 });
 
-Deno.test("crm_mon shows an unclean node and its fencing attempts, and crm_node -p omits it", async () => {
+Deno.test("crm_mon shows an unclean node and the attempts to fence it, and crm_node -p omits that node", async () => {
   const unclean = {
     scene: { nodes: STATUS_WITH_FAILING_SAFEGUARDS.snapshot.nodes, fencing: FENCING },
   };

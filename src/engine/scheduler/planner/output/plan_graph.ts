@@ -186,7 +186,10 @@ function reorder(
   for (const id of missing) link(shown.get(id) as GraphAction, then);
 }
 
-/** The action and its predecessors, as far back as the nearest actions that nodes execute. */
+/**
+ * Returns the action and its predecessors. The search goes back through pseudo actions, and ends at
+ * each action that a node really executes.
+ */
 function backToExecutableActions(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);
   for (const one of found) {

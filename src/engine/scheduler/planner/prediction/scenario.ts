@@ -52,7 +52,10 @@ function changed(
   }
 }
 
-/** The node after a sudden failure: unclean if fencing is enabled, and otherwise offline. */
+/**
+ * Returns the node's state after a simulated crash. The node is unclean if fencing is enabled, and
+ * offline if it is not.
+ */
 function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeState {
   if (node.standing === "offline" || node.standing === "unclean") return node;
   return isFencingEnabled(config.fencing)

@@ -30,8 +30,8 @@ export interface FencingRules {
   /** Whether this unclean node must be fenced before any node may start or promote the resource. */
   readonly isAwaited: (id: ResourceId, node: ClusterNodeState) => boolean;
   /**
-   * The value of Pacemaker's `requires` that makes the resource's start wait only for the fencing
-   * that it needs.
+   * Returns the `requires` meta attribute to give the scheduler for the resource. The value is
+   * chosen so that the resource's start waits for fencing only if it has to.
    */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
 }
@@ -82,8 +82,9 @@ const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): bo
   isFencingEnabled(fencing) && powerFenceDevicesOf(fencing, name).length > 0;
 
 /**
- * With `no_quorum = "fence"`, a partition that loses quorum fences its own members, the DC last. A
- * partition that never had quorum stops its resources instead.
+ * Returns true if the node must be fenced because its partition has lost quorum. With `no_quorum =
+ * "fence"`, such a partition fences its own members, and the DC last. A partition that never had
+ * quorum only stops its resources.
  */
 export const isFencedWithoutQuorum = (node: ClusterNodeState, input: ScheduleInput): boolean =>
   !input.quorum && effectiveNoQuorumPolicy(input) === "fence" && node.standing !== "witness" &&

@@ -109,8 +109,9 @@ function clusterWideBlock(
 }
 
 /**
- * Blocks the start of a group member on a node until the earlier members have been probed there. In
- * a clone with `notify` all members wait, because a partial plan would lack some notifications.
+ * Blocks the start of a group member on a node until all earlier members have been probed there. In
+ * a cloned group with `notify`, one unprobed member blocks all members. Starting only some of them
+ * would omit notifications.
  */
 const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly BlockedTask[] =>
   nodes.flatMap((node) => {
